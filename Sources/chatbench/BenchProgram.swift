@@ -36,6 +36,8 @@ enum BenchProgram {
                     ? "{\"failoverMilliseconds\":\(figure)}"
                     : "peer=\(settings.peer) case=failover failover_ms=\(figure)")
             return true
+        case .members(let settings): return try run(MembersRun.measure, settings, invocation)
+        case .accounts(let settings): return try run(AccountsRun.measure, settings, invocation)
         case .help(let topic):
             print(topic.text, terminator: "")
             return true
@@ -55,6 +57,17 @@ enum BenchProgram {
         return report.isGood
     }
 
+    /// Prints the figures of a measurement that throws if a check fails.
+    private static func run(
+        _ measure: (LoadSettings, BenchCluster) throws(BenchFailure) -> FigureLine,
+        _ settings: LoadSettings, _ invocation: Invocation
+    ) throws(BenchFailure) -> Bool {
+        try raiseDescriptorLimit()
+        let line = try measure(settings, try BenchCluster(config: invocation.config))
+        print(invocation.isJSON ? line.encoded().text ?? "" : line.text)
+        return true
+    }
+
     private static func measure(
         _ settings: LoadSettings, config: String
     ) throws(BenchFailure) -> BenchReport {
@@ -66,12 +79,13 @@ enum BenchProgram {
         let servers = ServerProcesses(try builder.nodeStatuses())
         var report = BenchReport(settings)
 
+        var logIns = try LogInLoad(&builder)
         var run = try LoadRun.prepare(cluster, settings, population, seed: seed)
         try run.connect()
-        try run.load(for: .seconds(settings.warmUpSeconds), isMeasured: false)
+        _ = try logIns.accompany(&run, seconds: settings.warmUpSeconds, isMeasured: false)
         let before = servers.usage()
         let ownBefore = try ownProcessorTime()
-        try run.load(for: .seconds(settings.seconds), isMeasured: true)
+        report.logInsCount = try logIns.accompany(&run, seconds: settings.seconds, isMeasured: true)
         let after = servers.usage()
         report.ownCPUSeconds = seconds(try ownProcessorTime() - ownBefore)
         try run.drain()
@@ -81,10 +95,7 @@ enum BenchProgram {
                 cpuSeconds: seconds(after.processorTime - before.processorTime),
                 residentBytes: after.residentBytes, residentBytesPeak: after.residentBytesPeak)
         }
-        for status in try builder.nodeStatuses() {
-            report.longestTurnMicroseconds = max(
-                report.longestTurnMicroseconds, status.longestTurnMicroseconds)
-        }
+        report.longestTurnMicroseconds = try builder.longestTurnMicroseconds()
         report.take(run.tally)
         var ledger = run.ledger
         var readBack = try ReadBack(cluster, population)

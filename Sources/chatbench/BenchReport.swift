@@ -36,6 +36,8 @@ public struct BenchReport: Sendable {
     public var reconnectsCount = 0
     public var pushesCount = 0
     public var gapsCount = 0
+    /// Log-ins that succeeded in the measured window.
+    public var logInsCount = 0
 
     public init(_ settings: LoadSettings) { self.settings = settings }
 
@@ -76,6 +78,9 @@ public struct BenchReport: Sendable {
             figures.append(("deliveries_s", rate))
             figures += Self.percentiles(of: deliveries, named: "delivery_")
         }
+        if settings.logInsPerSecond > 0, seconds > 0 {
+            figures.append(("log_ins_s", Double(logInsCount) / seconds))
+        }
         if settings.isFanOut {
             figures.append(("sends_s", messagesPerSecond))
             figures += Self.percentiles(of: latencies, named: "send_")
@@ -83,7 +88,7 @@ public struct BenchReport: Sendable {
         return figures
     }
 
-    private static func percentiles(
+    static func percentiles(
         of histogram: Histogram, named prefix: String
     ) -> [(name: String, value: Double?)] {
         guard histogram.count > 0 else { return [] }
@@ -95,7 +100,7 @@ public struct BenchReport: Sendable {
         ]
     }
 
-    private static func megabytes(_ bytes: Int) -> Double { Double(bytes) / Double(1 << 20) }
+    static func megabytes(_ bytes: Int) -> Double { Double(bytes) / Double(1 << 20) }
 
     private var counts: [(name: String, value: Int)] {
         [

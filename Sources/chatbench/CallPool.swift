@@ -10,6 +10,21 @@ struct PooledCall {
 
 /// Makes many HTTP calls in parallel. Each uses a connection that no other call shares meanwhile.
 struct CallPool: ~Copyable {
+    /// A response, with the number that its call was given.
+    struct Answer {
+        let number: Int
+        let response: HTTPResponse
+
+        /// Whether the server rejected the call for now. The pool repeats such a call.
+        var isTemporary: Bool { [429, 500, 503, 504].contains(response.status) }
+    }
+
+    private struct Attempt {
+        let call: PooledCall
+        let number: Int
+        var notBefore = Instant(nanoseconds: 0)
+    }
+
     /// A class, because it owns a descriptor.
     private final class Slot {
         let server: SocketAddress
@@ -17,8 +32,8 @@ struct CallPool: ~Copyable {
         var queue = SendQueue()
         var decoder = HTTPResponseDecoder(limits: HTTPLimits(bodyBytesMaximum: 64 << 20))
         var isConnected = false
-        /// The index of the call that waits for its response here.
-        var call: Int?
+        /// The call that waits for its response here.
+        var call: Attempt?
 
         init(server: SocketAddress, socket: consuming StreamSocket) {
             self.server = server
@@ -26,7 +41,6 @@ struct CallPool: ~Copyable {
         }
     }
 
-    private static let slotsPerServer = 16
     private static let retryPause: Duration = .milliseconds(50)
 
     private var poll: EventPoll
@@ -34,13 +48,14 @@ struct CallPool: ~Copyable {
     private var ready: [EventPoll.Ready] = []
     private var slots: [Slot?] = []
 
-    private var calls: [PooledCall] = []
-    private var answers: [HTTPResponse?] = []
-    private var unansweredCount = 0
-    /// Indices of calls to make, each with its earliest moment. The last is taken first.
-    private var waiting: [(call: Int, notBefore: Instant)] = []
+    private let slotsPerServer: Int
+    private var answers: [Answer] = []
+    private var waiting: [Attempt] = []
 
-    init(poll: consuming EventPoll) { self.poll = poll }
+    init(poll: consuming EventPoll, slotsPerServer: Int = 16) {
+        self.poll = poll
+        self.slotsPerServer = slotsPerServer
+    }
 
     /// Makes all calls and waits for the responses. Repeats calls that a server rejects as
     /// temporarily impossible.
@@ -51,24 +66,39 @@ struct CallPool: ~Copyable {
         _ calls: [PooledCall], timeout: Duration
     ) throws(BenchFailure) -> [HTTPResponse?] {
         let start = SystemClock.instant()
-        self.calls = calls
-        answers = Array(repeating: nil, count: calls.count)
-        unansweredCount = calls.count
-        waiting = calls.indices.reversed().map { ($0, start) }
-        do throws(SystemCallFailure) {
-            while unansweredCount > 0, SystemClock.instant() < start + timeout {
-                try turn()
+        var responses = [HTTPResponse?](repeating: nil, count: calls.count)
+        var unansweredCount = calls.count
+        for (number, call) in calls.enumerated() { begin(call, number: number) }
+        while unansweredCount > 0, SystemClock.instant() < start + timeout {
+            for answer in try collect() {
+                responses[answer.number] = answer.response
+                if !answer.isTemporary { unansweredCount -= 1 }
             }
+        }
+        waiting = []
+        for index in slots.indices where slots[index]?.call != nil { slots[index] = nil }
+        return responses
+    }
+
+    /// Adds a call. It leaves with the next `collect`.
+    mutating func begin(_ call: PooledCall, number: Int) {
+        waiting.append(Attempt(call: call, number: number))
+    }
+
+    /// Sends the calls that wait, and returns the first responses that arrive within `timeout`.
+    mutating func collect(timeout: Duration = .milliseconds(20)) throws(BenchFailure) -> [Answer] {
+        do throws(SystemCallFailure) {
+            try turn(timeout: timeout)
         } catch {
             throw .unreachable(error.description)
         }
-        for index in slots.indices where slots[index]?.call != nil { slots[index] = nil }
+        defer { answers = [] }
         return answers
     }
 
-    private mutating func turn() throws(SystemCallFailure) {
+    private mutating func turn(timeout: Duration) throws(SystemCallFailure) {
         try dispatch(at: SystemClock.instant())
-        try poll.wait(timeout: .milliseconds(20), into: &ready)
+        try poll.wait(timeout: timeout, into: &ready)
         for event in ready {
             guard let slot = slots[Int(event.key)] else { continue }
             if !slot.isConnected {
@@ -83,19 +113,19 @@ struct CallPool: ~Copyable {
     // MARK: Starting calls
 
     private mutating func dispatch(at now: Instant) throws(SystemCallFailure) {
-        var later: [(call: Int, notBefore: Instant)] = []
-        while let (call, notBefore) = waiting.popLast() {
-            guard notBefore <= now, let index = try slot(for: calls[call].server),
+        let attempts = waiting
+        waiting = []
+        for attempt in attempts {
+            guard attempt.notBefore <= now, let index = try slot(for: attempt.call.server),
                 let slot = slots[index]
             else {
-                later.append((call, notBefore))
+                waiting.append(attempt)
                 continue
             }
-            slot.call = call
-            slot.queue.append(calls[call].request)
+            slot.call = attempt
+            slot.queue.append(attempt.call.request)
             if slot.isConnected { flush(slot, at: index) }
         }
-        waiting = later.reversed()
     }
 
     /// Returns a free connection to `server` or opens one; nil if the limit is reached.
@@ -111,7 +141,7 @@ struct CallPool: ~Copyable {
             if slot.call == nil { return index }
             count += 1
         }
-        guard count < Self.slotsPerServer else { return nil }
+        guard count < slotsPerServer else { return nil }
         let index = free ?? slots.count
         if free == nil { slots.append(nil) }
         let slot = Slot(server: server, socket: try StreamSocket.connect(to: server))
@@ -166,11 +196,9 @@ struct CallPool: ~Copyable {
     private mutating func answered(_ slot: Slot, by response: HTTPResponse) {
         guard let call = slot.call else { return }
         slot.call = nil
-        answers[call] = response
-        switch response.status {
-        case 429, 500, 503, 504: repeatLater(call)
-        default: unansweredCount -= 1
-        }
+        let answer = Answer(number: call.number, response: response)
+        answers.append(answer)
+        if answer.isTemporary { repeatLater(call) }
     }
 
     /// Closes the connection and repeats its call later.
@@ -179,8 +207,9 @@ struct CallPool: ~Copyable {
         if let call = slot.call { repeatLater(call) }
     }
 
-    private mutating func repeatLater(_ call: Int) {
-        waiting.insert((call, SystemClock.instant() + Self.retryPause), at: 0)
+    private mutating func repeatLater(_ attempt: Attempt) {
+        let notBefore = SystemClock.instant() + Self.retryPause
+        waiting.append(Attempt(call: attempt.call, number: attempt.number, notBefore: notBefore))
     }
 }
 

@@ -18,6 +18,29 @@ extension HelpTopic {
 
         """
 
+    static let membersText = """
+        usage: chatbench [--config FILE] [--json] members [OPTIONS]
+
+        The owners of group chats of nine remove a member and add it again, by HTTP at their home
+        nodes. An operation is one change, answered when it is in force.
+
+          --connections N      owners, each with one chat and one change at a time (64)
+          --seconds S          length of the measured window (10)
+          --warm-up S          time before it (2)
+
+        """
+
+    static let accountsText = """
+        usage: chatbench [--config FILE] [--json] accounts [OPTIONS]
+
+        Imports accounts through the admin ports, then gives each a device. An operation is one
+        import. account_bytes is how much a node's resident memory has grown for each account.
+
+          --count N            number of accounts (1000000)
+          --connections N      calls at a time (64)
+
+        """
+
     static let ceilingText = """
         usage: chatbench [--json] ceiling [fan-out|sync] [OPTIONS]
 

@@ -4,6 +4,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case send
     case latency
     case deliver
+    case members
+    case accounts
     case ceiling
     case failover
     case compare
@@ -14,6 +16,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .send: "send"
         case .latency: "latency"
         case .deliver: "deliver"
+        case .members: "members"
+        case .accounts: "accounts"
         case .ceiling: "ceiling"
         case .failover: "failover"
         case .compare: "compare"
@@ -27,6 +31,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .send: Self.sendText
         case .latency: Self.latencyText
         case .deliver: Self.deliverText
+        case .members: Self.membersText
+        case .accounts: Self.accountsText
         case .ceiling: Self.ceilingText
         case .failover: Self.failoverText
         case .compare: Self.compareText
@@ -42,6 +48,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           send       many connections: throughput, latencies, cost for the servers
           latency    one connection with one message at a time: how long each takes
           deliver    group chats with many connected members: deliveries and their cost
+          members    add and remove members of group chats: changes a second
+          accounts   create many accounts: the servers' memory for each
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing
           failover   kill the leader of a coordination service: how long it accepts no write
           compare    compare figures of Rookery with those of other systems
@@ -88,6 +96,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
                                number are further devices of the same senders and receive their
                                messages as well
           --text-bytes N       length of a text (100)
+          --log-ins N          log-ins a second beside the messages (0). Their passwords are hashed
+                               at the default cost, whatever the cluster's configuration says
           --receivers WHO      online: receivers are connected, and deliveries are measured as well;
                                offline (the default): they are not connected
           --transport HOW      socket (the default): over a WebSocket, which also receives all

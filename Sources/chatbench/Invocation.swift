@@ -7,6 +7,8 @@ public struct Invocation: Hashable, Sendable {
         case send(LoadSettings)
         case latency(LoadSettings)
         case deliver(LoadSettings)
+        case members(LoadSettings)
+        case accounts(LoadSettings)
         case ceiling(CeilingSettings)
         case failover(FailoverSettings)
         case compare(CompareSettings)
@@ -56,6 +58,8 @@ public struct Invocation: Hashable, Sendable {
         case .deliver:
             settings.connections = settings.chats
             command = .deliver(settings)
+        case .members: command = .members(settings)
+        case .accounts: command = .accounts(settings)
         case .ceiling: command = .ceiling(ceiling)
         case .failover: command = .failover(try failover.checked())
         case .compare: command = .compare(try compare.checked())
@@ -86,13 +90,20 @@ public struct Invocation: Hashable, Sendable {
     private static func set(
         _ option: String, to value: String, for topic: HelpTopic, in settings: inout LoadSettings
     ) throws(BenchFailure) {
+        let unknown = BenchFailure.usage("unknown option \"\(option)\"\n\n\(topic.text)")
         switch option {
+        case "--count" where topic == .accounts:
+            settings.accounts = try number(value, of: option, in: 1...10_000_000)
         case "--connections" where topic != .latency && topic != .deliver:
             settings.connections = try number(value, of: option, in: 1...10_000)
-        case "--in-flight" where topic != .latency:
-            settings.inFlight = try number(value, of: option, in: 1...10_000)
+        case _ where topic == .accounts: throw unknown
         case "--seconds": settings.seconds = try number(value, of: option, in: 1...3_600)
         case "--warm-up": settings.warmUpSeconds = try number(value, of: option, in: 0...3_600)
+        case _ where topic == .members: throw unknown
+        case "--in-flight" where topic != .latency:
+            settings.inFlight = try number(value, of: option, in: 1...10_000)
+        case "--log-ins" where topic != .deliver:
+            settings.logInsPerSecond = try number(value, of: option, in: 0...1_000)
         case "--chats": settings.chats = try number(value, of: option, in: 1...10_000)
         case "--text-bytes":
             let maximum = Limits.textScalarsMaximum
@@ -110,7 +121,7 @@ public struct Invocation: Hashable, Sendable {
             }
             settings.transport = transport
         case "--at": settings.place = try place(value)
-        default: throw .usage("unknown option \"\(option)\"\n\n\(topic.text)")
+        default: throw unknown
         }
     }
 

@@ -126,7 +126,7 @@ struct LoadRun: ~Copyable {
     }
 
     /// Loads the cluster for a time. Only a measured load counts in the figures.
-    mutating func load(for duration: Duration, isMeasured: Bool) throws(BenchFailure) {
+    mutating func load(until end: Instant, isMeasured: Bool) throws(BenchFailure) {
         let start = SystemClock.instant()
         isMeasuring = isMeasured
         if !isSending {
@@ -136,9 +136,9 @@ struct LoadRun: ~Copyable {
                 flush(connection)
             }
         }
-        while SystemClock.instant() < start + duration { try turn() }
+        while SystemClock.instant() < end { try turn() }
         isMeasuring = false
-        if isMeasured { tally.duration = SystemClock.instant() - start }
+        if isMeasured { tally.duration += SystemClock.instant() - start }
     }
 
     /// Stops sending new messages and waits for the outstanding acknowledgements.

@@ -53,6 +53,10 @@ public struct LoadSettings: Hashable, Sendable {
     public var audience = 0
     /// Length of each text, which is ASCII.
     public var textBytes = 100
+    /// Log-ins beside the messages.
+    public var logInsPerSecond = 0
+    /// How many accounts `chatbench accounts` creates.
+    public var accounts = 1_000_000
     public var receivers = Receivers.offline
     public var place = Place.home
     public var transport = Transport.socket
@@ -72,5 +76,6 @@ public struct LoadSettings: Hashable, Sendable {
         if isFanOut { return "fanout\(audience)x\(connections * inFlight)" }
         return "\(connections)x\(inFlight)" + (transport == .http ? "_http" : "")
             + (receivers == .online ? "_online" : "") + (place == .any ? "_any" : "")
+            + (logInsPerSecond > 0 ? "_logins\(logInsPerSecond)" : "")
     }
 }

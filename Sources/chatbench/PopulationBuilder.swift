@@ -14,7 +14,7 @@ struct PopulationBuilder: ~Copyable {
 
     let cluster: BenchCluster
     let settings: LoadSettings
-    private let prefix: String
+    let prefix: String
     var pool: CallPool
     private var accountsCount = 0
     /// Nodes that respond.
@@ -52,6 +52,11 @@ struct PopulationBuilder: ~Copyable {
         return statuses
     }
 
+    /// The longest turn of any node since its start.
+    mutating func longestTurnMicroseconds() throws(BenchFailure) -> UInt64 {
+        try nodeStatuses().map(\.longestTurnMicroseconds).max() ?? 0
+    }
+
     private mutating func findNodes() throws(BenchFailure) {
         let alive = try nodeStatuses().map(\.node)
         nodes = nodes.filter { alive.contains($0.id) }
@@ -77,8 +82,7 @@ struct PopulationBuilder: ~Copyable {
     }
 
     mutating func makePeople(_ count: Int) throws(BenchFailure) -> [Population.Person] {
-        let names = (0..<count).map { "\(prefix)\(accountsCount + $0)" }
-        _ = try makeAccounts(count)
+        let names = try makeAccounts(count).map(\.name)
         var calls: [PooledCall] = []
         for (name, node) in zip(names, roundRobin(nodes, count)) {
             let request = TokenRequest(name: name, device: "chatbench")
@@ -94,12 +98,14 @@ struct PopulationBuilder: ~Copyable {
         return try findHomes(tokens)
     }
 
-    private mutating func makeAccounts(_ count: Int) throws(BenchFailure) -> [UserID] {
+    mutating func makeAccounts(
+        _ count: Int, hash: String = lockedHash
+    ) throws(BenchFailure) -> [(name: String, user: UserID)] {
+        let names = (0..<count).map { "\(prefix)\(accountsCount + $0)" }
+        accountsCount += count
         var calls: [PooledCall] = []
-        for node in roundRobin(nodes, count) {
-            let name = "\(prefix)\(accountsCount)"
-            accountsCount += 1
-            let account = UserImport(name: name, displayName: name, hash: Self.lockedHash)
+        for (name, node) in zip(names, roundRobin(nodes, count)) {
+            let account = UserImport(name: name, displayName: name, hash: hash)
             calls.append(try cluster.call(.importUser(account), to: node))
         }
         var users: [UserID] = []
@@ -109,7 +115,7 @@ struct PopulationBuilder: ~Copyable {
                     try UserImported.decode(bytes).user
                 })
         }
-        return users
+        return zip(names, users).map { ($0, $1) }
     }
 
     private mutating func findHomes(
@@ -170,7 +176,7 @@ struct PopulationBuilder: ~Copyable {
             population.receivers += people
             others = people.map(\.user)
         } else {
-            others = try makeAccounts(senders.count)
+            others = try makeAccounts(senders.count).map(\.user)
         }
         var calls: [PooledCall] = []
         for (sender, other) in zip(senders, others) {

@@ -21,6 +21,9 @@ struct ComparisonTests {
         peer=nats case=nofsync_pub_1x256 ops_s=55000
         peer=rookery case=1x1 ops_s=2000 p50_us=400
         peer=etcd case=put_c1 ops_s=900 p50_us=1000
+        peer=rookery case=8x32_logins10 ops_s=42000 longest_turn_us=9000
+        peer=rookery case=members64 ops_s=3000
+        peer=rookery case=accounts1000000 account_bytes=700 restart_us=5000000
         this line is none
         # processor: a fast one
         peer=rookery case=256x1 ops_s=34000 p50_us=7200 longest_turn_us=8000 srv_cpu_s_100k=3.20
@@ -45,7 +48,7 @@ struct ComparisonTests {
         #expect(
             table.cases(of: "rookery") == [
                 "256x1", "8x32", "256x1_online", "8x32_online", "1x256_online", "16x16_any",
-                "1x256", "1x1",
+                "1x256", "1x1", "8x32_logins10", "members64", "accounts1000000",
             ])
     }
 
@@ -91,6 +94,27 @@ struct ComparisonTests {
         #expect(shortfalls.count == 1)
         #expect(shortfalls.first?.hasPrefix(caseName + ":") == true, "\(shortfalls)")
         #expect(shortfalls.first?.contains(" times ") == true)
+    }
+
+    @Test("names the targets for accounts that are missed")
+    func accounts() {
+        let text = Self.good.replacing("ops_s=42000", with: "ops_s=36000")
+            .replacing("members64 ops_s=3000", with: "members64 ops_s=2999")
+            .replacing("restart_us=5000000", with: "restart_us=5100000")
+        #expect(
+            ComparisonReport(Self.table(text)).shortfalls == [
+                "8x32_logins10: ops_s is 0.60 times rookery's 8x32, not 0.70 times or more",
+                "members64: ops_s is 2,999, not 3,000 or more",
+                "accounts1000000: restart_us is 5.10 s, not 5.00 s or less",
+            ])
+    }
+
+    @Test("reads the lines that it writes")
+    func writes() throws {
+        let line = FigureLine(peer: "a", caseName: "b", values: ["p50_us": 7, "ops_s": 1.25])
+        #expect(line.text == "peer=a case=b ops_s=1.25 p50_us=7.00")
+        #expect(FigureLine(line.text) == line)
+        #expect(try JSONValue.parse(line.encoded())["ops_s"]?.double == 1.25)
     }
 
     @Test("says what costs the servers too much")

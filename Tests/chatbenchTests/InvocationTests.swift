@@ -37,11 +37,25 @@ struct InvocationTests {
             $0.settings.receivers = .online
         },
         Good("send --at leaders") { $0.settings.place = .leaders },
+        Good("send --log-ins 10") { $0.settings.logInsPerSecond = 10 },
         Good("send --at any") { $0.settings.place = .any },
         Good("send --transport http") { $0.settings.transport = .http },
         Good("send --at 3") { $0.settings.place = .node(NodeID(3)) },
         Good("--seconds 1 send --at home") { $0.settings.seconds = 1 },
     ]
+
+    @Test("takes only the options that mean something for members and accounts")
+    func accounts() throws {
+        var settings = LoadSettings()
+        settings.connections = 9
+        #expect(try Invocation(["members", "--connections", "9"]).command == .members(settings))
+        settings.accounts = 5
+        let accounts = try Invocation(["accounts", "--connections", "9", "--count", "5"])
+        #expect(accounts.command == .accounts(settings))
+        for words in [["members", "--chats"], ["accounts", "--seconds"], ["send", "--count"]] {
+            #expect(throws: BenchFailure.self) { try Invocation(words + ["1"]) }
+        }
+    }
 
     @Test("is parsed", arguments: good)
     func reads(_ good: Good) throws {

@@ -1,3 +1,5 @@
+public import Base
+
 /// The figures of one case of one system, as `chatbench` and the kit that measures other systems
 /// print them: `peer=etcd case=put_c1 ops_s=850 p50_us=1130 ...`.
 public struct FigureLine: Hashable, Sendable {
@@ -28,6 +30,23 @@ public struct FigureLine: Hashable, Sendable {
         }
         self.init(peer: peer, caseName: caseName, values: values)
     }
+
+    /// The line itself, with the figures in the order of their names.
+    public var text: String {
+        let figures = sortedValues.map { "\($0.key)=\(Figure.hundredths($0.value))" }
+        return (["peer=\(peer)", "case=\(caseName)"] + figures).joined(separator: " ")
+    }
+
+    /// One JSON object.
+    public func encoded() -> Bytes {
+        var object = JSONObject()
+        object.set("peer", to: .text(peer))
+        object.set("case", to: .text(caseName))
+        for (name, value) in sortedValues { object.set(name, to: .number(value)) }
+        return JSONValue.object(object).encoded()
+    }
+
+    private var sortedValues: [(key: String, value: Double)] { values.sorted { $0.key < $1.key } }
 
     private static func value<Word: StringProtocol>(of name: String, in word: Word?) -> String? {
         guard let word, word.hasPrefix(name + "="), word.count > name.count + 1 else { return nil }

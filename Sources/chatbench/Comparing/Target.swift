@@ -5,6 +5,8 @@ public struct Target: Sendable {
         case timesAtLeast(Double, Comparison.Other)
         /// At most so many times the peer's.
         case timesAtMost(Double, Comparison.Other)
+        /// At least so much.
+        case atLeast(Double)
         /// At most so much.
         case atMost(Double)
         /// Whatever it is, it is measured.
@@ -40,7 +42,17 @@ public struct Target: Sendable {
             Target(["1x256_online"], "delivery_p50_us", .stated),
             Target(["16x16_any"], "ops_s", .stated),
             Target(["16x16_any"], "srv_cpu_s_100k", .stated),
-        ]
+        ] + accounts
+
+    private static let accounts = [
+        Target(
+            ["8x32_logins10"], "ops_s",
+            .timesAtLeast(0.7, Comparison.other(Comparison.ourName, "8x32"))),
+        Target(["8x32_logins10"], "longest_turn_us", .stated),
+        Target(["members64"], "ops_s", .atLeast(3_000)),
+        Target(["accounts1000000"], "account_bytes", .stated),
+        Target(["accounts1000000"], "restart_us", .atMost(5_000_000)),
+    ]
 
     private static let beside = [
         Target(by256, "ops_s", .timesAtLeast(5, Comparison.other("etcd", "put_c256"))),

@@ -14,6 +14,7 @@ struct TargetReport {
             switch target.bound {
             case .timesAtLeast(let factor, _): return ratio.map { $0 >= factor }
             case .timesAtMost(let factor, _): return ratio.map { $0 <= factor }
+            case .atLeast(let least): return ours >= least
             case .atMost(let most): return ours <= most
             case .stated: return true
             }
@@ -67,7 +68,7 @@ extension Target {
     var peer: Comparison.Other? {
         switch bound {
         case .timesAtLeast(_, let other), .timesAtMost(_, let other): other
-        case .atMost, .stated: nil
+        case .atLeast, .atMost, .stated: nil
         }
     }
 
@@ -78,6 +79,7 @@ extension Target {
             "\(name) at least \(Figure.hundredths(factor)) x \(other.peer) `\(other.caseName)`"
         case .timesAtMost(let factor, let other):
             "\(name) at most \(Figure.hundredths(factor)) x \(other.peer) `\(other.caseName)`"
+        case .atLeast(let least): "\(name) at least \(value(least))"
         case .atMost(let most): "\(name) at most \(value(most))"
         case .stated: "\(name) stated"
         }
@@ -85,7 +87,9 @@ extension Target {
 
     private var name: String {
         switch figure {
-        case "ops_s": "messages/s"
+        case "ops_s": caseNames[0].hasPrefix("members") ? "changes/s" : "messages/s"
+        case "account_bytes": "bytes for each account and node"
+        case "restart_us": "restart"
         case "p50_us": "p50"
         case "srv_cpu_s_100k": "servers' CPU for 100,000"
         case "longest_turn_us": "longest turn"
@@ -97,15 +101,16 @@ extension Target {
     fileprivate func value(_ value: Double) -> String {
         guard 0..<1e15 ~= value else { return "-" }
         if figure.hasSuffix("_us") { return Figure.microseconds(UInt64(value + 0.5)) }
-        return figure == "ops_s"
+        return figure == "ops_s" || figure.hasSuffix("_bytes")
             ? Figure.grouped(Int(value + 0.5)) : "\(Figure.hundredths(value)) s"
     }
 }
 
 extension TargetReport.Line {
     fileprivate var markdown: String {
+        let isHTTP = ["_http", "members", "accounts"].contains { caseName.contains($0) }
         let cells = [
-            target.text, "\(caseName), \(caseName.contains("_http") ? "HTTP" : "WebSocket")",
+            target.text, "\(caseName), \(isHTTP ? "HTTP" : "WebSocket")",
             ours.map(target.value) ?? "-", wanted,
             ratio.map { "\(Figure.hundredths($0)) x" } ?? "-",
             isMet.map { $0 ? "yes" : "**no**" } ?? "**not measured**",
@@ -117,7 +122,7 @@ extension TargetReport.Line {
         switch target.bound {
         case .timesAtLeast(let factor, _), .timesAtMost(let factor, _):
             theirs.map { target.value(factor * $0) } ?? "-"
-        case .atMost(let most): target.value(most)
+        case .atLeast(let bound), .atMost(let bound): target.value(bound)
         case .stated: ""
         }
     }
@@ -134,6 +139,8 @@ extension TargetReport.Line {
             return "\(name) is \(times) times \(of), not \(Figure.hundredths(factor)) times or more"
         case .timesAtMost(let factor, _):
             return "\(name) is \(times) times \(of), not \(Figure.hundredths(factor)) times or less"
+        case .atLeast(let least):
+            return "\(name) is \(target.value(ours)), not \(target.value(least)) or more"
         case .atMost(let most):
             return "\(name) is \(target.value(ours)), not \(target.value(most)) or less"
         case .stated: return name

@@ -1,0 +1,54 @@
+import Base
+import HTTPWire
+import SystemIO
+
+/// HTTP clients that each make their next call when the last one is answered.
+struct ClosedLoop: ~Copyable {
+    private var pool: CallPool
+    private let clientsCount: Int
+
+    init(clientsCount: Int) throws(BenchFailure) {
+        pool = CallPool(poll: try EventPoll.made(), slotsPerServer: clientsCount)
+        self.clientsCount = clientsCount
+    }
+
+    /// Runs until no client has another call, and returns the rate and the latencies of the calls.
+    ///
+    /// - Parameter next: gets a client's last response, if any, and returns its next call.
+    mutating func run(
+        _ next: (_ client: Int, HTTPResponse?) throws(BenchFailure) -> PooledCall?
+    ) throws(BenchFailure) -> [String: Double] {
+        let start = SystemClock.instant()
+        var sentAt = [Instant](repeating: start, count: clientsCount)
+        var latencies = Histogram()
+        var busyCount = 0
+        for client in 0..<clientsCount {
+            guard let call = try next(client, nil) else { continue }
+            pool.begin(call, number: client)
+            busyCount += 1
+        }
+        var answeredAt = start
+        while busyCount > 0 {
+            guard SystemClock.instant() < answeredAt + PopulationBuilder.timeout else {
+                throw .unreachable("\(busyCount) calls got no answer. Is the cluster running?")
+            }
+            for answer in try pool.collect() where !answer.isTemporary {
+                answeredAt = SystemClock.instant()
+                let latency = answeredAt - sentAt[answer.number]
+                latencies.record(microseconds: UInt64(latency.nanoseconds / 1_000))
+                sentAt[answer.number] = answeredAt
+                if let call = try next(answer.number, answer.response) {
+                    pool.begin(call, number: answer.number)
+                } else {
+                    busyCount -= 1
+                }
+            }
+        }
+        let seconds = BenchProgram.seconds(SystemClock.instant() - start)
+        var figures = ["ops_s": Double(latencies.count) / seconds]
+        for (name, value) in BenchReport.percentiles(of: latencies, named: "") {
+            figures[name] = value
+        }
+        return figures
+    }
+}
