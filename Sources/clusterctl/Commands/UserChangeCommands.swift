@@ -2,56 +2,23 @@ import AdminWire
 import Base
 import SystemIO
 
-/// The account that a command is about, by name or, with `--id`, by number.
-private struct UserOperand {
-    static let operand = CommandDescription.Operand("NAME", help: "the account's name")
-    static let option = CommandDescription.Option(
-        "--id", help: "read NAME as the account's number, such as 17 or u17")
-
-    let user: AdminRequest.UserReference
-
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        let text = arguments.operands[0]
-        user =
-            arguments.has("--id")
-            ? .id(try CommandArguments.id(text, "an account's number")) : .name(text)
-    }
-
-    /// Changes the account and prints it as it is then.
-    func change(
-        _ change: AccountChange, _ options: GlobalOptions, _ console: inout some Console
-    ) throws(ControlFailure) -> ControlStatus {
-        let request = AdminRequest.changeUser(user, change)
-        switch try options.endpoints().askAny(request, for: UserStatus.self) {
-        case .success(let account):
-            console.write(options.printsJSON ? account.encoded().line : account.table.text)
-            return .good
-        case .failure(let failure): throw failure.asControlFailure()
-        }
-    }
-}
-
 /// `clusterctl user show`
-struct UserShowCommand: Command {
+struct UserShowCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "show"], summary: "Shows an account, as \"clusterctl user NAME\" does.",
         operands: [UserOperand.operand], options: [UserOperand.option])
 
-    private let command: UserCommand
-
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        command = try UserCommand(arguments)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        try command.run(options, &console)
+        try operand.show(options, &console)
     }
 }
 
 /// `clusterctl user disable`
-struct UserDisableCommand: Command {
+struct UserDisableCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "disable"], summary: "Logs a user out everywhere and refuses log-ins.",
         operands: [UserOperand.operand], options: [UserOperand.option],
@@ -60,10 +27,7 @@ struct UserDisableCommand: Command {
             connections are closed. Chats and messages stay.
             """)
 
-    private let operand: UserOperand
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        operand = try UserOperand(arguments)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
@@ -73,15 +37,12 @@ struct UserDisableCommand: Command {
 }
 
 /// `clusterctl user enable`
-struct UserEnableCommand: Command {
+struct UserEnableCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "enable"], summary: "Lets a disabled user log in again.",
         operands: [UserOperand.operand], options: [UserOperand.option])
 
-    private let operand: UserOperand
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        operand = try UserOperand(arguments)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
@@ -123,7 +84,7 @@ struct UserRevokeCommand: Command {
 }
 
 /// `clusterctl user reset-password`
-struct UserResetPasswordCommand: Command {
+struct UserResetPasswordCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "reset-password"], summary: "Gives a user a new, random password.",
         operands: [UserOperand.operand], options: [UserOperand.option],
@@ -137,23 +98,16 @@ struct UserResetPasswordCommand: Command {
     private static let passwordCount = 16
     private static let hashCost = 5
 
-    private let operand: UserOperand
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        operand = try UserOperand(arguments)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let (password, hash) = try Self.makePassword()
         let change = AccountChange(.resetPassword, hash: hash)
-        let request = AdminRequest.changeUser(operand.user, change)
-        switch try options.endpoints().askAny(request, for: UserStatus.self) {
-        case .success:
-            console.write(options.printsJSON ? Self.json(password) : password + "\n")
-            return .good
-        case .failure(let failure): throw failure.asControlFailure()
-        }
+        _ = try UserOperand.ask(.changeUser(operand.user, change), for: UserStatus.self, options)
+        console.write(options.printsJSON ? Self.json(password) : password + "\n")
+        return .good
     }
 
     private static func makePassword() throws(ControlFailure) -> (String, hash: String) {
@@ -177,7 +131,7 @@ struct UserResetPasswordCommand: Command {
 }
 
 /// `clusterctl user devices`
-struct UserDevicesCommand: Command {
+struct UserDevicesCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "devices"], summary: "Lists the devices of a user.",
         operands: [UserOperand.operand], options: [UserOperand.option],
@@ -186,21 +140,14 @@ struct UserDevicesCommand: Command {
             with last_seen in milliseconds since 1970, or 0 if it is not known.
             """)
 
-    private let operand: UserOperand
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        operand = try UserOperand(arguments)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let request = AdminRequest.userDevices(operand.user)
-        switch try options.endpoints().askAny(request, for: DeviceList.self) {
-        case .success(let list):
-            console.write(options.printsJSON ? list.encoded().line : Self.table(list).text)
-            return .good
-        case .failure(let failure): throw failure.asControlFailure()
-        }
+        let list = try UserOperand.ask(.userDevices(operand.user), for: DeviceList.self, options)
+        console.write(options.printsJSON ? list.encoded().line : Self.table(list).text)
+        return .good
     }
 
     private static func table(_ list: DeviceList) -> Table {

@@ -2,34 +2,19 @@ import AdminWire
 import Base
 
 /// `clusterctl user`
-struct UserCommand: Command {
+struct UserCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user"], summary: "Shows an account.",
-        operands: [.init("NAME", help: "the account's name")],
-        options: [.init("--id", help: "read NAME as the account's number, such as 17 or u17")],
+        operands: [UserOperand.operand], options: [UserOperand.option],
         details: "For an account with the name of a command: clusterctl user -- import")
 
-    private let user: AdminRequest.UserReference
-
-    init(_ arguments: CommandArguments) throws(ControlFailure) {
-        let text = arguments.operands[0]
-        user =
-            arguments.has("--id")
-            ? .id(try CommandArguments.id(text, "an account's number")) : .name(text)
-    }
+    let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let account: UserStatus
-        switch try options.endpoints().askAny(.user(user), for: UserStatus.self) {
-        case .success(let found): account = found
-        case .failure(let failure): throw failure.asControlFailure()
-        }
-        console.write(options.printsJSON ? account.encoded().line : account.table.text)
-        return .good
+        try operand.show(options, &console)
     }
-
 }
 
 extension UserStatus {

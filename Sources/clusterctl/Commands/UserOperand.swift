@@ -1,0 +1,56 @@
+import AdminWire
+import Base
+
+/// The account that a command is about, by name or, with `--id`, by number.
+struct UserOperand {
+    static let operand = CommandDescription.Operand("NAME", help: "the account's name")
+    static let option = CommandDescription.Option(
+        "--id", help: "read NAME as the account's number, such as 17 or u17")
+
+    let user: AdminRequest.UserReference
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let text = arguments.operands[0]
+        user =
+            arguments.has("--id")
+            ? .id(try CommandArguments.id(text, "an account's number")) : .name(text)
+    }
+
+    func show(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        try printAccount(.user(user), options, &console)
+    }
+
+    /// Changes the account and prints it as it is then.
+    func change(
+        _ change: AccountChange, _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        try printAccount(.changeUser(user, change), options, &console)
+    }
+
+    private func printAccount(
+        _ request: AdminRequest, _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let account = try Self.ask(request, for: UserStatus.self, options)
+        console.write(options.printsJSON ? account.encoded().line : account.table.text)
+        return .good
+    }
+
+    static func ask<Shape: AdminShape>(
+        _ request: AdminRequest, for shape: Shape.Type, _ options: GlobalOptions
+    ) throws(ControlFailure) -> Shape {
+        try options.endpoints().askAny(request, for: shape).mapError { $0.asControlFailure() }.get()
+    }
+}
+
+/// A command whose only argument is an account.
+protocol AccountCommand: Command {
+    init(operand: UserOperand)
+}
+
+extension AccountCommand {
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        self.init(operand: try UserOperand(arguments))
+    }
+}
