@@ -300,7 +300,7 @@ enum LargestSamples {
                 nextOffset: .max, outcome: .goOn
             ).encoded()
         case .createReplica, .claim, .whoLeads, .offer: Bytes()
-        case .replicaCreated, .leads, .revocationsKnown: bytes(16)
+        case .replicaCreated, .leads, .revocationsKnown, .proposalsEnded: bytes(16)
         case .proposal: bytes(8 + largest(znodes.map { $0.encoded() }).count)
         case .proposalFailed: bytes(9)
         // No process has more than a million descriptors.

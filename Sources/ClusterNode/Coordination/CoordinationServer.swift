@@ -23,8 +23,10 @@ struct CoordinationServer: Sendable {
     var installationsCount = 0
     /// Proposers of whose commands this node has refused one. None of their later commands may go
     /// into the log, also if this node leads again before they arrive. So they are remembered until
-    /// the connection to their node breaks.
+    /// their node has closed their connection, or the link to it breaks.
     var refused: Set<Proposer> = []
+    /// Connections here that were closed in this turn, each with the node that refused its command.
+    var ended: [(stream: CoordinationStream, refusedBy: NodeID)] = []
 
     init(service: CoordinationServiceInstance, session: ClusterSession) {
         self.service = service

@@ -147,9 +147,6 @@ extension NodeInstance {
         let leadership = coordinationLeadership()
         guard coordination?.leadership != leadership else { return }
         coordination?.leadership = leadership
-        // Commands from other nodes may still be on their way.
-        let own = plan.node
-        coordination?.forgetRefusals(of: own)
         callCoordination { service, machine, directives in
             service.leaderChanged(
                 to: leadership, machine: machine, at: moment, into: &directives)

@@ -94,8 +94,11 @@ extension NodeInstance {
     ) {
         // The leader repeats its own commands. A client's connection ends.
         if case .housekeeping = proposer.stream { return }
+        // Without a link, no command of that node is on its way.
+        guard reaches(proposer.node) else { return }
         coordination?.refused.insert(proposer)
         guard proposer.node != plan.node else {
+            coordination?.ended.append((proposer.stream, proposer.node))
             return proposalFailed(proposer.stream, failure, at: moment)
         }
         var writer = ByteWriter(reserving: 9)
@@ -108,7 +111,7 @@ extension NodeInstance {
     }
 
     mutating func handleFailedProposal(
-        _ section: PeerSection, at moment: Moment
+        _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
         var reader = ByteReader(section.body)
         let request = RequestID(try reader.read())
@@ -117,8 +120,39 @@ extension NodeInstance {
             throw .invalid(what: "failure \(code)", offset: reader.offset - 1)
         }
         try reader.expectEnd()
-        proposalFailed(CoordinationServer.stream(of: request), failure, at: moment)
+        let stream = CoordinationServer.stream(of: request)
+        coordination?.ended.append((stream, node))
+        proposalFailed(stream, failure, at: moment)
     }
+
+    /// Lets nodes forget that they refused connections which are closed now.
+    ///
+    /// - Precondition: all commands of this turn have left, so none of them arrives later.
+    mutating func reportEndedProposals() {
+        while let (stream, node) = coordination?.ended.popLast() {
+            if node == plan.node {
+                coordination?.refused.remove(.init(node: node, stream: stream))
+            } else if peers.format(of: node) != .first {
+                var writer = ByteWriter(reserving: 8)
+                writer.write(CoordinationServer.request(of: stream).rawValue)
+                let section = PeerSection(
+                    kind: .proposalsEnded, group: GroupNumbers.coordination, body: writer.take())
+                peers.send(section, to: node, over: .bulk)
+            }
+        }
+    }
+
+    mutating func handleEndedProposals(
+        _ section: PeerSection, from node: NodeID
+    ) throws(DecodeFailure) {
+        var reader = ByteReader(section.body)
+        let stream = CoordinationServer.stream(of: RequestID(try reader.read()))
+        try reader.expectEnd()
+        coordination?.refused.remove(.init(node: node, stream: stream))
+    }
+
+    /// How many refused connections this node remembers. None once the cluster is quiet.
+    package var refusedProposersCount: Int { coordination?.refused.count ?? 0 }
 
     /// A command of a client here failed, or nobody knows what became of it.
     mutating func proposalFailed(

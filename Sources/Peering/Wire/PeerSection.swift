@@ -41,6 +41,8 @@ public struct PeerSection: Hashable, Sendable {
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index. Since format 2.
         case revocationsKnown = 19
+        /// The sender has closed a connection whose command failed. Since format 2.
+        case proposalsEnded = 20
     }
 
     public var kind: Kind

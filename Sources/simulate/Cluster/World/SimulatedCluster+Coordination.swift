@@ -41,6 +41,9 @@ extension SimulatedCluster {
         for node in nodes.indices {
             guard let instance = nodes[node].process.first else { continue }
             coordination.checkEnd(instance, on: node, into: &violations)
+            guard instance.refusedProposersCount > 0 else { continue }
+            violations.append(
+                Violation("RefusalsAreForgotten", "n\(node + 1) remembers closed connections"))
         }
     }
 }
