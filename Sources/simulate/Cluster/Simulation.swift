@@ -105,6 +105,10 @@ public struct Simulation: Sendable {
             enter(.healing)
         case .healing:
             guard isQuiet else { return checkTimeLimit(passed, "to complete all operations") }
+            // Before anybody writes again: a later message would make up for a missing push.
+            if let message = workload.unshownMessage {
+                return checkTimeLimit(passed, "to show \(message)")
+            }
             workload.sendOnceMore(&cluster)
             coordination.writeOnceMore(&cluster)
             enter(.writing)

@@ -24,6 +24,10 @@ public struct PushesAreWhole: Sendable {
     private(set) var isReset = false
     /// When the client heard of them. Without those of the chat list.
     private(set) var arrivals: [History.Arrival] = []
+    /// Chats of which the session has got an entry, a `gap` or a change of its membership.
+    private var pushedChats: Set<ChatID> = []
+    /// Entries that were the first push of their chat. The workload takes them.
+    var firstPushes: [History.FirstPush] = []
 
     public init(client: Int) { self.client = client }
 
@@ -69,11 +73,20 @@ public struct PushesAreWhole: Sendable {
             if let head = heads[entry.chat], entry.seq > head.next {
                 report("\(entry.chat):\(entry.seq) follows \(head) without a gap", &violations)
             }
+            if pushedChats.insert(entry.chat).inserted, let welcomedAt {
+                firstPushes.append(
+                    History.FirstPush(
+                        client: client, chat: entry.chat, seq: entry.seq, welcomedAt: welcomedAt))
+            }
             learn(entry.seq, of: entry.chat, at: now, isRecorded)
-        case .gap(_, let chat, let head): learn(head, of: chat, at: now, isRecorded)
+        case .gap(_, let chat, let head):
+            pushedChats.insert(chat)
+            learn(head, of: chat, at: now, isRecorded)
         case .change(_, .chat(let change)):
-            // Who comes again has missed what was said meanwhile, and fetches it.
-            if change.change != .read { heads[change.chat] = nil }
+            guard change.change != .read else { return }
+            // A member who is added again fetches what was said meanwhile.
+            heads[change.chat] = nil
+            pushedChats.insert(change.chat)
         case .change(_, let change): news.append(change)
         case .ok(_, .conversations(let page)):
             news += page.changes

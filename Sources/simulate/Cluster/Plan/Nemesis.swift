@@ -71,7 +71,8 @@ struct Nemesis: Sendable {
             cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
             cluster.nodes[node].killAfterDirectives = random.below(8)
         case .gracefulRestart: cluster.notify(node, .shutdownRequested)
-        case .stayAway: stayAway(node, &cluster)
+        case .stayAway: stayAway([node], &cluster)
+        case .loseQuorum: loseQuorum(&cluster)
         case .pause:
             cluster.pause(node)
             endLater(.paused(node: node), milliseconds: 300...4_000, &cluster)
@@ -190,13 +191,26 @@ struct Nemesis: Sendable {
         }
     }
 
-    /// Others take over the node's replicas meanwhile, if the plan lets them. One node is away at a
-    /// time.
-    private mutating func stayAway(_ node: Int, _ cluster: inout SimulatedCluster) {
+    /// Others take over the nodes' replicas meanwhile, if the plan lets them. Absences do not
+    /// overlap.
+    private mutating func stayAway(_ nodes: [Int], _ cluster: inout SimulatedCluster) {
         guard cluster.nodes.allSatisfy({ $0.awayUntil <= cluster.now && $0.isUp }) else { return }
         let seconds = random.within(10...25 as ClosedRange<Int64>)
-        cluster.nodes[node].awayUntil = cluster.now.advanced(by: seconds * Nanoseconds.second)
-        cluster.end(node, by: .kill)
+        for node in nodes {
+            cluster.nodes[node].awayUntil = cluster.now.advanced(by: seconds * Nanoseconds.second)
+            cluster.end(node, by: .kill)
+        }
+    }
+
+    private mutating func loseQuorum(_ cluster: inout SimulatedCluster) {
+        let groups = cluster.plans[0].groups
+        for group in random.shuffled(groups) where group.kind == .messages {
+            let victims = random.shuffled(group.voters).prefix(2)
+            let sparesOthers = groups.allSatisfy {
+                $0.kind == .messages || !victims.allSatisfy($0.voters.contains)
+            }
+            if sparesOthers { return stayAway(victims.map { Int($0.rawValue) - 1 }, &cluster) }
+        }
     }
 
     private mutating func someLeader(_ cluster: SimulatedCluster) -> Int? {

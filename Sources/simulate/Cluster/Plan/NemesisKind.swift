@@ -71,7 +71,10 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case logStall
     /// One node ends and starts again after 10 to 25 seconds.
     case stayAway
+    /// Two voters of a message group stay away like that, while the coordination and membership
+    /// groups keep their majorities. It needs at least five nodes.
+    case loseQuorum
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.
-    public static let ordinary = allCases.filter { $0 != .logStall && $0 != .stayAway }
+    public static let ordinary = allCases.filter { ![.logStall, .stayAway, .loseQuorum].contains($0) }
 }

@@ -180,8 +180,10 @@ import Settings
             case .rollbackIgnored: "restored_disks"
             case .requestNumbersStartOver: "earlier_lives"
             case .removalAnsweredBeforeShard, .outboxRecordDroppedOnLeaderChange,
-                .failedSyncIgnored, .welcomedBeforeAcknowledged, .missingGroupForgotten:
+                .failedSyncIgnored:
                 "everything"
+            case .welcomedBeforeAcknowledged, .ownChangesForgotten: "slow_streams"
+            case .missingGroupForgotten: "lost_quorum"
             case .ownRepeatCalledDuplicate: "leader_kills"
             case .entryBeforeGap: "tiny_limits"
             case .readServedWithoutBarrier, .installationGoesUntold: "coordination"
@@ -193,7 +195,7 @@ import Settings
             case .strayReplicasWait: "long_absences"
             case .fewCoordinationLearners: "thirty_nodes"
             case .clientsToldOwnTime: "one_wrong_clock"
-            case .revocationAnsweredAtOnce, .revocationsReadTooLate, .ownChangesForgotten: "people"
+            case .revocationAnsweredAtOnce, .revocationsReadTooLate: "people"
             }
         }
     }

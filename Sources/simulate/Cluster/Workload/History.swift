@@ -178,9 +178,25 @@ public struct History: Sendable {
         }
     }
 
+    /// An entry that was the first thing that a session was pushed of a chat.
+    public struct FirstPush: Sendable {
+        public let client: Int
+        public let chat: ChatID
+        public let seq: SequenceNumber
+        public let welcomedAt: WorldTime
+
+        public init(client: Int, chat: ChatID, seq: SequenceNumber, welcomedAt: WorldTime) {
+            self.client = client
+            self.chat = chat
+            self.seq = seq
+            self.welcomedAt = welcomedAt
+        }
+    }
+
     public var sends: [Send] = []
     public var changes: [Change] = []
     public var readings: [Reading] = []
+    public var firstPushes: [FirstPush] = []
     public var showings: [Showing] = []
     /// Whole chats, read page by page at the end of the run.
     public var finalReadings: [Reading] = []

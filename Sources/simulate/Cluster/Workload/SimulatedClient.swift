@@ -28,6 +28,8 @@ struct SimulatedClient: Sendable {
     var nextOperation = WorldTime.start
     /// Chats in which the client believes to be a member, with the last entry that it has seen.
     var chats = SortedMap<ChatID, SequenceNumber>()
+    /// The last entry of each chat that `session` has shown.
+    var shown = SortedMap<ChatID, SequenceNumber>()
     /// Unacknowledged sends over the live connection; only for lookups.
     var waitingSends: [ClientMessageID: Int] = [:]
     /// Whether the client starts no new operations.

@@ -6,7 +6,9 @@ extension Workload {
     mutating func changeOwnAffairs(_ client: Int, at now: WorldTime) {
         let others = users.indices.filter { $0 != client }.compactMap { users[$0] }
         switch clients[client].random.below(20) {
-        case 0..<2: clients[client].queuedRequests.append(.logOut)
+        case 0..<2:
+            // Some users stay logged in: a new session reads all data, and hides what was missed.
+            if client.isMultiple(of: 2) { clients[client].queuedRequests.append(.logOut) }
         case 2..<4:
             guard !clients[client].revokedTokens.isEmpty else { return }
             let token = clients[client].random.choice(of: clients[client].revokedTokens).token
@@ -21,7 +23,7 @@ extension Workload {
             clients[client].queuedRequests.append(
                 isBlocked ? .block(other, block: block) : .unblock(other, block: block))
         default:
-            let key = "k\(clients[client].random.below(4))"
+            let key = "k\(clients[client].random.below(32))"
             let number = clients[client].random.within(0...1_000 as ClosedRange<Int64>)
             clients[client].queuedRequests.append(.putValue(key: key, number))
         }

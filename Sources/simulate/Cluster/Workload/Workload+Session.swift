@@ -13,6 +13,7 @@ extension Workload {
             nodes: cluster.nodes.indices.map { Self.address(ofNode: $0) }, token: token)
         settings.device = clients[client].device
         clients[client].sessionToken = token
+        clients[client].shown = SortedMap()
         clients[client].mustReadValues = peoplePercent > 0
         settings.following = .fromBeginning
         settings.answerTimeout = .seconds(5)
@@ -78,6 +79,8 @@ extension Workload {
             event = .received(connection, bytes)
             clients[client].received?.receive(
                 bytes, at: cluster.now, isRecorded: writesOnceMore, into: &violations)
+            history.firstPushes += clients[client].received?.firstPushes ?? []
+            clients[client].received?.firstPushes = []
             if peoplePercent > 0 { takeNews(client) }
         case .closed, .failed:
             event = .closed(connection)
@@ -145,6 +148,7 @@ extension Workload {
         cluster.transcript.mix(entry.digest, entry.seq.rawValue)
         history.showings.append(
             History.Showing(client: client, user: user, entry: entry, at: cluster.now))
+        clients[client].shown[entry.chat] = entry.seq
         if entry.kind == .leave, entry.users.contains(user) {
             clients[client].chats[entry.chat] = nil
         } else {

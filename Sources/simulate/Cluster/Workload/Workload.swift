@@ -43,6 +43,20 @@ struct Workload: Sendable {
     /// Whether every live connection has shown all entries that it knows of.
     var hasCaughtUp: Bool { clients.allSatisfy { $0.session?.isCaughtUp ?? true } }
 
+    /// Names an accepted message that a member's device has not shown yet. It looks at direct
+    /// chats, whose members never change.
+    var unshownMessage: String? {
+        for direct in history.directs {
+            let sends = history.sends.lazy.filter { $0.chat == direct.chat }
+            guard let last = sends.compactMap(\.acceptedAt).max() else { continue }
+            for client in clients where client.user == direct.by || client.user == direct.with {
+                guard client.shown[direct.chat] ?? .zero < last else { continue }
+                return "\(direct.chat):\(last) to client\(client.index + 1)"
+            }
+        }
+        return nil
+    }
+
     /// Describes the clients that still wait, for the report of a run that does not complete.
     var unfinished: String {
         clients.filter { !$0.isIdle }.map { client in
