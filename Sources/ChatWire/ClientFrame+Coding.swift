@@ -30,6 +30,14 @@ extension ClientFrame {
         if operation.equals("sync") { return .sync(try SyncFrame(id: id, fields)) }
         if operation.equals("hello") { return .hello(try Hello(id: id, fields)) }
         if operation.equals("call") { return .call(try CallFrame(id: id, fields)) }
+        if operation.equals("watch") { return .watch(try WatchFrame(id: id, fields)) }
+        if operation.equals("typing") {
+            return .typing(chat: try fields.identifier("chat"), isOn: try fields.flag("on"))
+        }
+        if operation.equals("signal") {
+            let users: [UserID] = try fields.identifiers("to", maximum: Signal.recipientsMaximum)
+            return .signal(try Signal(fields), to: fields.optional("to") == nil ? nil : users)
+        }
         let name = operation.prefix(unicodeScalars: 32).text ?? ""
         return .unknown(operation: name, id: id)
     }
@@ -51,6 +59,13 @@ extension ClientFrame {
         case .sync(let sync): sync.write(into: &json)
         case .mark(let mark): mark.write(into: &json)
         case .call(let call): call.write(into: &json)
+        case .watch(let watch): watch.write(into: &json)
+        case .typing(let chat, let isOn):
+            json.member("op", "typing")
+            json.member("chat", chat)
+            json.member("on", isOn)
+        case .signal(let signal, let users):
+            signal.write(into: &json) { $0.members("to", ifAny: users) }
         case .ping(let push):
             json.member("op", "ping")
             json.member("push", ifAny: push)

@@ -8,6 +8,10 @@ public enum ClientFrame: Hashable, Sendable {
     case sync(SyncFrame)
     case mark(MarkFrame)
     case call(CallFrame)
+    case watch(WatchFrame)
+    case typing(chat: ChatID, isOn: Bool)
+    /// Without `to`, it goes to all members.
+    case signal(Signal, to: [UserID]?)
     /// Acknowledges the pushes up to `push`.
     case ping(push: UInt64?)
     /// Any other `op`. The answer is the error `unknown_op`.

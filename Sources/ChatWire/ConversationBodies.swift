@@ -78,9 +78,22 @@ public struct MarksRequest: Hashable, Sendable {
 
 /// The answer to `GET /v1/chats/{id}/receipts`: the positions of the other members.
 public struct ReceiptsAnswer: Hashable, Sendable {
-    public var receipts: [MemberPositions]
+    public struct Member: Hashable, Sendable {
+        public var user: UserID
+        public var delivered: SequenceNumber
+        /// Nil if this member or the caller has turned receipts off.
+        public var read: SequenceNumber?
 
-    public init(receipts: [MemberPositions]) { self.receipts = receipts }
+        public init(user: UserID, delivered: SequenceNumber, read: SequenceNumber?) {
+            self.user = user
+            self.delivered = delivered
+            self.read = read
+        }
+    }
+
+    public var receipts: [Member]
+
+    public init(receipts: [Member]) { self.receipts = receipts }
 }
 
 extension ConversationRequest: JSONBody {
@@ -205,7 +218,7 @@ extension ReceiptsAnswer: JSONBody {
             json.beginObject()
             json.member("user", receipt.user)
             json.member("delivered", receipt.delivered)
-            json.member("read", receipt.read)
+            json.member("read", ifAny: receipt.read)
             json.endObject()
         }
         json.endArray()
@@ -214,10 +227,10 @@ extension ReceiptsAnswer: JSONBody {
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
             receipts: try fields.list("receipts") { receipt throws(ErrorReport) in
-                MemberPositions(
+                Member(
                     user: try receipt.identifier("user"),
                     delivered: try receipt.sequence("delivered"),
-                    read: try receipt.sequence("read"))
+                    read: try receipt.optionalSequence("read"))
             })
     }
 }

@@ -29,6 +29,8 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     case notMember = "not_member"
     case alreadyFriends = "already_friends"
     case limitReached = "limit_reached"
+    /// The message that `follows` names is not in the chat yet.
+    case outOfOrder = "out_of_order"
     /// With `version`.
     case versionConflict = "version_conflict"
     /// With `time`.
@@ -59,7 +61,7 @@ public enum ErrorCode: String, CaseIterable, Sendable {
         case .notAllowed: 403
         case .notFound: 404
         case .nameTaken, .clientIDConflict, .alreadyMember, .notMember, .alreadyFriends,
-            .limitReached, .versionConflict, .clientIDEarly, .clientIDExpired:
+            .limitReached, .outOfOrder, .versionConflict, .clientIDEarly, .clientIDExpired:
             409
         case .tooLong, .tooLarge: 413
         case .wrongNode: 421
@@ -74,7 +76,7 @@ public enum ErrorCode: String, CaseIterable, Sendable {
         switch status {
         case 421: .elsewhere
         case 429, 500...: .same
-        default: .no
+        default: self == .outOfOrder ? .same : .no
         }
     }
 }

@@ -222,6 +222,10 @@ struct Fields {
         return flag
     }
 
+    func flag(_ name: StaticString) throws(ErrorReport) -> Bool {
+        try require(name, try optionalFlag(name))
+    }
+
     // MARK: - Nested
 
     func optionalFields(_ name: StaticString) throws(ErrorReport) -> Fields? {

@@ -20,6 +20,8 @@ public struct FriendsAnswer: Hashable, Sendable {
     public struct Friend: Hashable, Sendable {
         public var user: UserID
         public var relation: Relation
+        /// Only of friends.
+        public var state: Presence.State?
 
         public init(user: UserID, relation: Relation) {
             self.user = user
@@ -73,19 +75,18 @@ extension FriendsAnswer.Friend: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("user", user)
         json.member("relation", relation.rawValue)
+        json.member("state", ifAny: state?.rawValue)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(user: try fields.identifier("user"), relation: try fields.choice("relation"))
+        state = try fields.optionalChoice("state")
     }
 }
 
 extension BlocksAnswer: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
-        json.key("blocks")
-        json.beginArray()
-        for user in blocks { json.digits(user.rawValue) }
-        json.endArray()
+        json.members("blocks", ifAny: blocks)
     }
 
     init(from fields: Fields) throws(ErrorReport) {

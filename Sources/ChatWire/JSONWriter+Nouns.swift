@@ -31,7 +31,12 @@ extension JSONWriter {
 
     /// A list of ids; omitted if empty.
     mutating func members(_ key: StaticString, _ ids: [some Identifier]) {
-        if ids.isEmpty { return }
+        if !ids.isEmpty { members(key, ifAny: ids) }
+    }
+
+    /// A list of ids, also an empty one.
+    mutating func members(_ key: StaticString, ifAny ids: [some Identifier]?) {
+        guard let ids else { return }
         self.key(key)
         beginArray()
         for id in ids { digits(UInt64(id.rawValue)) }

@@ -12,6 +12,8 @@ public struct MessageDraft: Hashable, Sendable {
     public var mentions: [UserID] = []
     /// At most `attachmentsMaximum`, each of at most `attachmentBytesMaximum` bytes.
     public var attachments: [String] = []
+    /// The sender's previous message, which must be in the chat before this one.
+    public var follows: ClientMessageID?
 
     public static let mentionsMaximum = 100
     public static let attachmentsMaximum = 16
@@ -45,6 +47,7 @@ extension MessageDraft: JSONBody {
         json.member("reply_to", ifAny: replyTo)
         json.members("mentions", mentions)
         json.members("attachments", attachments)
+        if let follows { json.member("follows", follows) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -55,6 +58,8 @@ extension MessageDraft: JSONBody {
         mentions = try fields.identifiers("mentions", maximum: Self.mentionsMaximum)
         attachments = try fields.texts(
             "attachments", maximum: Self.attachmentsMaximum, bytes: Self.attachmentBytesMaximum)
+        follows = try fields.optionalClientID("follows")
+        guard follows != clientID else { throw .invalidField("follows", "must be another message") }
     }
 
     /// Counts scalars only if the number of bytes exceeds the limit.

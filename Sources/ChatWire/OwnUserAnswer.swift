@@ -8,6 +8,7 @@ public struct OwnUserAnswer: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: StatusNote?
+    public var sharesReads = true
 
     public init(user: UserID, name: String, displayName: String? = nil, email: String? = nil) {
         self.user = user
@@ -25,6 +26,7 @@ extension OwnUserAnswer: JSONBody {
         json.member("email", ifAny: email)
         json.member("about", ifAny: about)
         json.member("status", ifAny: status)
+        if !sharesReads { json.member("receipts", false) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -34,5 +36,6 @@ extension OwnUserAnswer: JSONBody {
             email: try fields.optionalText("email"))
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
+        sharesReads = try fields.optionalFlag("receipts") ?? true
     }
 }

@@ -44,6 +44,8 @@ public struct ProfileRequest: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: StatusNote?
+    /// Whether the user sends and gets `read` receipts.
+    public var sharesReads: Bool?
 
     public init() {}
 }
@@ -128,6 +130,7 @@ extension ProfileRequest: JSONBody {
         json.member("email", ifAny: email)
         json.member("about", ifAny: about)
         json.member("status", ifAny: status)
+        if let sharesReads { json.member("receipts", sharesReads) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -135,6 +138,7 @@ extension ProfileRequest: JSONBody {
         email = try fields.optionalText("email")
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
+        sharesReads = try fields.optionalFlag("receipts")
     }
 }
 

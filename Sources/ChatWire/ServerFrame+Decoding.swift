@@ -28,6 +28,19 @@ extension ServerFrame {
         }
         if operation.equals("welcome") { return .welcome(try Welcome(id: id, fields)) }
         if operation.equals("receipt") { return .receipt(try Receipt(fields)) }
+        if operation.equals("presence") {
+            return .presence(try fields.list("users", Presence.init(from:)))
+        }
+        if operation.equals("typing") {
+            return .typing(
+                chat: try fields.identifier("chat"), user: try fields.identifier("user"),
+                isOn: try fields.flag("on"))
+        }
+        if operation.equals("signal") {
+            return .signal(
+                try Signal(fields), from: try fields.identifier("from"),
+                device: try fields.identifier("device"))
+        }
         if operation.equals("goaway") { return .goaway(try Goaway(fields)) }
         let push = try fields.optionalNumber("push")
         if let push, let change = try UserChange(operation, fields) {

@@ -18,6 +18,13 @@ extension ServerFrame {
         }
     }
 
+    /// The text message, for a frame that several clients get.
+    public func encoded() -> Bytes {
+        var writer = ByteWriter(reserving: 128)
+        encode(into: &writer)
+        return writer.take()
+    }
+
     private func write(into json: inout JSONWriter) {
         switch self {
         case .welcome(let welcome): welcome.write(into: &json)
@@ -38,6 +45,19 @@ extension ServerFrame {
             json.member("head", head)
         case .change(let push, let change): change.write(push: push, into: &json)
         case .receipt(let receipt): receipt.write(into: &json)
+        case .presence(let users):
+            json.member("op", "presence")
+            json.members("users", users)
+        case .typing(let chat, let user, let isOn):
+            json.member("op", "typing")
+            json.member("chat", chat)
+            json.member("user", user)
+            json.member("on", isOn)
+        case .signal(let signal, let user, let device):
+            signal.write(into: &json) {
+                $0.member("from", user)
+                $0.member("device", device)
+            }
         case .goaway(let goaway): goaway.write(into: &json)
         case .pong(let time):
             json.member("op", "pong")

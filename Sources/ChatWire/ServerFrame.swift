@@ -12,6 +12,9 @@ public enum ServerFrame: Hashable, Sendable {
     case gap(push: UInt64, chat: ChatID, head: SequenceNumber)
     case change(push: UInt64, UserChange)
     case receipt(Receipt)
+    case presence([Presence])
+    case typing(chat: ChatID, user: UserID, isOn: Bool)
+    case signal(Signal, from: UserID, device: DeviceID)
     case goaway(Goaway)
     case pong(time: WallTime)
     /// An unknown `op`. Clients ignore it, but acknowledge its `push`.
@@ -32,7 +35,7 @@ public enum ServerFrame: Hashable, Sendable {
         switch self {
         case .entry(let push, _), .gap(let push, _, _), .change(let push, _): push
         case .unknown(_, let push): push
-        case .welcome, .ok, .error, .receipt, .goaway, .pong: nil
+        case .welcome, .ok, .error, .receipt, .presence, .typing, .signal, .goaway, .pong: nil
         }
     }
 }

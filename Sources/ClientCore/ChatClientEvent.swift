@@ -41,6 +41,8 @@ public enum ChatClientReport: Hashable, Sendable {
     case left(ChatID)
     case changed(ConversationChange)
     case receipt(Receipt)
+    /// Of the users named by `watch`.
+    case presence([Presence])
 }
 
 /// Why a connection ended.

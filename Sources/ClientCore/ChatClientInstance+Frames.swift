@@ -27,13 +27,14 @@ extension ChatClientInstance {
             if change.change == .removed { follower.forget(change.chat) }
             directives.append(.report(.changed(change)))
         case .receipt(let receipt): directives.append(.report(.receipt(receipt)))
+        case .presence(let users): directives.append(.report(.presence(users)))
         case .goaway(let goaway):
             let at = now.monotonic + .requested(milliseconds: goaway.afterMilliseconds)
             self.goaway = (at, goaway.url.flatMap(ServerAddress.init(url:)), goaway.reason)
         case .pong(let time):
             backoff.reset()
             correctClock(by: time, at: now)
-        case .ok, .change, .unknown: break
+        case .ok, .change, .typing, .signal, .unknown: break
         }
     }
 

@@ -144,6 +144,13 @@ public struct ChatClientInstance: Sendable {
         flush(into: &directives)
     }
 
+    /// Asks for the presence of these users, until the connection ends. Dropped without one.
+    public mutating func watch(_ users: [UserID], into directives: inout [ChatClientDirective]) {
+        guard isConnected else { return }
+        write(.watch(WatchFrame(id: .text("watch"), users: users)))
+        flush(into: &directives)
+    }
+
     // MARK: - Events
 
     public mutating func handle(

@@ -100,6 +100,11 @@ extension NodeInstance {
             chatRequests.add(mark, to: group(of: mark.chat), at: moment.monotonic)
             gateway.call { $0.answered(request, .message(.marked), at: moment, into: &$1) }
         case .command(let command, let chat):
+            guard tables.format >= .rules || command.isOfFirstFormat else {
+                return gateway.call {
+                    $0.answered(request, .failed(.notReady), at: moment, into: &$1)
+                }
+            }
             submit(
                 command.encoded(), to: group(of: chat), as: .command, .harmless,
                 for: .gateway(request, .messageReply), at: moment)
@@ -150,10 +155,18 @@ extension WorkRequest {
     }
 }
 
+extension MessageCommand {
+    fileprivate var isOfFirstFormat: Bool {
+        if case .post(let post) = self { post.follows == nil } else { true }
+    }
+}
+
 extension MembershipCommand {
     /// The command in a format that all nodes read; nil if they cannot read it.
     func command(in format: ClusterFormat) -> MembershipCommand? {
-        guard case .account(let command) = self, format < .rules else { return self }
+        guard format < .rules else { return self }
+        if case .seen = self { return nil }
+        guard case .account(let command) = self else { return self }
         guard case .logIn(let device, _) = command.change else { return nil }
         return .openDevice(user: command.user, device: device, label: "")
     }
@@ -164,7 +177,7 @@ extension MembershipCommand {
         case .createDirect, .delivered: .harmless
         case .createGroup(let creation): creation.key.isEmpty ? .harmful : .harmless
         // A late repeat of an addition would bring back a member who was removed since.
-        case .register, .openDevice, .setMember, .removeMember: .harmful
+        case .register, .openDevice, .setMember, .removeMember, .seen: .harmful
         case .account(let command):
             switch command.change {
             case .refresh, .describeDevice, .logOut, .delete: .harmless

@@ -11,6 +11,8 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case changed(change: UInt64, UserID, isHere: Bool)
     /// The receiver's changes up to this one are known.
     case acknowledged(change: UInt64)
+    /// A `typing` or `signal` frame for the sockets of these users on the receiver.
+    case frame(Bytes, to: [UserID])
 }
 
 extension ConnectedUsersMessage: ByteCodable {
@@ -28,6 +30,10 @@ extension ConnectedUsersMessage: ByteCodable {
         case .acknowledged(let change):
             writer.write(UInt8(2))
             writer.write(change)
+        case .frame(let text, let users):
+            writer.write(UInt8(3))
+            writer.writeCounted(text)
+            writer.write(list: users)
         }
     }
 
@@ -38,6 +44,7 @@ extension ConnectedUsersMessage: ByteCodable {
             self = .changed(
                 change: try reader.read(), try reader.read(), isHere: try reader.readBool())
         case 2: self = .acknowledged(change: try reader.read())
+        case 3: self = .frame(try reader.readCounted(), to: try reader.readList())
         case let tag: throw reader.unknown("message about connected users", tag: tag)
         }
     }

@@ -14,4 +14,11 @@ enum PendingOperation: Sendable {
     case updates(UserID, ReplicaGroupID)
     /// What may have changed for a user in the membership group.
     case accountUpdates(UserID, ReplicaGroupID)
+
+    // What may be lost.
+    /// Whose presence a session may see.
+    case watch(ConnectionID)
+    case signal(PendingSignal)
+    /// Who keeps `read` private in a batch of receipts.
+    case receipts
 }

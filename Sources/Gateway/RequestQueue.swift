@@ -105,14 +105,15 @@ extension ClientFrame {
     fileprivate var isQuery: Bool {
         switch self {
         case .get, .sync, .call: true
-        case .hello, .send, .mark, .ping, .unknown: false
+        case .hello, .send, .mark, .ping, .watch, .typing, .signal, .unknown: false
         }
     }
 
+    /// Whether the frame is in progress until a group has answered.
     fileprivate var isAnswered: Bool {
         switch self {
         case .send, .get, .sync, .call: true
-        case .hello, .mark, .ping, .unknown: false
+        case .hello, .mark, .ping, .watch, .typing, .signal, .unknown: false
         }
     }
 }

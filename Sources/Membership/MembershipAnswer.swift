@@ -21,6 +21,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     case data([OwnValue])
     case updates(UserUpdateList)
     case settings(ChatSettings)
+    case visible([LastSeen])
+    case privateReaders([UserID])
 }
 
 /// What the membership group knows of a user's chat list.
@@ -104,6 +106,7 @@ public struct Account: Hashable, Sendable {
     public var status: UserStatus?
     public var isDisabled = false
     public var isDeleted = false
+    public var sharesReads = true
 
     public init(
         user: UserID, name: String, displayName: String, email: String, hash: Bytes,
@@ -153,8 +156,7 @@ extension MembershipAnswer: ByteCodable {
             writer.write(list: members)
         case .outbox(let changes):
             writer.write(UInt8(3))
-            writer.write(UInt32(changes.count))
-            for change in changes { writer.writeStored(change) }
+            writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox):
             writer.write(UInt8(4))
             writer.write(users)
@@ -194,6 +196,12 @@ extension MembershipAnswer: ByteCodable {
         case .settings(let settings):
             writer.write(UInt8(14))
             writer.write(settings)
+        case .visible(let list):
+            writer.write(UInt8(15))
+            writer.write(list: list)
+        case .privateReaders(let users):
+            writer.write(UInt8(16))
+            writer.write(list: users)
         }
     }
 
@@ -228,6 +236,8 @@ extension MembershipAnswer: ByteCodable {
         case 12: self = .data(try reader.readList())
         case 13: self = .updates(try reader.read())
         case 14: self = .settings(try reader.read())
+        case 15: self = .visible(try reader.readList())
+        case 16: self = .privateReaders(try reader.readList())
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
     }
@@ -245,6 +255,7 @@ extension Account: ByteCodable {
         writer.write(optional: status)
         writer.write(isDisabled)
         writer.write(isDeleted)
+        writer.write(sharesReads)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -256,6 +267,7 @@ extension Account: ByteCodable {
         status = try reader.readOptional()
         isDisabled = try reader.readBool()
         isDeleted = try reader.readBool()
+        sharesReads = try reader.readBool()
     }
 }
 

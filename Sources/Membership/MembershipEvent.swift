@@ -2,7 +2,8 @@ public import Base
 
 /// What the leader of the membership group streams to other nodes.
 public enum MembershipEvent: Hashable, Sendable {
-    /// For the nodes on which the user has a socket.
+    /// For the nodes on which the user has a socket. A change between two users also goes to those
+    /// of the other one, who is not told but may no longer see the user's presence.
     case updated(UserID, UserUpdate)
     /// For every node.
     case revoked(Revocation)
@@ -22,6 +23,8 @@ extension MembershipMachine {
         of effect: MembershipEffect, where isHere: (UserID) -> Bool
     ) -> MembershipEvent? {
         switch effect {
+        case .updated(let user, .friend(let other, let change)) where isHere(other):
+            .updated(user, .friend(other, change))
         case .updated(let user, let update): isHere(user) ? .updated(user, update) : nil
         case .revoked(let revocation): .revoked(revocation)
         case .outbox, .listChanged: nil

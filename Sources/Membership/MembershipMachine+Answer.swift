@@ -73,6 +73,10 @@ extension MembershipMachine {
         case .settings(let user, let chat):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .settings(users[index].settings[chat] ?? ChatSettings())
+        case .visible(let wanted, let watcher): return .visible(visible(wanted, to: watcher))
+        case .privateReaders(let wanted):
+            return .privateReaders(
+                wanted.filter { user in index(of: user).map { !users[$0].sharesReads } ?? false })
         }
     }
 
@@ -137,6 +141,7 @@ extension MembershipMachine {
         account.status = state.status
         account.isDisabled = state.isDisabled
         account.isDeleted = state.isDeleted
+        account.sharesReads = state.sharesReads
         return .account(account)
     }
 

@@ -60,6 +60,7 @@ extension MembershipMachine {
         if let email = change.email { users[index].email = email }
         if let about = change.about { users[index].about = about }
         if let status = change.status { users[index].status = status.isEmpty ? nil : status }
+        if let sharesReads = change.sharesReads { users[index].sharesReads = sharesReads }
         return .recorded
     }
 
@@ -144,6 +145,7 @@ extension UserState {
         email = ""
         about = ""
         status = nil
+        lastSeenMinute = 0
         hash = Bytes()
         devices = DeviceList()
         friends = FriendList()

@@ -22,6 +22,10 @@ public enum MembershipQuery: Hashable, Sendable {
     case data(of: UserID, key: String?)
     case updates(of: UserID, since: LogIndex)
     case settings(of: UserID, ChatID)
+    /// Those of these users whose presence another one may see.
+    case visible([UserID], to: UserID)
+    /// Those of these users who neither send nor get `read` receipts.
+    case privateReaders(among: [UserID])
 }
 
 extension MembershipQuery: ByteCodable {
@@ -75,6 +79,13 @@ extension MembershipQuery: ByteCodable {
             writer.write(UInt8(14))
             writer.write(user)
             writer.write(chat)
+        case .visible(let users, let watcher):
+            writer.write(UInt8(15))
+            writer.write(list: users)
+            writer.write(watcher)
+        case .privateReaders(let users):
+            writer.write(UInt8(16))
+            writer.write(list: users)
         }
     }
 
@@ -100,6 +111,8 @@ extension MembershipQuery: ByteCodable {
                 })
         case 13: self = .updates(of: try reader.read(), since: try reader.read())
         case 14: self = .settings(of: try reader.read(), try reader.read())
+        case 15: self = .visible(try reader.readList(), to: try reader.read())
+        case 16: self = .privateReaders(among: try reader.readList())
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

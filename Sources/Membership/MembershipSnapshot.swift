@@ -2,7 +2,7 @@ internal import Base
 
 /// The state of the membership group at one log index, as references to its users and chats.
 struct MembershipSnapshot: MachineSnapshot {
-    /// As long as no `AccountCommand` was applied, the bytes are those of format 1.
+    /// As long as no command of format 2 was applied, the bytes are those of format 1.
     static let firstVersion: UInt8 = 1
     static let accountsVersion: UInt8 = 2
 

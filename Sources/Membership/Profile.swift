@@ -38,6 +38,7 @@ public struct ProfileChange: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: UserStatus?
+    public var sharesReads: Bool?
 
     public init(
         displayName: String? = nil, email: String? = nil, about: String? = nil,
@@ -105,6 +106,7 @@ extension ProfileChange: ByteCodable {
             writer.writeOptional(text) { $0.writeCounted($1) }
         }
         writer.write(optional: status)
+        writer.writeOptional(sharesReads) { $0.write($1) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -112,6 +114,9 @@ extension ProfileChange: ByteCodable {
         email = try Self.text(from: &reader)
         about = try Self.text(from: &reader)
         status = try reader.readOptional()
+        sharesReads = try reader.readOptional { (reader) throws(DecodeFailure) in
+            try reader.readBool()
+        }
     }
 
     private static func text(from reader: inout ByteReader) throws(DecodeFailure) -> String? {

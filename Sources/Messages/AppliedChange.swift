@@ -25,7 +25,11 @@ extension MessageMachine {
             return .appended(
                 chat: chat, entry: state.entries.entry(at: seq), readers: here,
                 removed: removedHere)
-        case .marked(let mark): return isHere(mark.user) ? .marked(mark) : nil
+        case .marked(let mark):
+            let audience = find(mark.chat)?.audience ?? []
+            let others = audience.filter { $0 != mark.user && isHere($0) }
+            guard !others.isEmpty else { return isHere(mark.user) ? .marked(mark) : nil }
+            return .marked(mark, others: others, membersCount: UInt16(audience.count))
         }
     }
 
@@ -46,10 +50,9 @@ extension MessageMachine {
             writer.write(count)
             for reader in readers where isHere(reader) { writer.write(reader) }
             writer.write(optional: removedHere)
-        case .marked(let mark):
-            guard isHere(mark.user) else { return false }
-            writer.write(DeliveryEvent.Tag.marked)
-            writer.write(mark)
+        case .marked:
+            guard let event = effect(of: change, where: isHere) else { return false }
+            writer.write(event)
         }
         return true
     }

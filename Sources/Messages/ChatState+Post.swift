@@ -27,6 +27,9 @@ extension ChatState {
         if let refusal = refusal(of: post.body, by: member, under: rules) {
             return .refused(refusal)
         }
+        if let previous = post.follows, isAwaited(previous, of: post.sender, at: position.time) {
+            return .refused(.previousMissing)
+        }
         // `seen` counts as read before the sender's own message is added above it.
         let seen = post.seen.flatMap {
             raise(member, delivered: nil, read: $0, at: position.index)
@@ -48,6 +51,12 @@ extension ChatState {
                 seq: head, ord: entries.ord, time: time, isDuplicate: false, recipients: []),
             by: post.sender,
             to: members.count <= Self.recipientsMembersMaximum ? readers : [])
+    }
+
+    /// Whether a message is not in the chat, and could still be added.
+    private func isAwaited(_ id: ClientMessageID, of sender: UserID, at now: WallTime) -> Bool {
+        if case .clientIDExpired? = DuplicateWindow.refusal(of: id, at: now) { return false }
+        return window.position(of: MessageKey(sender: sender, id: id), in: entries) == nil
     }
 
     /// After log time was set back, ids are accepted again that were forgotten before. The entries

@@ -3,6 +3,10 @@ internal import Base
 extension ChatState {
     static let pageEntriesMaximum = 200
     static let pageBytesMaximum = 512 << 10
+    static let audienceMaximum = 1_024
+
+    /// Who gets receipts, typing and signals to all: the members, unless there are too many.
+    var audience: [UserID] { readers.count <= Self.audienceMaximum ? readers : [] }
 
     /// The first entry that a member may read.
     func lowestReadable(by member: Int) -> SequenceNumber {

@@ -6,8 +6,9 @@ public enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
     /// can read nothing from this entry on.
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values.
-    case marked(Mark)
+    /// A user's positions moved forward to these values. `others` are the other members who get a
+    /// receipt, of `membersCount` in all.
+    case marked(Mark, others: [UserID] = [], membersCount: UInt16 = 0)
 }
 
 extension DeliveryEvent: ByteCodable {
@@ -24,9 +25,11 @@ extension DeliveryEvent: ByteCodable {
             writer.write(entry)
             writer.write(list: readers)
             writer.write(optional: removed)
-        case .marked(let mark):
+        case .marked(let mark, let others, let membersCount):
             writer.write(Tag.marked)
             writer.write(mark)
+            writer.write(list: others)
+            writer.write(membersCount)
         }
     }
 
@@ -36,7 +39,9 @@ extension DeliveryEvent: ByteCodable {
             self = .appended(
                 chat: try reader.read(), entry: try reader.read(), readers: try reader.readList(),
                 removed: try reader.readOptional())
-        case Tag.marked: self = .marked(try reader.read())
+        case Tag.marked:
+            self = .marked(
+                try reader.read(), others: try reader.readList(), membersCount: try reader.read())
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
     }
@@ -46,7 +51,7 @@ extension DeliveryEvent: ByteCodable {
         switch self {
         case .appended(_, let entry, let readers, _):
             entry.encodedBytesEstimate + readers.count * 8 + 32
-        case .marked: 64
+        case .marked(_, let others, _): 64 + others.count * 8
         }
     }
 }

@@ -14,6 +14,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case list(index: LogIndex, [ChatHead], isDone: Bool)
     /// In order of their chats. If it is not done, there are more above.
     case updates([ChatUpdate], isDone: Bool)
+    /// Ascending.
+    case recipients([UserID])
 }
 
 /// A chat as one user's chat list shows it.
@@ -109,6 +111,9 @@ extension MessageAnswer: ByteCodable {
             writer.write(UInt8(8))
             writer.write(list: updates)
             writer.write(isDone)
+        case .recipients(let users):
+            writer.write(UInt8(9))
+            writer.write(list: users)
         }
     }
 
@@ -128,6 +133,7 @@ extension MessageAnswer: ByteCodable {
             self = .list(
                 index: try reader.read(), try reader.readList(), isDone: try reader.readBool())
         case 8: self = .updates(try reader.readList(), isDone: try reader.readBool())
+        case 9: self = .recipients(try reader.readList())
         case let tag: throw reader.unknown("message answer", tag: tag)
         }
     }

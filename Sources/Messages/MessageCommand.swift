@@ -25,8 +25,9 @@ extension MessageCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .post(let post):
-            writer.write(UInt8(0))
+            writer.write(UInt8(post.follows == nil ? 0 : 3))
             writer.write(post)
+            if let follows = post.follows { writer.write(follows) }
         case .change(let change):
             writer.write(UInt8(1))
             writer.write(change)
@@ -41,6 +42,10 @@ extension MessageCommand: ByteCodable {
         case 0: self = .post(try reader.read())
         case 1: self = .change(try reader.read())
         case 2: self = .mark(try reader.readList())
+        case 3:
+            var post: Post = try reader.read()
+            post.follows = try ClientMessageID(from: &reader)
+            self = .post(post)
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

@@ -34,6 +34,11 @@ extension MessageMachine {
             return list(of: user, since: since, before: before, limit: limit)
         case .updates(let user, let since, let after):
             return updates(for: user, since: since, after: after)
+        case .recipients(let chat, let user, let users):
+            guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
+            guard state.members[member].mayWrite else { return .refused(.notAllowed) }
+            guard let users else { return .recipients(state.audience) }
+            return .recipients(Set(users).sorted().filter { state.memberIndex(of: $0) != nil })
         }
     }
 

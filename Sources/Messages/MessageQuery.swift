@@ -18,6 +18,8 @@ public enum MessageQuery: Hashable, Sendable {
     /// What a device of `user` has missed in this group after log index `since`: the chats above
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
+    /// The members who get a signal of `user`: those among these users, or all.
+    case recipients(chat: ChatID, user: UserID, among: [UserID]?)
 }
 
 extension MessageQuery {
@@ -25,7 +27,7 @@ extension MessageQuery {
     public var chat: ChatID? {
         switch self {
         case .page(let chat, _, _, _), .members(let chat, _), .positions(let chat, _),
-            .describe(let chat):
+            .describe(let chat), .recipients(let chat, _, _):
             chat
         case .heads, .counts, .list, .updates: nil
         }
@@ -78,6 +80,11 @@ extension MessageQuery: ByteCodable {
             writer.write(user)
             writer.write(since)
             writer.write(after)
+        case .recipients(let chat, let user, let users):
+            writer.write(UInt8(8))
+            writer.write(chat)
+            writer.write(user)
+            writer.writeOptional(users) { $0.write(list: $1) }
         }
     }
 
@@ -102,6 +109,12 @@ extension MessageQuery: ByteCodable {
         case 7:
             self = .updates(
                 user: try reader.read(), since: try reader.read(), after: try reader.read())
+        case 8:
+            self = .recipients(
+                chat: try reader.read(), user: try reader.read(),
+                among: try reader.readOptional { (reader) throws(DecodeFailure) in
+                    try reader.readList()
+                })
         case let tag: throw reader.unknown("message query", tag: tag)
         }
     }

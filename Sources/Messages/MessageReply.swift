@@ -47,6 +47,8 @@ public enum MessageRefusal: Hashable, Sendable {
     case undecodable
     /// The chat belongs to a partition of another group. Nothing is said about whether it exists.
     case notHere
+    /// The message that this one follows is not in the chat yet.
+    case previousMissing
 }
 
 extension MessageReply: ByteCodable {
@@ -137,6 +139,7 @@ extension MessageRefusal: ByteCodable {
             writer.write(expected)
         case .undecodable: writer.write(UInt8(8))
         case .notHere: writer.write(UInt8(9))
+        case .previousMissing: writer.write(UInt8(10))
         }
     }
 
@@ -152,6 +155,7 @@ extension MessageRefusal: ByteCodable {
         case 7: self = .outOfOrder(expected: try reader.read())
         case 8: self = .undecodable
         case 9: self = .notHere
+        case 10: self = .previousMissing
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

@@ -8,6 +8,9 @@ public struct Post: Hashable, Sendable {
     public var body: MessageBody
     /// The highest `seq` that the sending device has displayed. It moves `read` like a `Mark`.
     public var seen: SequenceNumber?
+    /// The sender's previous message, which must be in the chat before this one. Since format 2;
+    /// `MessageCommand` encodes it.
+    public var follows: ClientMessageID?
 
     public init(
         chat: ChatID, sender: UserID, clientID: ClientMessageID, body: MessageBody,

@@ -104,7 +104,7 @@ struct ErrorCodeTests {
 
     @Test("there are no others")
     func isClosed() {
-        #expect(ErrorCode.allCases.count == 26)
+        #expect(ErrorCode.allCases.count == 27)
     }
 
     @Test("a report is written with its retry advice, and read back")

@@ -61,7 +61,7 @@ struct ClientFrameTests {
                     CallFrame(
                         id: .number(1), method: "POST", target: "/v1/chats", body: ["a": [1]]))
             ),
-            (#"{"op":"watch","id":1}"#, .unknown(operation: "watch", id: .number(1))),
+            (#"{"op":"dance","id":1}"#, .unknown(operation: "dance", id: .number(1))),
         ]
     }()
 

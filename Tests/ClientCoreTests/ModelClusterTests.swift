@@ -42,7 +42,7 @@ private struct ModelCluster {
                     .conversations(ConversationPage(chats: heads, cursor: "c", isDone: true)))
             ]
         case .ping: return [.pong(time: WallTime(milliseconds: 1_000_000))]
-        case .hello, .mark, .call, .unknown: return []
+        case .hello, .mark, .call, .watch, .typing, .signal, .unknown: return []
         }
     }
 
@@ -149,7 +149,7 @@ struct ModelClusterTests {
                 #expect(cluster.stored[id] == receipt)
             case .entry(let entry): seen[entry.chat, default: []].append(entry)
             case .refused, .skipped, .left, .stopped: Issue.record("\(report)")
-            case .welcomed, .disconnected, .caughtUp, .changed, .receipt: continue
+            case .welcomed, .disconnected, .caughtUp, .changed, .receipt, .presence: continue
             }
         }
         #expect(acknowledged.sorted() == given.sorted())

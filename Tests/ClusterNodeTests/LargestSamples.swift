@@ -40,7 +40,12 @@ enum LargestSamples {
         .account(
             AccountCommand(
                 user, .setData(key: text(64), value: bytes(16 << 10), version: .max))),
+        .seen(seen),
     ]
+
+    private static let seen = [LastSeen](
+        repeating: LastSeen(user, at: WallTime(milliseconds: .max)), count: LastSeen.usersMaximum)
+    private static let recipients = [UserID](repeating: user, count: Signal.recipientsMaximum)
 
     private static let profile: Profile = {
         var profile = Profile(user: user, name: text(64))
@@ -61,6 +66,7 @@ enum LargestSamples {
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
         .updates(of: user, since: LogIndex(.max)), .settings(of: user, chat),
+        .visible(seen.map(\.user), to: user), .privateReaders(among: members.map(\.user)),
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
@@ -106,7 +112,8 @@ enum LargestSamples {
         .blocked([UserID](repeating: user, count: 1_000)),
         .profiles([Profile](repeating: profile, count: 100)),
         .data([OwnValue(key: text(64), version: .max, value: bytes(16 << 10))]),
-        .updates(updates), .settings(ChatSettings()),
+        .updates(updates), .settings(ChatSettings()), .visible(seen),
+        .privateReaders(members.map(\.user)),
     ]
 
     static let accountReplies: [MembershipReply] = [
@@ -139,11 +146,16 @@ enum LargestSamples {
         last: entry, membersVersion: .max)
     private static let place = ListPlace(time: WallTime(milliseconds: .max), chat: chat)
 
+    private static func post(after previous: ClientMessageID?) -> MessageCommand {
+        var post = Post(
+            chat: chat, sender: user, clientID: ClientMessageID(high: 0x7000, low: 1 << 63),
+            body: body, seen: seq)
+        post.follows = previous
+        return .post(post)
+    }
+
     static let messages: [MessageCommand] = [
-        .post(
-            Post(
-                chat: chat, sender: user, clientID: ClientMessageID(high: 0x7000, low: 1 << 63),
-                body: body, seen: seq)),
+        post(after: nil), post(after: entry.clientID),
         .change(change(.create(kind: .group, history: .all, title: title, members: members))),
         .mark(
             [Mark](
@@ -157,6 +169,7 @@ enum LargestSamples {
         .positions(chat: chat, user: user),
         .list(user: user, since: LogIndex(.max), before: place, limit: .max),
         .updates(user: user, since: LogIndex(.max), after: chat),
+        .recipients(chat: chat, user: user, among: recipients),
     ]
 
     static let messageAnswers: [MessageAnswer] = [
@@ -174,6 +187,7 @@ enum LargestSamples {
         .updates(
             [ChatUpdate](repeating: .changed(chat, head: seq, read: seq), count: 1_000),
             isDone: false),
+        .recipients(recipients),
     ]
 
     static let messageReplies: [MessageReply] = [
@@ -186,7 +200,9 @@ enum LargestSamples {
 
     static let events: [DeliveryEvent] = [
         .appended(chat: chat, entry: entry, readers: members.map(\.user), removed: user),
-        .marked(Mark(chat: chat, user: user, delivered: seq, read: seq)),
+        .marked(
+            Mark(chat: chat, user: user, delivered: seq, read: seq), others: recipients,
+            membersCount: .max),
     ]
 
     // MARK: The coordination tree
@@ -259,6 +275,7 @@ enum LargestSamples {
         // No process has more than a million descriptors.
         .everybody(change: .max, [UserID](repeating: user, count: 1 << 20)),
         .changed(change: .max, user, isHere: true), .acknowledged(change: .max),
+        .frame(bytes(Signal.dataBytesMaximum + 1_024), to: recipients),
     ]
 
     static let results: [RequestResult] = [

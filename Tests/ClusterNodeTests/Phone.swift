@@ -13,7 +13,7 @@ struct Phone {
     private(set) var closeCode: UInt16?
 
     /// Connects, says hello, and waits for the welcome.
-    init(_ person: Person, at node: Int, in cluster: inout Cluster) throws {
+    init(_ person: Person, at node: Int, in cluster: inout Cluster, app: ClientApp? = nil) throws {
         socket = cluster.connect(node)
         var headers = HTTPHeaders()
         let nonce = Bytes([UInt8](repeating: 7, count: 16))
@@ -28,7 +28,9 @@ struct Phone {
         response.append(cluster.sent.removeValue(forKey: socket.connection) ?? Bytes())
         guard try response.next()?.status == 101 else { throw ClientFailure.noUpgrade }
         decoder.append(response.takeRemainder())
-        say(.hello(Hello(id: .number(1), token: person.token)), in: &cluster)
+        var hello = Hello(id: .number(1), token: person.token)
+        hello.client = app
+        say(.hello(hello), in: &cluster)
         let connection = socket.connection
         _ = cluster.run { $0.sent[connection] != nil }
         try read(&cluster)

@@ -286,10 +286,11 @@ import Testing
         let positions = MemberPositions(
             user: UserID(9), delivered: SequenceNumber(8), read: SequenceNumber(3))
         rig.answer(.page(.positions([positions])))
+        rig.answer(.found(.privateReaders([])))
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 200)
         #expect(response.body == #"{"receipts":[{"user":"9","delivered":8,"read":3}]}"#)
-        #expect(try ReceiptsAnswer(decoding: response.body).receipts == [positions])
+        #expect(try ReceiptsAnswer(decoding: response.body).encoded() == response.body)
         try rig.request(.get, "/v1/chats/4/receipts", token: token, on: client)
         rig.answer(.page(.refused(.notFound)))
         #expect(try rig.response(on: client)?.status == 404)

@@ -19,6 +19,26 @@ struct FriendTests {
         }
     }
 
+    @Test("friends see when a user was there last, also after a snapshot")
+    func lastSeen() throws {
+        var registry = try Registry(users: 3)
+        _ = try registry.change(1, .requestFriend(UserID(2)))
+        _ = try registry.change(1, .requestFriend(UserID(3)))
+        _ = try registry.change(2, .acceptFriend(UserID(1)))
+        var change = ProfileChange()
+        change.sharesReads = false
+        _ = try registry.change(3, .editProfile(change))
+        let seen = (1...1_001).map { LastSeen(UserID($0), at: WallTime(milliseconds: 179_999)) }
+        #expect(try registry.apply(.seen(seen)) == .refused(.limitReached))
+        #expect(try registry.apply(.seen(seen.dropLast())) == .recorded)
+        let restored = try MembershipMachine(
+            group: registry.machine.group, restoring: registry.machine.snapshot.encode())
+        let users = seen.map(\.user)
+        #expect(restored.answer(.visible(users, to: UserID(1))) == .visible([seen[1]]))
+        #expect(restored.answer(.privateReaders(among: users)) == .privateReaders([UserID(3)]))
+        #expect(seen[1].time == WallTime(milliseconds: 120_000))
+    }
+
     @Test("a request is accepted, and both are told")
     func accept() throws {
         var registry = try Registry(users: 2)

@@ -11,7 +11,24 @@ struct PositionTests {
             Mark(
                 chat: TestGroup.chat, user: UserID(user),
                 delivered: delivered.map { SequenceNumber($0) },
-                read: read.map { SequenceNumber($0) }))
+                read: read.map { SequenceNumber($0) }), others: [UserID(1)], membersCount: 2)
+    }
+
+    @Test("reach up to 1,024 members, like signals to all", arguments: [1_024, 1_025])
+    func audience(count: Int) throws {
+        let users = Array(1...UInt64(count))
+        var group = try TestGroup(users: users)
+        _ = try group.post(by: 2)
+        try group.mark(user: 1, delivered: 2)
+        let all = count == 1_024 ? users.map { UserID($0) } : []
+        let mark = Mark(chat: TestGroup.chat, user: UserID(1), delivered: SequenceNumber(2))
+        let others = Array(all.dropFirst())
+        #expect(group.effects == [.marked(mark, others: others, membersCount: UInt16(all.count))])
+        let some = [UserID(3), UserID(2_000), UserID(3)]
+        for (among, found) in [(nil, all), (some, [UserID(3)])] {
+            let query = MessageQuery.recipients(chat: mark.chat, user: mark.user, among: among)
+            #expect(try group.ask(query) == .recipients(found))
+        }
     }
 
     @Test("only move forward, and are reported only when they do")

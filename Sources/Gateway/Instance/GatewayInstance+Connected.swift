@@ -19,6 +19,7 @@ extension GatewayInstance {
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
+        recent.add(ofLostNode: connected.users(on: peer), at: self.now)
         connected.lost(peer)
         continueKnown()
         end(&directives)
@@ -32,10 +33,13 @@ extension GatewayInstance {
         switch message {
         case .everybody(let change, let users):
             connected.replace(users, on: peer)
+            for user in users { notePresence(of: user, isConnected: true) }
             tell(peer, .acknowledged(change: change))
         case .changed(let change, let user, let isHere):
             connected.set(user, on: peer, isHere: isHere)
+            notePresence(of: user, isConnected: isHere)
             tell(peer, .acknowledged(change: change))
+        case .frame(let text, let users): sendIfPossible(text, to: users)
         case .acknowledged(let change):
             connected.acknowledge(change, by: peer)
             continueKnown()
@@ -62,12 +66,14 @@ extension GatewayInstance {
     }
 
     mutating func removeSession(_ connection: ConnectionID) {
+        watches.remove(connection)
         if let user = sessions.remove(connection) { _ = announce(user, isHere: false) }
     }
 
     /// Returns the number of the change.
     private mutating func announce(_ user: UserID, isHere: Bool) -> UInt64 {
         let change = connected.changeOwn(user, on: node, isHere: isHere)
+        notePresence(of: user, isConnected: isHere)
         for peer in connected.linkedNodes {
             tell(peer, .changed(change: change, user, isHere: isHere))
         }

@@ -16,7 +16,8 @@ extension GatewayInstance {
             }
             push(entry, of: chat, to: readers)
             if let removed { push(.removed(from: chat), to: removed) }
-        case .marked(let mark):
+        case .marked(let mark, let others, let membersCount):
+            receipts.add(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
             guard let read = mark.read else { return }
             if !missed.isEmpty { missed.noteMark(of: mark.user, in: mark.chat, of: delivery.group) }
             push(.read(mark.chat, through: read), to: mark.user)

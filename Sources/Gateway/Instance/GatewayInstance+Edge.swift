@@ -150,6 +150,8 @@ extension GatewayInstance {
         }
         sendDueGoaways()
         askForMissed()
+        continuePresence()
+        continueReceipts()
     }
 
     private mutating func handleDeadline(of connection: ConnectionID) {

@@ -70,6 +70,8 @@ extension GatewayInstance {
                     missed.finish(query.user, of: query.group)
                     continue
                 }
+                // A block by somebody else is not among the user's own changes.
+                checkWatches(of: query.user)
                 ask(
                     .lookUp(.updates(of: query.user, since: query.since)),
                     .accountUpdates(query.user, query.group))
@@ -115,6 +117,10 @@ extension GatewayInstance {
         begin(at: now, &directives)
         if let accounts = groups.accounts, !missed.isEmpty {
             missed.noteUpdate(update.subject, of: user, in: accounts)
+        }
+        if case .friend(let other, _) = update {
+            checkWatches(of: user, for: other)
+            checkWatches(of: other, for: user)
         }
         // The message group tells of the end of a membership, in its place among the entries.
         if case .left = update {} else { push(.change(UserChange(update)), to: user) }

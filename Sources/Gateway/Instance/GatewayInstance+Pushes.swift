@@ -37,9 +37,19 @@ extension GatewayInstance {
         if sessions[connection]?.hasWaiting == true { wakeSoon(connection) }
     }
 
+    /// Sends a frame that may be lost. Sessions whose sockets do not keep up miss it.
+    mutating func sendIfPossible(_ text: Bytes, to users: [UserID], except: ConnectionID? = nil) {
+        for user in users {
+            for connection in sessions.connections(of: user)
+            where connection != except && canSendNow(connection) {
+                sendText(text, to: connection)
+            }
+        }
+    }
+
     /// Whether the socket has less than half of what may wait for a session. The other half stays
     /// in the session, where it can collapse.
-    private func canSendNow(_ connection: ConnectionID) -> Bool {
+    func canSendNow(_ connection: ConnectionID) -> Bool {
         connections[connection]?.isOpen == true
             && unsent(connection) < settings.sessionQueueBytesMaximum / 2
     }

@@ -23,7 +23,7 @@ struct ListFriends: Operation {
             FriendsAnswer.Friend(user: user, relation: FriendsAnswer.Relation(relation))
         }
         let list = FriendsAnswer(friends: friends, people: profiles.map(UserProfile.init))
-        return .end(.body(status: 200, list.encoded()))
+        return .showFriends(list)
     }
 }
 

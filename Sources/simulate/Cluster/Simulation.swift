@@ -106,8 +106,8 @@ public struct Simulation: Sendable {
         case .healing:
             guard isQuiet else { return checkTimeLimit(passed, "to complete all operations") }
             // Before anybody writes again: a later message would make up for a missing push.
-            if let message = workload.unshownMessage {
-                return checkTimeLimit(passed, "to show \(message)")
+            if let missing = workload.unshownMessage ?? workload.wrongPresence {
+                return checkTimeLimit(passed, "to show \(missing)")
             }
             workload.sendOnceMore(&cluster)
             coordination.writeOnceMore(&cluster)

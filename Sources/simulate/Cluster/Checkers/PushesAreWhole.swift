@@ -7,6 +7,7 @@ import HTTPWire
 /// - Pushes are numbered without gaps.
 /// - An entry follows the last one that the client knows of, by pushes or its chat list, or a `gap`
 ///   came first.
+/// - The positions in receipts never fall.
 public struct PushesAreWhole: Sendable {
     private let client: Int
     private var upgrade: HTTPResponseDecoder? = HTTPResponseDecoder()
@@ -28,6 +29,10 @@ public struct PushesAreWhole: Sendable {
     private var pushedChats: Set<ChatID> = []
     /// Entries that were the first push of their chat. The workload takes them.
     var firstPushes: [History.FirstPush] = []
+    /// The highest positions in receipts. Only used for look-ups.
+    private var receipts: [ChatID: [UserID: Receipt]] = [:]
+    /// The presence of the users that the session watches.
+    private(set) var presence = SortedMap<UserID, Presence.State>()
 
     public init(client: Int) { self.client = client }
 
@@ -93,8 +98,22 @@ public struct PushesAreWhole: Sendable {
             hasNewList = hasNewList || page.isDone
             isReset = isReset || page.isReset
             for row in page.chats { learn(row.head, of: row.chat, at: now, false) }
-        case .ok, .error, .receipt, .goaway, .pong, .unknown: return
+        case .receipt(let receipt): check(receipt, &violations)
+        case .presence(let users): for one in users { presence[one.user] = one.state }
+        case .ok, .error, .typing, .signal, .goaway, .pong, .unknown: return
         }
+    }
+
+    private mutating func check(_ receipt: Receipt, _ violations: inout [Violation]) {
+        var known = receipts[receipt.chat]?[receipt.user] ?? receipt
+        for position in [\Receipt.delivered, \.read] {
+            guard let seq = receipt[keyPath: position] else { continue }
+            if seq < known[keyPath: position] ?? .zero {
+                report("\(receipt) follows \(known)", &violations)
+            }
+            known[keyPath: position] = seq
+        }
+        receipts[receipt.chat, default: [:]][receipt.user] = known
     }
 
     private mutating func learn(

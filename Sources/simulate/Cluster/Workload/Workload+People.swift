@@ -64,6 +64,21 @@ extension Workload {
                 "client\(client + 1) wrote at \(invoked) with a token revoked at \(revoked.at)"))
     }
 
+    /// Names a user whose presence a partner in a direct chat does not see as it is. After the
+    /// faults all are connected, so they appear online unless they have blocked the watcher.
+    var wrongPresence: String? {
+        guard peoplePercent > 0 else { return nil }
+        for (watcher, user) in history.directs.flatMap({ [($0.by, $0.with), ($0.with, $0.by)] }) {
+            let blocks = history.blocks.filter { $0.by == user && $0.user == watcher }
+            guard !blocks.contains(where: \.isUncertain), let client = users.firstIndex(of: watcher)
+            else { continue }
+            let isOnline = clients[client].received?.presence[user] == .online
+            guard isOnline == (blocks.last?.isBlocked ?? false) else { continue }
+            return "\(user) \(isOnline ? "offline" : "online") to client\(client + 1)"
+        }
+        return nil
+    }
+
     // MARK: Own data
 
     mutating func takeNews(_ client: Int) {

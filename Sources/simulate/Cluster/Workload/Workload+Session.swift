@@ -66,6 +66,14 @@ extension Workload {
         perform(directives, client, &cluster)
     }
 
+    private mutating func watchEverybody(_ client: Int, _ cluster: inout SimulatedCluster) {
+        guard peoplePercent > 0 else { return }
+        var directives: [ChatClientDirective] = []
+        let everybody = clients.indices.map { UserID(UInt64($0) + 1) }
+        clients[client].session?.watch(everybody, into: &directives)
+        perform(directives, client, &cluster)
+    }
+
     mutating func deliverToSession(
         _ delivery: Delivery, _ client: Int, _ cluster: inout SimulatedCluster
     ) {
@@ -137,7 +145,8 @@ extension Workload {
         case .stopped:
             clients[client].queuedRequests.insert(.openSession, at: 0)
             wake(client, at: cluster.now, &cluster)
-        case .welcomed, .disconnected, .skipped, .caughtUp, .changed, .receipt: return
+        case .welcomed: watchEverybody(client, &cluster)
+        case .disconnected, .skipped, .caughtUp, .changed, .receipt, .presence: return
         }
     }
 
@@ -149,6 +158,8 @@ extension Workload {
         history.showings.append(
             History.Showing(client: client, user: user, entry: entry, at: cluster.now))
         clients[client].shown[entry.chat] = entry.seq
+        // A new direct chat lets its members see each other.
+        if entry.seq.rawValue == 1 { watchEverybody(client, &cluster) }
         if entry.kind == .leave, entry.users.contains(user) {
             clients[client].chats[entry.chat] = nil
         } else {

@@ -1,0 +1,137 @@
+import Base
+import ChatWire
+
+/// Whose presence the sessions of this node watch, and what each has still to be told.
+///
+///     watch ──▶ unchecked ──due──▶ asked ──answer──▶ checked ──changes, due──▶ a frame
+///                   ▲                │no answer         │a friendship or a block changes
+///                   └────────────────┴──────────────────┘
+///
+/// A session is told nothing until the membership group has said whom its user may see.
+struct PresenceWatches: Sendable {
+    enum Step: Sendable {
+        /// Ask which of these users the session may see, and report to `checked`.
+        case check([UserID])
+        case tell([Presence])
+    }
+
+    private struct Watch: Sendable {
+        /// Ascending.
+        var wanted: [UserID] = []
+        var visible: [UserID] = []
+        var needsCheck = true
+        var isAsked = false
+        /// What the client was told; nil before the first frame.
+        var shown: SortedMap<UserID, Presence.State>?
+        var changes: SortedMap<UserID, Presence> = SortedMap()
+        var restsUntil: Instant
+    }
+
+    /// Between two frames of a session, and between attempts.
+    private static let interval: Duration = .seconds(1)
+
+    /// Both are only used for look-ups.
+    private var watches = HashTable<ConnectionID, Watch>()
+    private var watchers = HashTable<UserID, [ConnectionID]>()
+    private var deadlines = DeadlineQueue<ConnectionID>()
+
+    var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
+
+    mutating func replace(_ users: [UserID], of connection: ConnectionID, at now: Instant) {
+        setVisible([], of: connection)
+        var watch = Watch(restsUntil: watches[connection]?.restsUntil ?? now)
+        watch.wanted = Set(users).sorted()
+        watch.isAsked = watches[connection]?.isAsked ?? false
+        watches[connection] = watch
+        schedule(connection)
+    }
+
+    mutating func remove(_ connection: ConnectionID) {
+        setVisible([], of: connection)
+        if watches.removeValue(forKey: connection) != nil { _ = deadlines.cancel(connection) }
+    }
+
+    // MARK: Who may see whom
+
+    /// The session's right to see `user`, or anybody, may have changed.
+    mutating func checkAgain(_ connection: ConnectionID, for user: UserID? = nil) {
+        guard let wanted = watches[connection]?.wanted, user.map(wanted.contains) ?? true else {
+            return
+        }
+        watches.update(connection) { $0.needsCheck = true }
+        schedule(connection)
+    }
+
+    /// - Parameter visible: nil if the membership group did not answer.
+    mutating func checked(_ connection: ConnectionID, visible: [Presence]?, at now: Instant) {
+        guard var watch = watches[connection] else { return }
+        defer { schedule(connection) }
+        watch.isAsked = false
+        guard let visible, !watch.needsCheck else {
+            watch.needsCheck = true
+            watch.restsUntil = now + Self.interval
+            watches[connection] = watch
+            return
+        }
+        watch.changes = SortedMap()
+        // Otherwise somebody who can no longer be seen would appear online for ever.
+        for user in watch.shown?.keys ?? [] { watch.changes[user] = Presence(user, .offline) }
+        for presence in visible { watch.changes[presence.user] = presence }
+        watches[connection] = watch
+        setVisible(visible.map(\.user), of: connection)
+    }
+
+    private mutating func setVisible(_ users: [UserID], of connection: ConnectionID) {
+        for user in watches[connection]?.visible ?? [] {
+            watchers.update(user) { $0.removeAll { $0 == connection } }
+            if watchers[user]?.isEmpty == true { watchers[user] = nil }
+        }
+        for user in users { watchers[user, default: []].append(connection) }
+        watches.update(connection) { $0.visible = users }
+    }
+
+    // MARK: Changes
+
+    mutating func changed(_ presence: Presence) {
+        for connection in watchers[presence.user] ?? [] {
+            watches.update(connection) { $0.changes[presence.user] = presence }
+            schedule(connection)
+        }
+    }
+
+    private mutating func schedule(_ connection: ConnectionID) {
+        guard !deadlines.contains(connection), let due = watches[connection]?.restsUntil else {
+            return
+        }
+        deadlines.set(connection, atNanoseconds: due.nanoseconds)
+    }
+
+    mutating func popDue(at now: Instant) -> ConnectionID? {
+        deadlines.popDue(atNanoseconds: now.nanoseconds)
+    }
+
+    /// The session's socket takes nothing now. Its changes wait.
+    mutating func postpone(_ connection: ConnectionID, at now: Instant) {
+        watches.update(connection) { $0.restsUntil = now + Self.interval }
+        schedule(connection)
+    }
+
+    /// What to do for a session that is due.
+    mutating func step(of connection: ConnectionID, at now: Instant) -> Step? {
+        watches.update(connection) { watch -> Step? in
+            guard !watch.isAsked else { return nil }
+            if watch.needsCheck {
+                (watch.needsCheck, watch.isAsked) = (false, true)
+                return .check(watch.wanted)
+            }
+            var shown = watch.shown ?? SortedMap()
+            let news = watch.changes.values.filter { shown[$0.user] != $0.state }
+            watch.changes = SortedMap()
+            guard !news.isEmpty || watch.shown == nil else { return nil }
+            for presence in news { shown[presence.user] = presence.state }
+            watch.shown = shown
+            watch.restsUntil = now + Self.interval
+            return .tell(news)
+        } ?? nil
+    }
+}

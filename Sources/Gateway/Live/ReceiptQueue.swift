@@ -1,0 +1,75 @@
+import Base
+import ChatWire
+import Messages
+
+/// Receipts for the sessions of this node. Those of one member of a chat are merged while they
+/// wait.
+///
+/// They leave in batches, one batch at a time, so a later position never overtakes an earlier one.
+struct ReceiptQueue: Sendable {
+    struct Waiting: Sendable {
+        var receipt: Receipt
+        var recipients: [UserID]
+    }
+
+    private struct Reader: Hashable, Sendable {
+        let chat: ChatID
+        let user: UserID
+    }
+
+    private static let smallChatMembersMaximum = 256
+    private static let smallChatDelay: Duration = .milliseconds(50)
+    private static let largeChatDelay: Duration = .seconds(1)
+    /// A batch ends with the receipt that reaches this number of recipients.
+    private static let batchRecipientsMaximum = 1_024
+    /// Beyond this number of waiting recipients, receipts are dropped.
+    private static let recipientsMaximum = 1 << 18
+
+    /// Only used for look-ups.
+    private var waiting: [Reader: Waiting] = [:]
+    private var recipientsCount = 0
+    private var deadlines = DeadlineQueue<Reader>()
+    private var batch: [Waiting] = []
+
+    var nextDeadline: Instant? {
+        batch.isEmpty ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
+    }
+
+    mutating func add(_ mark: Mark, for recipients: [UserID], membersCount: Int, at now: Instant) {
+        let reader = Reader(chat: mark.chat, user: mark.user)
+        let earlier = waiting[reader]
+        let count = recipientsCount + recipients.count - (earlier?.recipients.count ?? 0)
+        guard !recipients.isEmpty, count <= Self.recipientsMaximum else { return }
+        recipientsCount = count
+        let receipt = Receipt(
+            chat: mark.chat, user: mark.user,
+            delivered: mark.delivered ?? earlier?.receipt.delivered,
+            read: mark.read ?? earlier?.receipt.read)
+        waiting[reader] = Waiting(receipt: receipt, recipients: recipients)
+        guard earlier == nil else { return }
+        let isSmall = membersCount <= Self.smallChatMembersMaximum
+        let delay = (isSmall ? Self.smallChatDelay : Self.largeChatDelay).nanoseconds
+        // At a multiple of the delay, so that receipts share a batch.
+        deadlines.set(reader, atNanoseconds: (now.nanoseconds / delay + 1) * delay)
+    }
+
+    /// Begins a batch if one is due, and returns all users in it, ascending.
+    mutating func beginBatch(at now: Instant) -> [UserID]? {
+        guard let due = nextDeadline, due <= now else { return nil }
+        var count = 0
+        while count < Self.batchRecipientsMaximum,
+            let reader = deadlines.popDue(atNanoseconds: now.nanoseconds),
+            let next = waiting.removeValue(forKey: reader)
+        {
+            batch.append(next)
+            count += next.recipients.count
+        }
+        recipientsCount -= count
+        return Set(batch.flatMap { $0.recipients + [$0.receipt.user] }).sorted()
+    }
+
+    mutating func endBatch() -> [Waiting] {
+        defer { batch = [] }
+        return batch
+    }
+}

@@ -1,0 +1,166 @@
+import Base
+import ChatWire
+import ClusterNode
+import HTTPWire
+import Settings
+import Testing
+
+/// Anna and Ben have a direct chat; Cleo has none. Each has a phone on another node.
+@Suite("Presence, receipts and signals on a cluster")
+final class LiveTests {
+    private var cluster: Cluster
+    private let anna: Person
+    private let ben: Person
+    private let cleo: Person
+    private let chat: ChatID
+    private var phones: [Phone] = []
+
+    init() throws {
+        var cluster = try Cluster(3, shards: 1) { $0.gateway.goawayPerSecondMaximum = 0 }
+        anna = try cluster.register("anna")
+        ben = try cluster.register("ben")
+        cleo = try cluster.register("cleo")
+        chat = try cluster.createDirect(anna, ben, at: 0)
+        for number in 1...3 {
+            _ = try cluster.post(UInt64(number), "hi", to: chat, by: anna, at: 0)
+        }
+        for (node, person) in [anna, ben, cleo].enumerated() {
+            phones.append(try Phone(person, at: node, in: &cluster))
+        }
+        self.cluster = cluster
+    }
+
+    /// The frames without a number that a phone gets, except `ok`.
+    private func news(_ phone: Int, after time: Duration = .seconds(2)) throws -> [ServerFrame] {
+        cluster.pass(time)
+        let count = phones[phone].frames.count
+        try phones[phone].read(&cluster)
+        return phones[phone].frames[count...].filter {
+            if case .ok = $0 { false } else { $0.push == nil }
+        }
+    }
+
+    private func call(_ method: String, _ path: String, _ body: Bytes = "", by person: Person)
+        throws
+    {
+        let response = try cluster.call(APIRoute(method, Bytes(path)), body, by: person, at: 2)
+        try #require(response.status == 204)
+    }
+
+    /// Anna watches both others.
+    private func watch() throws -> [ServerFrame] {
+        let frame = WatchFrame(id: .number(2), users: [ben.user, cleo.user, UserID(99)])
+        phones[0].say(.watch(frame), in: &cluster)
+        return try news(0)
+    }
+
+    private var benLeavesNow: [ServerFrame] {
+        let minute = WallTime(milliseconds: cluster.moment(0).wall.milliseconds / 60_000 * 60_000)
+        return [.presence([Presence(ben.user, .offline, lastSeen: minute)])]
+    }
+
+    @Test("a user is offline 10 s after the last socket, and a reconnect is no event")
+    func settling() throws {
+        #expect(try watch() == [.presence([Presence(ben.user, .online)])])
+        cluster.tell(1, .clientClosed(phones[1].socket.connection))
+        cluster.pass(.seconds(9))
+        phones[1] = try Phone(ben, at: 2, in: &cluster)
+        #expect(try news(0, after: .seconds(3)).isEmpty)
+        let offline = benLeavesNow
+        cluster.tell(2, .clientClosed(phones[1].socket.connection))
+        #expect(try news(0, after: .seconds(9)).isEmpty)
+        #expect(try news(0, after: .seconds(3)) == offline)
+        #expect(try watch() == offline)
+        phones[1] = try Phone(ben, at: 0, in: &cluster)
+        #expect(try news(0) == [.presence([Presence(ben.user, .online)])])
+    }
+
+    @Test("users of a dead node have time to come back", arguments: [true, false])
+    func deadNode(comesBack: Bool) throws {
+        _ = try watch()
+        let offline = benLeavesNow
+        cluster.kill(1)
+        #expect(try news(0, after: .seconds(30)).isEmpty)
+        if comesBack { phones[1] = try Phone(ben, at: 2, in: &cluster) }
+        #expect(try news(0, after: .seconds(8)) == (comesBack ? [] : offline))
+        if !comesBack { #expect(try watch() == offline) }
+    }
+
+    @Test("friendships and blocks decide whom a user sees")
+    func access() throws {
+        _ = try watch()
+        func states() throws -> [Presence.State?] {
+            try cluster.get(APIRoute("GET", "/v1/friends"), by: anna, at: 1, as: FriendsAnswer.self)
+                .friends.map(\.state)
+        }
+        try call("POST", "/v1/friends", FriendRequest(user: cleo.user).encoded(), by: anna)
+        #expect(try news(0).isEmpty && states() == [nil])
+        try call("POST", "/v1/friends/\(anna.user.digits)/accept", by: cleo)
+        #expect(try news(0) == [.presence([Presence(cleo.user, .online)])])
+        #expect(try states() == [.online])
+        let pushes = phones[0].frames.compactMap(\.push)
+        try call("PUT", "/v1/blocks/\(anna.user.digits)", by: ben)
+        #expect(try news(0) == [.presence([Presence(ben.user, .offline)])])
+        #expect(phones[0].frames.compactMap(\.push) == pushes)
+        try call("DELETE", "/v1/blocks/\(anna.user.digits)", by: ben)
+        #expect(try news(0) == [.presence([Presence(ben.user, .online)])])
+    }
+
+    @Test("receipts have `read` unless one of the two has turned it off", arguments: [0, 1, 2])
+    func receipts(privateReader: Int) throws {
+        let person = [anna, ben, cleo][privateReader]
+        try call("PATCH", "/v1/users/me", #"{"receipts":false}"#, by: person)
+        #expect(try !cluster.get(.ownUser, by: person, at: 0, as: OwnUserAnswer.self).sharesReads)
+        let (delivered, read) = (SequenceNumber(4), SequenceNumber(3))
+        phones[1].say(.mark(MarkFrame(chat: chat, delivered: delivered, read: read)), in: &cluster)
+        let shown = person == cleo ? read : nil
+        let receipt = Receipt(chat: chat, user: ben.user, delivered: delivered, read: shown)
+        #expect(try news(0) == [.receipt(receipt)])
+        #expect(try news(1).isEmpty && news(2).isEmpty)
+        let route = APIRoute("GET", Bytes("/v1/chats/\(chat.digits)/receipts"))
+        let answer: ReceiptsAnswer = try cluster.get(route, by: anna, at: 2)
+        #expect(answer.receipts == [.init(user: ben.user, delivered: delivered, read: shown)])
+    }
+
+    @Test("typing and signals reach members only")
+    func signals() throws {
+        phones.append(try Phone(anna, at: 0, in: &cluster))
+        let signal = Signal(chat: chat, name: "call/offer", data: #"{"sdp":"v=0"}"#)
+        let device = try #require(phones[0].welcome?.device)
+        let frame = ServerFrame.signal(signal, from: anna.user, device: device)
+        phones[0].say(.typing(chat: chat, isOn: true), in: &cluster)
+        for users in [nil, [], [ben.user, cleo.user]] {
+            phones[0].say(.signal(signal, to: users), in: &cluster)
+        }
+        #expect(try news(1) == [.typing(chat: chat, user: anna.user, isOn: true), frame, frame])
+        #expect(try news(3) == [frame])
+        #expect(try news(0).isEmpty && news(2).isEmpty)
+    }
+
+    @Test("non-members and blocked users cannot type or signal")
+    func refusals() throws {
+        try call("PUT", "/v1/blocks/\(ben.user.digits)", by: anna)
+        for (phone, code) in [(1, ErrorCode.notAllowed), (2, .notFound)] {
+            phones[phone].say(.typing(chat: chat, isOn: true), in: &cluster)
+            phones[phone].say(.signal(Signal(chat: chat, name: "x"), to: nil), in: &cluster)
+            let codes = try news(phone).map { frame -> ErrorCode? in
+                if case .error(nil, let report) = frame { report.code } else { nil }
+            }
+            #expect(codes == [code, code])
+        }
+        #expect(try news(0).isEmpty)
+    }
+
+    @Test("a message is refused until the one that it follows is there")
+    func follows() throws {
+        let first = try MessageDraft(decoding: cluster.draft(8, "first"))
+        var second = try MessageDraft(decoding: cluster.draft(9, "second"))
+        second.follows = first.clientID
+        let responses = try [second, first, second].map {
+            try cluster.call(.postMessage(chat), $0.encoded(), by: ben, at: 1)
+        }
+        #expect(responses.map(\.status) == [409, 201, 201])
+        let error = try JSONValue.parse(responses[0].body)
+        #expect(error["code"] == "out_of_order" && error["retry"] == "same")
+    }
+}

@@ -1,0 +1,108 @@
+import Base
+import ChatWire
+import Foundation
+import HTTPWire
+import Testing
+
+@Suite("The examples of the protocol reference")
+struct ReferenceTests {
+    /// Each example on one line that begins with `>` or `<`.
+    private static func examples() throws -> [String] {
+        let root = #filePath.components(separatedBy: "/").dropLast(3).joined(separator: "/")
+        let path = root + "/Sources/ChatWire/ChatWire.docc/Protocol.md"
+        return try String(contentsOfFile: path, encoding: .utf8).replacing("\n  ", with: "")
+            .components(separatedBy: "\n").filter { $0.hasPrefix("> ") || $0.hasPrefix("< ") }
+    }
+
+    /// The JSON of an example, without the members that it leaves out.
+    private static func document(of example: String) -> Bytes {
+        Bytes(String(example.drop { $0 != "{" }).replacing(", ...", with: ""))
+    }
+
+    /// The path and the type of each value, such as `.chats[].head integer`.
+    private static func shape(of value: JSONValue, at path: String = "") -> Set<String> {
+        switch value {
+        case .object(let object):
+            Set(object.members.flatMap { shape(of: $0.value, at: "\(path).\($0.key.text ?? "")") })
+        case .array(let elements): Set(elements.flatMap { shape(of: $0, at: path + "[]") })
+        default: ["\(path) \("\(value)".prefix { $0 != "(" })"]
+        }
+    }
+
+    @Test("frames are read, and written again with the same members")
+    func frames() throws {
+        let frames = try Self.examples().filter { $0.dropFirst(2).hasPrefix("{") }
+        #expect(frames.count > 25)
+        for example in frames {
+            let text = Self.document(of: example)
+            var writer = ByteWriter()
+            if example.hasPrefix(">") {
+                try ClientFrame.decode(text).encode(into: &writer)
+            } else {
+                try ServerFrame.decode(text).encode(into: &writer)
+            }
+            let written = Self.shape(of: try JSONValue.parse(writer.take()))
+            #expect(written == Self.shape(of: try JSONValue.parse(text)), "\(example)")
+        }
+    }
+
+    @Test("a cluster answers each call with the status and the members that are shown")
+    func calls() throws {
+        let examples = try Self.examples()
+        let calls = zip(examples, examples.dropFirst()).filter { $0.0.contains(" /v1/") }
+        #expect(calls.count > 35)
+        let (prepared, anna, refresh) = try prepare()
+        let id = try #require(JSONValue.parse(prepared.draft(99, ""))["client_id"]?.string)
+        for (example, answer) in calls {
+            // Each example starts from the same state, except those that create it.
+            var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
+            let request = example.replacing("gQEA...aEzQ", with: refresh)
+                .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
+                .replacing("after=3048", with: "after=1")
+            let response = try call(String(request.dropFirst(2)), by: anna, in: &cluster)
+            #expect(answer.hasPrefix("< \(response.status)"), "\(example)")
+            guard answer.contains("{") else { continue }
+            let missing = Self.shape(of: try JSONValue.parse(Self.document(of: answer)))
+                .subtracting(Self.shape(of: try JSONValue.parse(response.body)))
+            #expect(missing.isEmpty, "\(example)")
+        }
+    }
+
+    @discardableResult
+    private func call(_ line: String, by person: Person?, in cluster: inout Cluster) throws
+        -> HTTPResponse
+    {
+        let words = line.components(separatedBy: " ")
+        let route = APIRoute(words[0], Bytes(words[1]))
+        let response = try cluster.call(route, Self.document(of: line), by: person, at: 0)
+        #expect(response.status < 300, "\(line): \(response.body.text ?? "")")
+        return response
+    }
+
+    /// The users, devices and chats that the examples name. Anna is user 1 on device 4.
+    private func prepare() throws -> (Cluster, anna: Person, refresh: String) {
+        var cluster = try Cluster(3, shards: 1)
+        let logIn = #"{"name":"anna","password":"correct horse"}"#
+        try call("POST /v1/users \(logIn)", by: nil, in: &cluster)
+        let sessions: [SessionAnswer] = try (1...4).map { _ in
+            try cluster.get(.openSession, Bytes(logIn), at: 0)
+        }
+        let anna = Person(user: UserID(1), token: sessions[3].token, home: 0)
+        let people =
+            try [anna] + ["ben", "cleo", "d", "e", "f", "g"].map { try cluster.register($0) }
+        _ = try Phone(anna, at: 0, in: &cluster, app: ClientApp(name: "Harbor", version: "2"))
+        let group = #"POST /v1/chats {"kind":"group","title":"Walk","members":["2","5"]}"#
+        var steps = [(user: Int, line: String)](repeating: (1, group), count: 17)
+        steps += Array(
+            repeating: (1, #"PUT /v1/users/me/data/draft.17 {"value":{"text":""}}"#), count: 3)
+        steps += [2, 3, 7].map { ($0, #"POST /v1/friends {"user":"1"}"#) }
+        steps += [1, 2].map { ($0, #"PATCH /v1/users/me {"display_name":"A","email":"a@b"}"#) }
+        steps += [
+            (1, "POST /v1/friends/2/accept"), (1, "PUT /v1/blocks/6"),
+            (1, #"PUT /v1/devices/4/push {"provider":"apns","token":"7"}"#),
+        ]
+        for (user, line) in steps { try call(line, by: people[user - 1], in: &cluster) }
+        _ = try cluster.post(1, "hello", to: ChatID(17), by: anna, at: 0)
+        return (cluster, anna, try #require(sessions[3].refresh?.text))
+    }
+}
