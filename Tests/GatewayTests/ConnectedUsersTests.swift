@@ -62,6 +62,21 @@ import Testing
         #expect(rig.asked.map(\.question) == [.updates(ada, since: 70)])
     }
 
+    @Test func `while a node does not know of a session, gaps precede entries that skip`() throws {
+        var rig = Rig()
+        rig.link(2, isAttentive: false)
+        let client = try rig.session(ada)
+        rig.pass(.milliseconds(1_100))
+        #expect(try rig.frames(on: client).count == 1)
+        for (seq, framesCount) in [(5, 2), (6, 1), (9, 2)] {
+            let next = entry(UInt64(seq), from: ada, "hi")
+            rig.deliver(.appended(chat: ChatID(4), entry: next, readers: [ada], removed: nil))
+            let frames = try rig.frames(on: client)
+            #expect(frames.count == framesCount)
+            for case .gap(_, _, let head) in frames { #expect(head.next == next.seq) }
+        }
+    }
+
     @Test func `a new link begins with everybody`() throws {
         var rig = Rig()
         for number in 0..<3 { _ = try rig.session(Rig.user(number)) }

@@ -85,6 +85,9 @@ extension GatewayInstance {
         let known = connected.knownThrough
         while let first = uncertain.first, first.change <= known {
             uncertain.removeFirst()
+            if uncertainHeads[first.user]?.change == first.change {
+                uncertainHeads[first.user] = nil
+            }
             for (group, index) in first.positions {
                 missed.add(first.user, of: group, since: index)
             }
@@ -100,11 +103,12 @@ extension GatewayInstance {
     }
 
     /// A node may still stream without the user: once all know, the user gets a `gap` for what has
-    /// changed since now.
+    /// changed since now. Until then, an entry that does not follow the last one gets a `gap`.
     mutating func beginUncertain(_ connection: ConnectionID) {
         guard let session = sessions[connection], !session.isReceiving else { return }
         sessions[connection]?.beginReceiving()
         guard session.change > connected.knownThrough else { return }
+        uncertainHeads[session.user] = (session.change, [:])
         let place = uncertain.firstIndex { session.change < $0.change } ?? uncertain.count
         uncertain.insert(
             UncertainUser(user: session.user, change: session.change, positions: streams),

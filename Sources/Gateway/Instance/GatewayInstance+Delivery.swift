@@ -8,7 +8,7 @@ extension GatewayInstance {
     mutating func deliver(_ delivery: Delivery) {
         switch delivery.event {
         case .appended(let chat, let entry, let readers, let removed):
-            if !missed.isEmpty, !omitsGapsBeforeEntries {
+            if !missed.isEmpty || !uncertain.isEmpty, !omitsGapsBeforeEntries {
                 pushGaps(before: entry, of: chat, in: delivery.group, to: readers, removed)
             }
             if entry.kind == .join {
@@ -30,8 +30,12 @@ extension GatewayInstance {
         _ removed: UserID?
     ) {
         if let removed { _ = missed.isFirstEntry(of: chat, in: group, for: removed) }
-        for user in readers where missed.isFirstEntry(of: chat, in: group, for: user) {
-            guard entry.seq.rawValue > 1 else { continue }
+        for user in readers {
+            let isFirst = missed.isFirstEntry(of: chat, in: group, for: user)
+            let skips = uncertainHeads.update(user) {
+                $0.heads.updateValue(entry.seq, forKey: chat)?.next != entry.seq
+            }
+            guard isFirst || skips == true, entry.seq.rawValue > 1 else { continue }
             push(.gap(chat: chat, head: SequenceNumber(entry.seq.rawValue - 1)), to: user)
         }
     }
