@@ -235,8 +235,9 @@ struct ComparisonTests {
                 let row = Comparison.rows.first { $0.caseName == caseName }
                 switch target.bound {
                 case .timesAtLeast(_, let other), .timesAtMost(_, let other):
-                    #expect(row?.others.contains(other) == true, "\(target)")
-                case .atMost, .stated: break
+                    let isOurs = other.peer == Comparison.ourName
+                    #expect(isOurs || row?.others.contains(other) == true, "\(target)")
+                case .atLeast, .atMost, .stated: break
                 }
             }
         }

@@ -76,5 +76,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case loseQuorum
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.
-    public static let ordinary = allCases.filter { ![.logStall, .stayAway, .loseQuorum].contains($0) }
+    public static let ordinary = allCases.filter {
+        ![.logStall, .stayAway, .loseQuorum].contains($0)
+    }
 }
