@@ -136,7 +136,9 @@ import Testing
         let client = ClientDescription(name: "Harbor", version: "2")
         #expect(
             rig.asked.map(\.question) == [
-                .decide(.account(AccountCommand(ada, .describeDevice(DeviceID(5), client))))
+                .decide(.account(AccountCommand(ada, .describeDevice(DeviceID(5), client)))),
+                // The first session has ended for want of heartbeats.
+                .decide(.seen([LastSeen(ada, at: WallTime(milliseconds: Rig.wallStart + 76_000))])),
             ])
     }
 

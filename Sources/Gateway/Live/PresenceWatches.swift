@@ -21,8 +21,10 @@ struct PresenceWatches: Sendable {
         var visible: [UserID] = []
         var needsCheck = true
         var isAsked = false
-        /// What the client was told; nil before the first frame.
-        var shown: SortedMap<UserID, Presence.State>?
+        /// What the client was told.
+        var shown: SortedMap<UserID, Presence.State> = SortedMap()
+        /// The first frame after `watch` has everybody, changed or not.
+        var isNew = true
         var changes: SortedMap<UserID, Presence> = SortedMap()
         var restsUntil: Instant
     }
@@ -41,6 +43,8 @@ struct PresenceWatches: Sendable {
         setVisible([], of: connection)
         var watch = Watch(restsUntil: watches[connection]?.restsUntil ?? now)
         watch.wanted = Set(users).sorted()
+        let shown = watches[connection]?.shown
+        for user in watch.wanted where shown?[user] == .online { watch.shown[user] = .online }
         watch.isAsked = watches[connection]?.isAsked ?? false
         watches[connection] = watch
         schedule(connection)
@@ -75,7 +79,7 @@ struct PresenceWatches: Sendable {
         }
         watch.changes = SortedMap()
         // Otherwise somebody who can no longer be seen would appear online for ever.
-        for user in watch.shown?.keys ?? [] { watch.changes[user] = Presence(user, .offline) }
+        for user in watch.shown.keys { watch.changes[user] = Presence(user, .offline) }
         for presence in visible { watch.changes[presence.user] = presence }
         watches[connection] = watch
         setVisible(visible.map(\.user), of: connection)
@@ -124,12 +128,13 @@ struct PresenceWatches: Sendable {
                 (watch.needsCheck, watch.isAsked) = (false, true)
                 return .check(watch.wanted)
             }
-            var shown = watch.shown ?? SortedMap()
-            let news = watch.changes.values.filter { shown[$0.user] != $0.state }
+            let news = watch.changes.values.filter {
+                watch.isNew || watch.shown[$0.user] != $0.state
+            }
             watch.changes = SortedMap()
-            guard !news.isEmpty || watch.shown == nil else { return nil }
-            for presence in news { shown[presence.user] = presence.state }
-            watch.shown = shown
+            guard watch.isNew || !news.isEmpty else { return nil }
+            for presence in news { watch.shown[presence.user] = presence.state }
+            watch.isNew = false
             watch.restsUntil = now + Self.interval
             return .tell(news)
         } ?? nil
