@@ -1,5 +1,3 @@
-internal import Base
-
 /// An account's name in the form in which names are compared: bytes, with ASCII letters in lower
 /// case.
 ///
@@ -10,14 +8,14 @@ public struct AccountName: Hashable, Sendable {
     /// Nil if `text` is not a valid name.
     public init?(_ text: String) {
         guard (1...MembershipBounds.nameBytesMaximum).contains(text.utf8.count) else { return nil }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(text.utf8.count)
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "A")...UInt8(ascii: "Z"): bytes.append(byte | 0x20)
+        var text = text
+        var bytes = text.withUTF8 { [UInt8]($0) }
+        for index in bytes.indices {
+            switch bytes[index] {
+            case UInt8(ascii: "A")...UInt8(ascii: "Z"): bytes[index] |= 0x20
             case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
                 UInt8(ascii: "_"), UInt8(ascii: "."), UInt8(ascii: "-"):
-                bytes.append(byte)
+                break
             default: return nil
             }
         }
@@ -27,5 +25,7 @@ public struct AccountName: Hashable, Sendable {
     /// In lower case.
     public var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    var hash: UInt64 { bytes.withUnsafeBytes { XXH64.hash($0) } }
+    public func hash(into hasher: inout Hasher) {
+        bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+    }
 }

@@ -10,5 +10,6 @@ struct DirectPair: Hashable, Sendable {
         larger = max(one, other)
     }
 
-    var hash: UInt64 { XXH64.hash(larger.rawValue, seed: XXH64.hash(smaller.rawValue)) }
+    /// - Precondition: it is a direct chat.
+    init(_ chat: ChatRecord) { self.init(chat.members[0].user, chat.members[1].user) }
 }

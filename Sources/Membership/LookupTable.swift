@@ -1,22 +1,49 @@
-private import Base
+internal import Base
 
-/// A map that is only used for look-ups, never iterated. It is split into parts, so that a change
-/// after a snapshot copies one part only.
-struct LookupTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
-    private var parts: [[Key: Value]]
+/// Finds the places of users or chats by a key that they contain. It is split into parts, so that
+/// growing moves few entries at a time.
+///
+/// Each process seeds its hashes differently, so clients cannot choose keys that collide.
+struct LookupTable<Key: Hashable>: Sendable {
+    private var parts = [HashIndex](repeating: HashIndex(), count: 256)
 
-    init() { parts = Array(repeating: [:], count: Int(Limits.partitionsCount)) }
-
-    /// - Parameter hash: equal for equal keys.
-    func value(of key: Key, hash: UInt64) -> Value? {
-        parts[Int(hash % UInt64(parts.count))][key]
+    /// - Parameter keyAt: the key of the element at a place.
+    func place(of key: Key, keyAt: (Int) -> Key?) -> Int? {
+        let (part, hash) = Self.hash(key)
+        return parts[part].find(hash) { keyAt(Int($0)) == key }.map { Int($0) }
     }
 
     /// Returns false and changes nothing if the key exists.
-    mutating func insert(_ value: Value, for key: Key, hash: UInt64) -> Bool {
-        let part = Int(hash % UInt64(parts.count))
-        guard parts[part][key] == nil else { return false }
-        parts[part][key] = value
+    mutating func insert(_ place: Int, for key: Key, keyAt: (Int) -> Key?) -> Bool {
+        let (part, hash) = Self.hash(key)
+        guard parts[part].find(hash, where: { keyAt(Int($0)) == key }) == nil else { return false }
+        parts[part].insert(UInt32(place), hash: hash)
         return true
+    }
+
+    private static func hash(_ key: Key) -> (part: Int, hash: UInt32) {
+        var hasher = Hasher()
+        hasher.combine(key)
+        let hash = hasher.finalize()
+        return (hash >> 32 & 255, UInt32(truncatingIfNeeded: hash))
+    }
+}
+
+extension MembershipMachine {
+    func index(named name: AccountName) -> Int? {
+        names.place(of: name) { AccountName(users[$0].name) }
+    }
+
+    /// Gives a name to the user who is added next. Returns false if it is taken.
+    mutating func reserve(_ name: AccountName) -> Bool {
+        names.insert(users.count, for: name) { [users] in AccountName(users[$0].name) }
+    }
+
+    /// The place of the direct chat of two users.
+    func index(of pair: DirectPair) -> Int? { directs.place(of: pair) { DirectPair(chats[$0]) } }
+
+    /// Makes the chat that is added next that of two users. Returns false if they have one.
+    mutating func reserve(_ pair: DirectPair) -> Bool {
+        directs.insert(chats.count, for: pair) { [chats] in DirectPair(chats[$0]) }
     }
 }

@@ -14,10 +14,10 @@ extension MembershipMachine {
     public func answer(_ query: MembershipQuery) -> MembershipAnswer {
         switch query {
         case .account(let name):
-            guard let name = AccountName(name), let user = names.value(of: name, hash: name.hash),
-                index(of: user).map({ !users[$0].isDeleted }) == true
+            guard let name = AccountName(name), let index = index(named: name),
+                !users[index].isDeleted
             else { return .refused(.notFound) }
-            return account(of: user)
+            return account(of: user(at: index))
         case .user(let user): return account(of: user)
         case .chats(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }

@@ -9,11 +9,7 @@ extension MembershipMachine {
         guard other != actor else { return .refused(.invalidField("user")) }
         guard let place = index(of: other) else { return .refused(.notFound) }
         let pair = DirectPair(actor, other)
-        if let existing = directs.value(of: pair, hash: pair.hash),
-            let index = index(of: existing)
-        {
-            return chats[index].reply(version: 1, isNew: false)
-        }
+        if let index = index(of: pair) { return chats[index].reply(version: 1, isNew: false) }
         var chat = ChatRecord(chat: nextChat, kind: .direct, history: .all, title: "")
         chat.addMember(pair.smaller, role: .member)
         chat.addMember(pair.larger, role: .member)
@@ -23,7 +19,7 @@ extension MembershipMachine {
             return .refused(.notAllowed)
         }
         guard haveRoom([actor, other]) else { return .refused(.limitReached) }
-        let isNew = directs.insert(chat.chat, for: pair, hash: pair.hash)
+        let isNew = reserve(pair)
         invariant(isNew, "a second direct chat of \(pair.smaller) and \(pair.larger)")
         let index = open(chat, by: actor, into: &effects)
         return chats[index].reply(version: 1, isNew: true)

@@ -125,8 +125,7 @@ extension MembershipMachine {
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         let actor = self.user(at: index)
-        let pair = DirectPair(user, actor)
-        guard let chat = directs.value(of: pair, hash: pair.hash), let place = self.index(of: chat),
+        guard let place = self.index(of: DirectPair(user, actor)),
             let member = chats[place].memberIndex(of: user)
         else { return .recorded }
         if let mayWrite {

@@ -19,10 +19,9 @@ extension MembershipMachine {
             guard let index = index(of: user), !users[index].isDeleted,
                 !users[index].friends.hasBlocked(watcher)
             else { return nil }
-            let pair = DirectPair(user, watcher)
             let isKnown =
                 users[index].friends.relations[watcher] == .friend
-                || directs.value(of: pair, hash: pair.hash) != nil
+                || self.index(of: DirectPair(user, watcher)) != nil
             return isKnown ? LastSeen(user, minute: users[index].lastSeenMinute) : nil
         }
     }

@@ -14,7 +14,7 @@ extension MembershipMachine {
             try reader.expect(device.id.rawValue <= devicesCreated, "\(device.id)")
         }
         let user = UserID(UInt64(users.count) + 1)
-        let isNew = names.insert(user, for: name, hash: name.hash)
+        let isNew = reserve(name)
         try reader.expect(isNew, "second account named as \(user)")
         users.append(state)
     }
@@ -30,8 +30,7 @@ extension MembershipMachine {
         }
         if chat.kind == .direct {
             try reader.expect(chat.members.count == 2, "members of direct \(id)")
-            let pair = DirectPair(chat.members[0].user, chat.members[1].user)
-            let isNew = directs.insert(id, for: pair, hash: pair.hash)
+            let isNew = reserve(DirectPair(chat))
             try reader.expect(isNew, "second direct chat \(id)")
         }
         if !chat.pending.isEmpty { pendingChats.append(id) }

@@ -44,9 +44,13 @@ extension NodeShell {
         }
     }
 
-    /// Reads the process's use of processor and memory, for reports to operators. It is cheap
-    /// enough for each of their requests.
+    /// Reads the process's use of processor and memory, for reports to operators. That costs
+    /// more than the import of an account, so requests share a reading for 100 ms.
     func readVitals() {
+        defer { node.vitals = vitals }
+        let now = SystemClock.instant()
+        guard nextVitalsReading <= now else { return }
+        nextVitalsReading = now + .milliseconds(100)
         do throws(SystemCallFailure) {
             let usage = try ProcessUsage.read()
             vitals.cpu = usage.processorTime
@@ -54,6 +58,5 @@ extension NodeShell {
         } catch {
             printer.print(ShellObservation.usageUnreadable(error))
         }
-        node.vitals = vitals
     }
 }

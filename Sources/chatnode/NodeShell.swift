@@ -67,6 +67,7 @@ final class NodeShell {
     private var deadline: Instant?
     private var received = ContiguousArray<ShellMessage>()
     private var nextMeasurement = Instant(nanoseconds: 0)
+    var nextVitalsReading = Instant(nanoseconds: 0)
     var vitals = NodeVitals()
 
     /// Opens everything and recovers the node from its data directory. Call it on the first thread,

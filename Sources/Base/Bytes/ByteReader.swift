@@ -11,12 +11,13 @@ public enum DecodeFailure: Error, Hashable, Sendable {
 /// Reads what `ByteWriter` wrote. Every read is checked and throws instead of trapping.
 public struct ByteReader: Sendable {
     @usableFromInline let bytes: Bytes
-    /// The offset of the next read.
-    public private(set) var offset = 0
+    @usableFromInline var position = 0
 
     @inlinable
     public init(_ bytes: Bytes) { self.bytes = bytes }
 
+    /// The offset of the next read.
+    @inlinable public var offset: Int { position }
     @inlinable public var left: Int { bytes.count - offset }
     @inlinable public var isAtEnd: Bool { left == 0 }
 
@@ -86,6 +87,7 @@ public struct ByteReader: Sendable {
     ) throws(DecodeFailure) -> [Value] {
         let count = Int(try read(UInt32.self))
         guard count <= left else { throw .truncated(offset: offset, needed: count, left: left) }
+        guard count > 0 else { return [] }
         var values: [Value] = []
         values.reserveCapacity(count)
         for _ in 0..<count { values.append(try body(&self)) }
@@ -98,13 +100,13 @@ public struct ByteReader: Sendable {
         guard isAtEnd else { throw .trailing(count: left) }
     }
 
-    @usableFromInline
+    @inlinable @inline(__always)
     mutating func advance(by count: Int) throws(DecodeFailure) -> Int {
         guard count >= 0, count <= left else {
             throw .truncated(offset: offset, needed: count, left: left)
         }
         let start = offset
-        offset += count
+        position &+= count
         return start
     }
 }

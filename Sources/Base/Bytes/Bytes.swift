@@ -63,7 +63,7 @@ public struct Bytes: Sendable {
     /// The bytes as an array, without a copy if they are the whole buffer.
     @inlinable
     public var array: [UInt8] {
-        start == 0 && end == storage.count ? storage : Array(storage[start..<end])
+        start == 0 && end == storage.count ? storage : withUnsafeBytes { [UInt8]($0) }
     }
 
     /// Returns a copy with a buffer of its own.
@@ -72,7 +72,10 @@ public struct Bytes: Sendable {
 
     /// The bytes as UTF-8 text; nil if they are not valid.
     public var text: String? {
-        withUnsafeBytes { String(validating: $0, as: UTF8.self) }
+        guard !isEmpty else { return "" }
+        // `String(validating:as:)` looks up generic types in each call.
+        guard UTF8Validator.isValid(self) else { return nil }
+        return withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
     }
 }
 

@@ -18,7 +18,7 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
     @inlinable public var last: Element? { chunks.last?.last }
 
     @inlinable
-    public mutating func append(_ element: Element) {
+    public mutating func append(_ element: consuming Element) {
         if length & Self.chunkMask == 0 {
             var chunk: [Element] = []
             // Most arrays are short, so only the first chunk grows step by step.

@@ -52,6 +52,7 @@ public struct Target: Sendable {
         Target(["members64"], "ops_s", .atLeast(3_000)),
         Target(["accounts1000000"], "account_bytes", .stated),
         Target(["accounts1000000"], "restart_us", .atMost(5_000_000)),
+        Target(["accounts1000000"], "crash_restart_us", .stated),
     ]
 
     private static let beside = [
