@@ -2,7 +2,8 @@ import Base
 
 /// What continues when the answer to a request arrives.
 enum PendingOperation: Sendable {
-    case operation(any Operation, RequestContext)
+    // Indirect, so that the cases of the busy path are small and quick to copy.
+    indirect case operation(any Operation, RequestContext)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext)
     /// Nobody waits for the answer.

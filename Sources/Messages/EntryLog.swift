@@ -59,7 +59,9 @@ struct EntryLog: Sendable {
     /// The index of the chunk for an entry of this size.
     private mutating func openChunk(for bytes: Int) -> Int {
         let limit = min(max(bytesCount / 8, Self.chunkBytesMinimum), Self.chunkBytesMaximum)
-        if let last = chunks.last, last.content.count + bytes <= limit { return chunks.count - 1 }
+        if let last = chunks.indices.last, chunks[last].content.count + bytes <= limit {
+            return last
+        }
         // Most chats are short, so the first chunk reserves no more than its first entry needs.
         let content = ByteWriter(reserving: chunks.isEmpty ? bytes : max(limit, bytes))
         chunks.append(Chunk(first: count, content: content))
@@ -128,7 +130,10 @@ struct EntryLog: Sendable {
     private func find(_ seq: SequenceNumber) -> (chunk: Int, offset: Int) {
         invariant(seq > .zero && seq <= head, "entry \(seq) of \(count)")
         let index = Int(seq.rawValue) - 1
-        let chunk = chunks.indices.lowerBound { chunks[$0].first <= index } - 1
+        // Most reads are of the newest entries.
+        let isInLast = chunks[chunks.count - 1].first <= index
+        let chunk =
+            (isInLast ? chunks.count : chunks.indices.lowerBound { chunks[$0].first <= index }) - 1
         return (chunk, index - chunks[chunk].first)
     }
 }

@@ -59,7 +59,14 @@ public struct PeeringInstance: Sendable {
     }
 
     public func isOpen(_ peer: NodeID, _ channel: PeerChannel) -> Bool {
-        links.contains { $0.peer == peer && $0.channel == channel && $0.isOpen }
+        openLink(to: peer, channel) != nil
+    }
+
+    /// Reads the links in place: they are large, and each message to a peer asks.
+    private func openLink(to peer: NodeID, _ channel: PeerChannel) -> Int? {
+        links.indices.first {
+            links[$0].peer == peer && links[$0].channel == channel && links[$0].isOpen
+        }
     }
 
     /// The peer whose channel `connection` carries; nil for connections of other nodes.
@@ -95,7 +102,7 @@ public struct PeeringInstance: Sendable {
 
     /// Bytes to `peer` that wait for the channel's socket.
     public func backlogBytes(to peer: NodeID, _ channel: PeerChannel) -> Int {
-        links.first { $0.peer == peer && $0.channel == channel && $0.isOpen }?.backlogBytes ?? 0
+        openLink(to: peer, channel).map { links[$0].backlogBytes } ?? 0
     }
 
     /// The earliest moment at which time alone changes something.

@@ -15,6 +15,8 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     /// The value of each slot. The number of slots is a power of two, and at most three quarters
     /// are used.
     @usableFromInline var values: [Value?] = []
+    /// Whether each slot has a value. Comparing a large value with nil would copy it.
+    @usableFromInline var isUsed: [Bool] = []
     @usableFromInline var shift: UInt64 = 64
     @usableFromInline var countHeld = 0
 
@@ -72,7 +74,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
         // are needed.
         let mask = values.count - 1
         var next = (hole + 1) & mask
-        while values[next] != nil {
+        while isUsed[next] {
             let home = home(of: keys[next])
             if (next - home) & mask >= (next - hole) & mask {
                 keys[hole] = keys[next]
@@ -81,6 +83,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
             }
             next = (next + 1) & mask
         }
+        isUsed[hole] = false
         return removed
     }
 
@@ -97,16 +100,17 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     /// Returns all keys in ascending order.
     @inlinable
     public func sortedKeys() -> [Key] {
-        let raw = values.indices.filter { values[$0] != nil }.map { keys[$0] }.sorted()
+        let raw = values.indices.filter { isUsed[$0] }.map { keys[$0] }.sorted()
         return raw.compactMap { Key(rawValue: Key.RawValue(truncatingIfNeeded: $0)) }
     }
 
     @inlinable
-    mutating func insert(_ value: Value, forKey key: Key) {
+    mutating func insert(_ value: consuming Value, forKey key: Key) {
         reserve(count + 1)
         let raw = UInt64(key.rawValue)
         let slot = slot(of: raw)
-        if values[slot] == nil {
+        if !isUsed[slot] {
+            isUsed[slot] = true
             keys[slot] = raw
             countHeld += 1
         }
@@ -117,7 +121,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     @inlinable
     func slot(of key: UInt64) -> Int {
         var slot = home(of: key)
-        while values[slot] != nil, keys[slot] != key { slot = (slot + 1) & (values.count - 1) }
+        while isUsed[slot], keys[slot] != key { slot = (slot + 1) & (values.count - 1) }
         return slot
     }
 
@@ -131,10 +135,12 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
         let (oldKeys, oldValues) = (keys, values)
         keys = [UInt64](repeating: 0, count: size)
         values = [Value?](repeating: nil, count: size)
+        isUsed = [Bool](repeating: false, count: size)
         shift = UInt64(64 - size.trailingZeroBitCount)
         for (key, value) in zip(oldKeys, oldValues) where value != nil {
             let slot = slot(of: key)
             keys[slot] = key
+            isUsed[slot] = true
             values[slot] = value
         }
     }

@@ -2,7 +2,7 @@
 // `String`.
 extension ClientMessageID {
     /// The length of an id's text.
-    public static let textBytesCount = 36
+    @inlinable public static var textBytesCount: Int { 36 }
 
     /// Parses 36 characters in either case. Returns nil unless they are a UUID of version 7.
     public init?(text: Bytes) {
@@ -54,6 +54,7 @@ extension ClientMessageID {
     }
 
     /// Calls `body` with the id's 36 characters in lower case.
+    @inlinable
     public func withText<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         withUnsafeTemporaryAllocation(byteCount: Self.textBytesCount, alignment: 8) { text in
             // Write eight characters at a time. Characters that overlap a hyphen are written again
@@ -70,7 +71,8 @@ extension ClientMessageID {
     }
 
     /// Writes the eight characters of the lower half of `word`.
-    private func put(_ word: UInt64, at offset: Int, in text: UnsafeMutableRawBufferPointer) {
+    @usableFromInline
+    func put(_ word: UInt64, at offset: Int, in text: UnsafeMutableRawBufferPointer) {
         let characters = HexText.characters(of: UInt32(truncatingIfNeeded: word))
         text.storeBytes(of: characters.bigEndian, toByteOffset: offset, as: UInt64.self)
     }

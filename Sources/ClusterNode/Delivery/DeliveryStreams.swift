@@ -55,14 +55,14 @@ package struct DeliveryStreams: Sendable {
     package mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     package var nextDeadline: Instant? {
-        var earliest: Instant?
+        var earliest = accounts?.nextDeadline
         for subscription in subscriptions.values {
             earliest =
                 earliest.map { min($0, subscription.nextDeadline) }
                 ?? subscription.nextDeadline
         }
-        for deadline in publishers.values.map(\.nextDeadline) + [accounts?.nextDeadline] {
-            guard let deadline else { continue }
+        for publisher in publishers.values {
+            guard let deadline = publisher.nextDeadline else { continue }
             earliest = earliest.map { min($0, deadline) } ?? deadline
         }
         return earliest

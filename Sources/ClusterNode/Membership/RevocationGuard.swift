@@ -193,7 +193,8 @@ package struct RevocationGuard: Sendable {
 
     package var nextDeadline: Instant? {
         let readAt = mustRead && !isReading ? retryAt : nil
-        let settleAt = calls.isEmpty ? nil : settledAt + Self.settleInterval
-        return [readAt, settleAt].compactMap(\.self).min()
+        guard !calls.isEmpty else { return readAt }
+        let settleAt = settledAt + Self.settleInterval
+        return min(readAt ?? settleAt, settleAt)
     }
 }
