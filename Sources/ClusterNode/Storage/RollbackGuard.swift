@@ -14,7 +14,8 @@ import Settings
 /// - If one of them remembers more than the log has, the node leaves its log and starts again with
 ///   an empty one. Its groups then give it new replicas.
 /// - An empty log gets a number that no earlier log of this node had, so that an old disk is
-///   recognized.
+///   recognized. A log without a number that has replicas is left if a peer remembers any
+///   numbered one: it may be a copy from before these replicas voted.
 /// - A node that finds the opposite, peers that have gone on with an older disk, leaves its log
 ///   alone and takes no part: it may be the only one with what they forgot.
 package struct RollbackGuard: Sendable {
@@ -50,6 +51,8 @@ package struct RollbackGuard: Sendable {
     private var saved: LogMarks
     /// Whether the log was empty when this process began.
     private let isNew: Bool
+    /// Whether the log has ids of replicas from an earlier process.
+    private let hasReplicas: Bool
     private var heard: SortedMap<NodeID, ReportedMark>
     /// Peers that have not told yet what they remember.
     private var awaited: Set<NodeID>
@@ -59,10 +62,13 @@ package struct RollbackGuard: Sendable {
     /// - Parameters:
     ///   - saved: the file `marks`; nil if there is none.
     ///   - frame: the last one of the recovered log; nil if the log is new.
-    package init(saved: LogMarks?, frame: UInt64?, peers: [NodeID], at now: Instant) {
+    package init(
+        saved: LogMarks?, frame: UInt64?, hasReplicas: Bool, peers: [NodeID], at now: Instant
+    ) {
         // A log without the file is that of a program that did not count them.
         self.saved = saved ?? LogMarks(log: frame == nil ? 0 : 1)
         isNew = frame == nil
+        self.hasReplicas = hasReplicas
         heard = self.saved.peers
         began = LogMark(log: frame == nil ? 0 : self.saved.log, frame: frame ?? 0)
         awaited = Set(peers)
@@ -94,15 +100,15 @@ package struct RollbackGuard: Sendable {
         _ report: LogReport, from node: NodeID, _ peer: Incarnation, own: Incarnation,
         hasActed: Bool, at now: Instant
     ) {
-        let mayLeave = isAsking || takesPart && !hasActed
+        let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
         if let remembered = report.ofReceiver, remembered.incarnation != own {
-            if isNew {
-                number(after: remembered.mark.log)
-            } else if mayLeave, remembered.mark > began, !isRollbackIgnored {
+            let isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
+            if mayLeave, isBehind, !isRollbackIgnored {
                 phase = .leaving
                 directives.append(.leaveLog(remembered.mark, rememberedBy: node))
                 return
             }
+            if isNew, phase != .leaving { number(after: remembered.mark.log) }
         }
         if let known = heard[node], known.incarnation != peer, report.hasActed,
             known.mark > report.began

@@ -11,8 +11,12 @@ private struct Guarded {
     var instance: RollbackGuard
     var hasActed = false
 
-    init(saved: LogMarks? = nil, frame: UInt64?, peers: [NodeID] = [NodeID(2), NodeID(3)]) {
-        instance = RollbackGuard(saved: saved, frame: frame, peers: peers, at: Self.start)
+    init(
+        saved: LogMarks? = nil, frame: UInt64?, hasReplicas: Bool = false,
+        peers: [NodeID] = [NodeID(2), NodeID(3)]
+    ) {
+        instance = RollbackGuard(
+            saved: saved, frame: frame, hasReplicas: hasReplicas, peers: peers, at: Self.start)
     }
 
     static func report(
@@ -37,6 +41,15 @@ struct RollbackGuardTests {
 
     private func remembered(log: UInt32 = 1, _ frame: UInt64) -> ReportedMark {
         ReportedMark(LogMark(log: log, frame: frame), by: earlier)
+    }
+
+    @Test("leaves a log that was copied before it had a number, and after it had replicas")
+    func unnumbered() {
+        var node = Guarded(frame: nil, hasReplicas: true)
+        #expect(node.hear(2, Guarded.report(remembered(log: 0, 3))) == [])
+        let later = remembered(log: 2, 90)
+        let directives = node.hear(3, Guarded.report(later))
+        #expect(directives == [.leaveLog(later.mark, rememberedBy: NodeID(3))])
     }
 
     @Test("lets a node take part once all peers have answered or are known to be gone")
