@@ -16,7 +16,7 @@ extension MembershipMachine {
         let user = UserID(UInt64(users.count) + 1)
         let isNew = reserve(name)
         try reader.expect(isNew, "second account named as \(user)")
-        users.append(state)
+        users.append(consume state)
     }
 
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {

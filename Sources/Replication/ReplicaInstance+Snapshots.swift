@@ -18,9 +18,9 @@ extension ReplicaInstance {
     }
 
     /// Begins one unless the log since the last is short, compared with the state that the next
-    /// start has to read in any case.
+    /// start has to read in any case. A byte of the log costs several times as much there.
     mutating func keepSnapshotBeforeStop(into directives: inout [ReplicaDirective]) {
-        guard snapshots.bytesSince > snapshots.lastBytes / 8 else { return }
+        guard snapshots.bytesSince > snapshots.lastBytes / 64 else { return }
         keepSnapshot(into: &directives)
     }
 

@@ -23,7 +23,7 @@ struct ComparisonTests {
         peer=etcd case=put_c1 ops_s=900 p50_us=1000
         peer=rookery case=8x32_logins10 ops_s=42000 longest_turn_us=9000
         peer=rookery case=members64 ops_s=3000
-        peer=rookery case=accounts1000000 account_bytes=700 restart_us=5000000 crash_restart_us=9
+        peer=rookery case=accounts1000000 account_bytes=700 restart_us=5000000 crash_restart_us=9 node_restart_us=9
         this line is none
         # processor: a fast one
         peer=rookery case=256x1 ops_s=34000 p50_us=7200 longest_turn_us=8000 srv_cpu_s_100k=3.20

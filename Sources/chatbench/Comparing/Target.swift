@@ -53,6 +53,7 @@ public struct Target: Sendable {
         Target(["accounts1000000"], "account_bytes", .stated),
         Target(["accounts1000000"], "restart_us", .atMost(5_000_000)),
         Target(["accounts1000000"], "crash_restart_us", .stated),
+        Target(["accounts1000000"], "node_restart_us", .stated),
     ]
 
     private static let beside = [

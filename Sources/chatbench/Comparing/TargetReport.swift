@@ -90,6 +90,7 @@ extension Target {
         case "ops_s": caseNames[0].hasPrefix("members") ? "changes/s" : "messages/s"
         case "account_bytes": "bytes for each account and node"
         case "restart_us": "restart"
+        case "node_restart_us": "restart of one node"
         case "crash_restart_us": "restart after SIGKILL"
         case "p50_us": "p50"
         case "srv_cpu_s_100k": "servers' CPU for 100,000"
