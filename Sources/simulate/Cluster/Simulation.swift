@@ -104,7 +104,9 @@ public struct Simulation: Sendable {
             coordination.finishOperations(&cluster)
             enter(.healing)
         case .healing:
-            guard isQuiet else { return checkTimeLimit(passed, "to complete all operations") }
+            guard isQuiet, workload.hasCaughtUp else {
+                return checkTimeLimit(passed, "to complete all operations")
+            }
             // Before anybody writes again: a later message would make up for a missing push.
             if let missing = workload.unshownMessage ?? workload.wrongPresence {
                 return checkTimeLimit(passed, "to show \(missing)")
