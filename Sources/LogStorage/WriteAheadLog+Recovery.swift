@@ -186,7 +186,7 @@ extension WriteAheadLog {
         nextSpare = 1
     }
 
-    /// Keeps spares of the right size, removes the others.
+    /// Keeps spares of the right size, and a remnant while space is short. Removes the others.
     private mutating func adoptSpares(
         of files: SortedMap<FileName, Bytes>, into directives: inout [StorageDirective]
     ) {
@@ -195,6 +195,8 @@ extension WriteAheadLog {
             nextSpare = max(nextSpare, number &+ 1)
             if bytes.count == settings.segmentBytes, spares.count < max(1, settings.spareSegments) {
                 spares.append(name)
+            } else if isShortOfSpace, remnant == nil, bytes.count < settings.segmentBytes {
+                remnant = (name, bytes.count)
             } else {
                 directives.append(.remove(name))
             }

@@ -33,6 +33,25 @@ extension WriteAheadLog {
                 < settings.segmentBytes / 4
     }
 
+    /// Makes space for a file that must be written. A remnant keeps enough of the rest for dozens
+    /// of starts: whatever has filled the disk takes all that is set free.
+    mutating func releaseReserve(for bytes: Int, into directives: inout [StorageDirective]) {
+        var freed = 0
+        if let old = remnant.take() {
+            directives.append(.remove(old.name))
+            freed = old.bytes
+        }
+        if bytes > freeBytes + freed, let spare = spares.popLast() {
+            directives.append(.remove(spare))
+            freed += settings.segmentBytes
+        }
+        let kept = min(freed - bytes, settings.segmentBytes / 2, 2 << 20)
+        guard kept > 0 else { return }
+        let name = makeSpareName()
+        directives.append(.create(name, zeroFilledBytes: kept))
+        remnant = (name, kept)
+    }
+
     /// The oldest segment with an entry that no snapshot stands for; `newest` if none has.
     func oldestNeeded(orElse newest: UInt64) -> UInt64 {
         var oldest = newest

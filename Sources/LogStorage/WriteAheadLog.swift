@@ -73,6 +73,8 @@ public struct WriteAheadLog: Sendable {
     var nextToken: UInt64
 
     var spares: [FileName]
+    /// A small file that holds what is left of a spare that was given up.
+    var remnant: (name: FileName, bytes: Int)?
     var nextSpare: UInt64
     var upkeep: Upkeep?
     var nextUpkeepToken: UInt64 = 1
@@ -330,8 +332,7 @@ public struct WriteAheadLog: Sendable {
         bytes: Int, into directives: inout [StorageDirective]
     ) -> FileName {
         if bytes == settings.segmentBytes, !spares.isEmpty { return spares.removeFirst() }
-        // The reserve gives way to what must be written.
-        if bytes > freeBytes, !spares.isEmpty { directives.append(.remove(spares.removeLast())) }
+        if bytes > freeBytes { releaseReserve(for: bytes, into: &directives) }
         let spare = makeSpareName()
         directives.append(.create(spare, zeroFilledBytes: bytes))
         return spare

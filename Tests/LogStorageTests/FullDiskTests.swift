@@ -104,9 +104,8 @@ struct FullDiskTests {
         for start in 0..<20 {
             let recovery = try recovery(of: disk.content, freeBytes: free)
             #expect(recovery.isNew == (start == 0))
-            for step in recovery.directives {
-                if case .create(_, let bytes) = step { #expect(start == 0 || bytes < 64 << 10) }
-            }
+            let segment = try #require(created(by: recovery.directives).last)
+            #expect(start == 0 || segment < 64 << 10)
             disk.perform(all: recovery.directives)
             var log = recovery.log
             log.didComplete(recovery.token)
@@ -120,6 +119,24 @@ struct FullDiskTests {
             free = start == 0 ? 0 : 200 << 10
         }
         let spares = disk.content.keys.filter { $0.text.hasPrefix("spare-") }
-        #expect(spares.count == 1)
+        #expect(spares.count { disk.content[$0]?.count == settings().segmentBytes } == 1)
+    }
+
+    @Test("starts more often than it has spares, although all space that it frees is taken")
+    func greedyNeighbour() throws {
+        var disk = VirtualDisk()
+        let first = try recovery(freeBytes: 1 << 30)
+        var (log, steps) = (first.log, first.directives)
+        log.didComplete(first.token)
+        _ = log.maintain(into: &steps)
+        disk.perform(all: steps)
+        func usedBytes() -> Int { disk.content.values.reduce(0) { $0 + $1.count } }
+        for start in 1...8 {
+            let capacity = usedBytes()
+            for step in try recovery(of: disk.content, freeBytes: 0).directives {
+                disk.perform(all: [step])
+                #expect(usedBytes() <= capacity, "start \(start)")
+            }
+        }
     }
 }
