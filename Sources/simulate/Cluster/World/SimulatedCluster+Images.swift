@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import Raft
 
 /// Images of disks that are put back later, as when a machine is restored from a backup.
 extension SimulatedCluster {
@@ -48,7 +49,11 @@ extension SimulatedCluster {
 
     /// The node leaves its log and starts again.
     mutating func restart(_ node: Int) {
-        if !nodes[node].isRolledBack {
+        // A log without any term holds nothing, and cannot be told from an early image of itself.
+        let hasTerms = nodes[node].process.allSatisfy { process in
+            process.replicaGroups.contains { process.consensus(of: $0)?.term != .zero }
+        }
+        if !nodes[node].isRolledBack, hasTerms {
             violations.append(
                 Violation("LogIsLeftForAReason", "n\(node + 1) leaves a log that is whole"))
         }
