@@ -2,8 +2,8 @@ import Base
 import Credentials
 import HTTPWire
 
-/// The operators' connections: their HTTP requests, the responses that are ready, and the reads of
-/// the coordination tree that wait.
+/// The operators' connections: their HTTP requests, the responses that are ready, and the reads that
+/// wait.
 struct AdminServer: Sendable {
     private struct Connection: Sendable {
         var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
@@ -21,6 +21,8 @@ struct AdminServer: Sendable {
     private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
     private var responses: [(ConnectionID, AdminAnswer)] = []
     private var treeReads = PendingTreeReads()
+    /// Chats that are looked for once more, the earliest first.
+    private var chatReads: [(connection: ConnectionID, chat: ChatID, due: Instant)] = []
 
     init(token: Bytes) { self.token = token }
 
@@ -56,6 +58,26 @@ struct AdminServer: Sendable {
         } ?? []
     }
 
+    var nextDeadline: Instant? {
+        guard let due = chatReads.first?.due else { return treeReads.nextDeadline }
+        return min(due, treeReads.nextDeadline ?? due)
+    }
+
+    // MARK: Reads of chats
+
+    /// A follower learns of a commit a moment after the client has got its answer.
+    private static let chatReadDelay: Duration = .milliseconds(50)
+
+    mutating func readAgain(_ chat: ChatID, for connection: ConnectionID, at now: Instant) {
+        chatReads.append((connection, chat, now + Self.chatReadDelay))
+    }
+
+    mutating func takeChatRead(at now: Instant) -> (ConnectionID, ChatID)? {
+        guard let first = chatReads.first, first.due <= now else { return nil }
+        chatReads.removeFirst()
+        return (first.connection, first.chat)
+    }
+
     // MARK: Responses
 
     mutating func respond(_ answer: AdminAnswer, to connection: ConnectionID) {
@@ -73,7 +95,6 @@ struct AdminServer: Sendable {
     // MARK: Reads of the coordination tree
 
     var hasTreeReads: Bool { !treeReads.pending.isEmpty }
-    var nextDeadline: Instant? { treeReads.nextDeadline }
 
     /// The operator gets an answer when this node has applied everything through `index`.
     mutating func wait(

@@ -73,7 +73,7 @@ extension NodeInstance {
             let list = groups(digests: digests, at: moment.monotonic)
             respond(connection, 200, GroupStatus.encodeList(list), into: &directives)
         case .shards: respond(connection, 200, ShardStatus.encodeList(shards), into: &directives)
-        case .chat(let chat): respond(connection, describing: chat, into: &directives)
+        case .chat(let chat): read(chat, for: connection, at: moment.monotonic, into: &directives)
         case .user(.id(let user)):
             lookUp(.user(user), for: connection, .describeUser, at: moment)
         case .user(.name(let name)):
@@ -289,17 +289,33 @@ extension NodeInstance {
         if admin.isClosing(connection) { directives.append(.closeClient(connection)) }
     }
 
-    /// A chat as this node's own replica has it. To compare replicas, operators ask each node.
-    private func respond(
-        _ connection: ConnectionID, describing chat: ChatID, into directives: inout [NodeDirective]
+    private mutating func read(
+        _ chat: ChatID, for connection: ConnectionID, at now: Instant,
+        into directives: inout [NodeDirective]
     ) {
+        let (answer, group) = (describe(chat), group(of: chat))
+        if answer.status == 404, replicas.hasReplica(of: group), !replicas.isLeader(of: group) {
+            return admin.readAgain(chat, for: connection, at: now)
+        }
+        respond(connection, answer.status, answer.body, into: &directives)
+    }
+
+    mutating func readChatsAgain(at now: Instant) {
+        while let (connection, chat) = admin.takeChatRead(at: now) {
+            let answer = describe(chat)
+            admin.respond(answer, to: connection)
+        }
+    }
+
+    /// A chat as this node's own replica has it. To compare replicas, operators ask each node.
+    private func describe(_ chat: ChatID) -> AdminAnswer {
         let group = group(of: chat)
         guard let bytes = replicas.answer(MessageQuery.describe(chat: chat).encoded(), of: group),
             case .page(.description(let found)) = ClusterResponse(.done(bytes), .messageAnswer)
         else {
             let error = AdminError(
                 code: "not_found", message: "no replica of chat \(chat.digits) on this node")
-            return respond(connection, 404, error.encoded(), into: &directives)
+            return AdminAnswer(status: 404, body: error.encoded())
         }
         var status = ChatStatus(
             chat: chat, kind: found.kind, title: found.title,
@@ -309,7 +325,7 @@ extension NodeInstance {
         status.digest = found.digest
         status.membersVersion = found.membersVersion
         status.members = found.members
-        respond(connection, 200, status.encoded(), into: &directives)
+        return AdminAnswer(status: 200, body: status.encoded())
     }
 }
 

@@ -99,6 +99,15 @@ struct AdminTests {
         #expect(try cluster.ask(.chat(ChatID(4_711)), at: 0).status == 404)
     }
 
+    @Test("finds a chat on a follower right after its creation")
+    func newChat() throws {
+        var cluster = try Cluster(3, shards: 1)
+        let chat = try cluster.createGroup(try cluster.register("anna"), [], at: 0)
+        let follower = try cluster.follower(of: cluster.group(of: chat))
+        #expect(try cluster.ask(.chat(chat), at: follower).status == 200)
+        #expect(try cluster.ask(.chat(ChatID(4_711)), at: follower).status == 404)
+    }
+
     @Test("describes a user by name and id")
     func describesUsers() throws {
         var cluster = try Cluster()
