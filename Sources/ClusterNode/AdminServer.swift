@@ -2,8 +2,8 @@ import Base
 import Credentials
 import HTTPWire
 
-/// The operators' connections: their HTTP requests, the responses that are ready, and the reads that
-/// wait.
+/// The operators' connections: their HTTP requests, the responses that are ready, and the reads
+/// that wait.
 struct AdminServer: Sendable {
     private struct Connection: Sendable {
         var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
