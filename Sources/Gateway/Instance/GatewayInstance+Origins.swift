@@ -66,7 +66,8 @@ extension GatewayInstance {
         let path = url.dropFirst(Self.origin(of: url).count)
         let prefix = path.hasSuffix("/") ? path.dropLast() : path
         let age = settings.refreshLifetime.nanoseconds / 1_000_000_000
-        return "\(Self.cookieName)=\(token); Path=\(prefix)/v1/sessions; Max-Age=\(age); HttpOnly;"
+        let value = String(decoding: token.array, as: UTF8.self)
+        return "\(Self.cookieName)=\(value); Path=\(prefix)/v1/sessions; Max-Age=\(age); HttpOnly;"
             + " SameSite=Strict" + (url.hasPrefix("https:") ? "; Secure" : "")
     }
 
