@@ -1,0 +1,216 @@
+/**
+ * The Rookery client library. Every node serves it at `/client.js`.
+ *
+ *     import { connect } from "https://chat.example/client.js";
+ *
+ *     const client = await connect({ name: "anna", password: "correct horse" });
+ *     client.on("message", (message) => console.log(message.chat, message.text));
+ *     const ben = await client.people.find("ben");
+ *     await client.send(await client.chats.openDirect(ben.user), "Hello");
+ *
+ * The client connects in the background, moves to another node when one fails, refreshes its
+ * tokens, and sends each message once and in order, also after a reload. Chats, entries and
+ * profiles have the fields of the client protocol. Failed requests throw a `RookeryError`.
+ *
+ * Start reading at `connect` and `Client`, at the end of this file. A page on another site needs
+ * its origin in the cluster's setting `gateway.originsAllowed`.
+ *
+ * Events, for `client.on(name, listener)`:
+ *
+ *     status    isOnline        a session began, or the connection was lost
+ *     message   entry           a message arrived live; a long one is a preview with `more: true`
+ *     chats                     the chat list changed
+ *     removed   chat            the user is no longer in this chat
+ *     outbox    chat            the unsent messages of this chat changed
+ *     sent      message         the cluster stored a message at `message.seq`
+ *     draft     chat            the draft of this chat changed
+ *     people                    profiles changed
+ *     contacts                  friends or blocked users changed
+ *     presence                  somebody came or went
+ *     typing    chat            somebody began or stopped typing
+ *     receipts  chat            the positions of other members moved
+ *     frame     frame           any frame that is not an answer, such as `signal` and `data`
+ *     reset                     the cluster asked the client to discard its chats
+ *     error     error           work in the background failed; logged if nothing listens
+ *     logout    reason          the log-in ended: "logout", "revoked" or "disabled"
+ */
+import { Account } from "./client/account.js";
+import { Chats } from "./client/chats.js";
+import { Connection } from "./client/connection.js";
+import { Contacts } from "./client/contacts.js";
+import { Drafts } from "./client/drafts.js";
+import { RookeryError } from "./client/errors.js";
+import { Events } from "./client/events.js";
+import { StoredHistory } from "./client/history.js";
+import { Outbox } from "./client/outbox.js";
+import { People } from "./client/people.js";
+import { Presence } from "./client/presence.js";
+import { Receipts } from "./client/receipts.js";
+import { Requests } from "./client/requests.js";
+import { openStore } from "./client/store.js";
+import { SharedConnection } from "./client/tabs.js";
+import { Timeline } from "./client/timeline.js";
+import { Typing } from "./client/typing.js";
+
+export { RookeryError };
+
+/**
+ * Logs in, or continues the stored log-in if there is no `name`. The latter needs no network.
+ *
+ * @param {object} [options]
+ * @param {string} [options.name]
+ * @param {string} [options.password]
+ * @param {boolean} [options.register] Creates the account first.
+ * @param {string} [options.url] Any node. Default: the one that served this file.
+ * @param {boolean} [options.cookie] Keeps the refresh token in a cookie that scripts cannot read.
+ *     Only for pages with the origin of `url`.
+ * @param {?string} [options.storage] Names the local database, which holds one user. Tabs with
+ *     the same name share a connection. `null` keeps everything in memory.
+ * @param {{name: string, version: string}} [options.app] Appears in the list of devices.
+ * @returns {Promise<?Client>} `null` if there is neither a name nor a stored log-in.
+ */
+export async function connect(options = {}) {
+  const url = String(options.url ?? new URL(".", import.meta.url)).replace(/\/$/, "");
+  const { storage = `rookery ${url}`, cookie = false } = options;
+  const store = await openStore(storage);
+  const account = new Account({ url, store, cookie });
+  let client = null;
+  try {
+    if (options.name === undefined) await account.restore();
+    else await account.logIn(options);
+    if (account.user) client = await Client.start(account, store, options.app);
+    return client;
+  } finally {
+    if (!client) store.close();
+  }
+}
+
+/** One user's view of a cluster. `connect` creates it. */
+class Client {
+  #context;
+  #history;
+
+  static async start(account, store, app) {
+    const client = new Client(account, store, app);
+    const { chats, people, drafts, outbox } = client;
+    await Promise.all([chats, people, drafts, outbox].map((part) => part.restore()));
+    client.#context.link.start();
+    return client;
+  }
+
+  constructor(account, store, app) {
+    const events = new Events();
+    const link = new SharedConnection({
+      name: store.name && `${store.name} ${account.user}`,
+      events,
+      createConnection: (report) => new Connection({ account, app, report }),
+    });
+    const context = { user: account.user, events, store, link, server: new Requests(link, events) };
+    this.#context = context;
+    this.#history = new StoredHistory(context);
+    /** The id of the user. */
+    this.user = account.user;
+    this.people = new People(context);
+    this.chats = new Chats(context, this.people);
+    this.outbox = new Outbox(context);
+    this.drafts = new Drafts(context);
+    this.contacts = new Contacts(context, this.people);
+    this.presence = new Presence(context, this.chats, this.contacts);
+    this.typing = new Typing(context);
+    this.receipts = new Receipts(context);
+    events.on("ended", (reason) => events.background(this.#erase(reason)));
+  }
+
+  get isOnline() {
+    return this.#context.link.isOnline;
+  }
+
+  /** The `welcome` frame of the session, with `device`, `node` and `limits`; `null` offline. */
+  get session() {
+    return this.#context.link.session;
+  }
+
+  /** Listens to one of the events at the top of this file. Returns a function that stops it. */
+  on(name, listener) {
+    return this.#context.events.on(name, listener);
+  }
+
+  /**
+   * Queues a message. Resolves when it is in the local store; `sent` reports its delivery.
+   *
+   * @param {object} [fields] More fields of the `send` frame, such as `reply_to` and `mentions`.
+   */
+  send(chat, text, fields = {}) {
+    this.typing.stop(chat);
+    return this.outbox.add(chat, { ...fields, text });
+  }
+
+  /** Opens a `Timeline` of the chat at its newest entries, or around `seq`. Close it after use. */
+  open(chat, seq) {
+    const parts = { history: this.#history, chats: this.chats, outbox: this.outbox };
+    return new Timeline({ ...this.#context, ...parts }, chat, seq);
+  }
+
+  /** Finds messages with all `words`. Resolves to `{entries, cursor, done}`, the newest first. */
+  async search(words, { chat, cursor } = {}) {
+    const query = Object.entries({ q: words, chat, cursor })
+      .filter(([, value]) => value)
+      .map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+    const page = await this.call("GET", `/v1/search?${query.join("&")}`);
+    this.people.add(page.people);
+    return { entries: [], ...page };
+  }
+
+  /** Sends `data` to the connected devices of the chat's members, or of the users in `to`. */
+  signal(chat, name, data, to) {
+    this.#context.link.notify({ op: "signal", chat, name, data, to });
+  }
+
+  /** Makes any call of the HTTP API over the connection. Resolves to the body of the answer. */
+  call(method, path, body) {
+    return this.#context.server.call(method, path, body);
+  }
+
+  /**
+   * Removes this device and deletes its local data, in all tabs. With `locally`, it needs no
+   * connection, and the tokens stay valid until another device removes this one.
+   */
+  async logOut({ locally = false } = {}) {
+    if (locally) await this.#end();
+    else await this.#end("/v1/sessions/current");
+  }
+
+  /** Deletes the account for good, and the local data. */
+  deleteAccount() {
+    return this.#end("/v1/users/me");
+  }
+
+  /** Disconnects. The log-in and unsent messages stay in the store. */
+  close() {
+    this.#context.link.stop();
+    this.#context.store.close();
+  }
+
+  async #end(path) {
+    const { events, link } = this.#context;
+    const erased = new Promise((resolve) => events.on("logout", resolve));
+    try {
+      if (path) await link.whileLeaving(() => this.call("DELETE", path));
+    } catch (error) {
+      // The node may close the connection of the removed device before it answers.
+      if (!link.isStopped) throw error;
+    }
+    link.end("logout");
+    await erased;
+  }
+
+  async #erase(reason) {
+    const cleared = this.#context.store.clear();
+    this.close();
+    try {
+      await cleared;
+    } finally {
+      this.#context.events.emit("logout", reason);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+import { Marks } from "./marks.js";
+import { completeRow, mentionsUser, rowAfter, rowAfterRead } from "./rows.js";
+import { coalesced } from "./timing.js";
+
+const SYNC_PAGE_ROWS = 200;
+
+/** `client.chats`: the chat list, kept current by pushes and `sync`. */
+export class Chats {
+  /** Whether the list has been complete once, so that an empty list means no chats. */
+  isLoaded = false;
+  #context;
+  #people;
+  #marks;
+  #rows = new Map();
+  #sorted = null;
+  #cursor;
+  /** Chats that need their row from the server. */
+  #stale = new Set();
+  /** For each request for rows, the frames that arrived since it was sent. */
+  #recordings = new Set();
+  #syncSoon;
+  #saveSoon;
+
+  constructor(context, people) {
+    const { events } = (this.#context = context);
+    this.#people = people;
+    this.#marks = new Marks(context);
+    this.#syncSoon = coalesced(events, 50, () => this.#sync());
+    this.#saveSoon = coalesced(events, 1000, () => this.#save());
+    events.onSession(this.#syncSoon);
+    for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
+    globalThis.addEventListener?.("pagehide", () => events.background(this.#save()));
+  }
+
+  async restore() {
+    const saved = await this.#context.store.get("chats");
+    if (!saved) return;
+    this.#rows = saved.rows;
+    this.#cursor = saved.cursor;
+    this.#stale = saved.stale;
+    this.#marks.read = saved.marks;
+    this.isLoaded = saved.cursor !== undefined;
+  }
+
+  /** All rows: the pinned ones first, then the most recent. */
+  list() {
+    this.#sorted ??= [...this.#rows.values()].sort(
+      (left, right) =>
+        Boolean(right.pinned) - Boolean(left.pinned) ||
+        (right.last?.time ?? 0) - (left.last?.time ?? 0) ||
+        right.chat - left.chat,
+    );
+    return this.#sorted;
+  }
+
+  /** The row of a chat, or `undefined`. */
+  get(chat) {
+    return this.#rows.get(chat);
+  }
+
+  isMuted(chat) {
+    return this.get(chat)?.muted_until > Date.now();
+  }
+
+  /** The unread messages of all chats that are neither muted nor archived. */
+  get unreadTotal() {
+    const counted = this.list().filter((row) => !row.archived && !this.isMuted(row.chat));
+    return counted.reduce((total, row) => total + row.unread, 0);
+  }
+
+  /** Whether the user's settings ask for a notification of this message. */
+  shouldNotify(entry) {
+    const { user } = this.#context;
+    if (entry.from === user || this.isMuted(entry.chat)) return false;
+    return this.get(entry.chat)?.notify !== "mentions" || mentionsUser(entry, user);
+  }
+
+  /** Records that the user has seen the chat up to `seq`. Also works offline. */
+  markRead(chat, seq) {
+    const row = this.get(chat);
+    if (!row || seq <= row.read) return;
+    this.#marks.markRead(chat, seq);
+    this.#rows.set(chat, rowAfterRead(seq, row).row);
+    this.#changed();
+  }
+
+  /** Resolves to the id of the direct chat with a user, and creates it if necessary. */
+  async openDirect(user) {
+    const known = this.list().find((row) => row.kind === "direct" && row.users[0] === user);
+    return known?.chat ?? this.#create({ kind: "direct", user });
+  }
+
+  /** Resolves to the id of a new group. `history` is "all" or "joined". */
+  createGroup({ title, members, history = "all" }) {
+    return this.#create({ kind: "group", title: title || undefined, members, history });
+  }
+
+  /** Changes `muted_until`, `notify`, `pinned`, `archived` or `hidden_through`. */
+  async changeSettings(chat, settings) {
+    await this.#context.server.call("PUT", `/v1/chats/${chat}/settings`, settings);
+    await this.#fetchRow(chat);
+  }
+
+  /** Resolves to `[{user, role}]`. */
+  async members(chat) {
+    return (await this.#context.server.call("GET", `/v1/chats/${chat}/members`)).members;
+  }
+
+  /** Adds a user to a group, or changes a member's role. */
+  setMember(chat, user, role = "member") {
+    return this.#context.server.call("PUT", `/v1/chats/${chat}/members/${user}`, { role });
+  }
+
+  /** Removes a member. With the user's own id, it leaves the group. */
+  removeMember(chat, user) {
+    return this.#context.server.call("DELETE", `/v1/chats/${chat}/members/${user}`);
+  }
+
+  async #create(body) {
+    const { chat } = await this.#context.server.call("POST", "/v1/chats", body);
+    await this.#fetchRow(chat);
+    return chat;
+  }
+
+  #receive(frame) {
+    const { events, user } = this.#context;
+    for (const frames of this.#recordings) frames.push(frame);
+    this.#apply(frame);
+    this.#changed();
+    if (frame.op !== "entry" || frame.kind !== "message") return;
+    if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq);
+    events.emit("message", frame);
+  }
+
+  #apply(frame) {
+    if (frame.op === "chat" && frame.change === "removed") return this.#remove(frame.chat);
+    const known = this.get(frame.chat);
+    const { row, isStale } = known ? rowAfter(frame, known, this.#context.user) : { isStale: true };
+    if (row) this.#rows.set(frame.chat, row);
+    if (!isStale) return;
+    this.#stale.add(frame.chat);
+    this.#syncSoon();
+  }
+
+  #remove(chat) {
+    this.#stale.delete(chat);
+    this.#sorted = null;
+    if (this.#rows.delete(chat)) this.#context.events.emit("removed", chat);
+  }
+
+  async #sync() {
+    let page = { cursor: this.#cursor };
+    while (!page.done) {
+      const request = { op: "sync", cursor: page.cursor, limit: SYNC_PAGE_ROWS };
+      await this.#replayingFrames(async () => {
+        page = await this.#context.server.request(request);
+        this.#takePage(page);
+      });
+    }
+    for (const chat of [...this.#stale]) await this.#fetchRow(chat);
+  }
+
+  #takePage(page) {
+    if (page.reset) {
+      this.#rows.clear();
+      this.#marks.read.clear();
+      this.#cursor = undefined;
+      this.isLoaded = false;
+      this.#context.events.emit("reset");
+    }
+    for (const change of page.changes ?? []) {
+      if (change.op === "chat") this.#apply(change);
+      else this.#context.events.emit("frame", change);
+    }
+    for (const row of page.chats ?? []) this.#takeRow(row);
+    this.#people.add(page.people);
+    if (!page.done) return;
+    this.#cursor = page.cursor;
+    this.isLoaded = true;
+  }
+
+  #fetchRow(chat) {
+    return this.#replayingFrames(async () => {
+      try {
+        this.#takeRow(await this.#context.server.call("GET", `/v1/chats/${chat}`));
+      } catch (error) {
+        if (error.code !== "not_found") throw error;
+        this.#remove(chat);
+      }
+    });
+  }
+
+  #takeRow(fetched) {
+    const { row } = rowAfterRead(this.#marks.read.get(fetched.chat) ?? 0, completeRow(fetched));
+    const isNew = row.head !== this.get(row.chat)?.head;
+    if (isNew && row.unread > 0) this.#marks.markDelivered(row.chat, row.head);
+    this.#rows.set(row.chat, row);
+    this.#stale.delete(row.chat);
+  }
+
+  /** Pushes can overtake an answer, so they are applied again on top of its rows. */
+  async #replayingFrames(fetchRows) {
+    const frames = [];
+    this.#recordings.add(frames);
+    await fetchRows().finally(() => this.#recordings.delete(frames));
+    for (const frame of frames) this.#apply(frame);
+    this.#changed();
+  }
+
+  #changed() {
+    this.#sorted = null;
+    this.#saveSoon();
+    this.#context.events.emit("chats");
+  }
+
+  /** Rows and cursor form one value, so they fit together no matter which tab wrote last. */
+  #save() {
+    return this.#context.store.put("chats", {
+      rows: this.#rows,
+      cursor: this.#cursor,
+      stale: this.#stale,
+      marks: this.#marks.read,
+    });
+  }
+}

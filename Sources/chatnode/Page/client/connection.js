@@ -1,0 +1,165 @@
+import { RookeryError } from "./errors.js";
+import { Session } from "./session.js";
+import { pollingTransport, socketTransport } from "./transports.js";
+
+const BACKOFF_MILLISECONDS_MINIMUM = 500;
+const BACKOFF_MILLISECONDS_MAXIMUM = 10_000;
+/** A session that ends sooner counts as a failed attempt. */
+const STABLE_MILLISECONDS = 2000;
+const SOCKET_RETRY_MILLISECONDS = 60_000;
+const NETWORK_PROBE_MILLISECONDS = 2000;
+const CLOSE_ACCOUNT_DISABLED = 4009;
+
+/**
+ * Keeps one session open, on any node that answers. It calls `report(name, value)` with:
+ *
+ *     session   the `welcome` frame with `clockOffset`, or `null` when the session is lost
+ *     frame     a frame that is not an answer
+ *     ended     why the log-in is over
+ */
+export class Connection {
+  #account;
+  #app;
+  #report;
+  /** `{session, url, since}` */
+  #current = null;
+  #isSearching = false;
+  #failedRounds = 0;
+  #timer = null;
+  #lifetime = new AbortController();
+
+  constructor({ account, app, report }) {
+    this.#account = account;
+    this.#app = app;
+    this.#report = report;
+  }
+
+  start() {
+    const { signal } = this.#lifetime;
+    for (const name of ["online", "offline"]) {
+      globalThis.addEventListener?.(name, () => this.check(NETWORK_PROBE_MILLISECONDS), { signal });
+    }
+    this.#search(this.#account.nodes);
+  }
+
+  stop() {
+    this.#lifetime.abort();
+    clearTimeout(this.#timer);
+    this.#current?.session.close();
+  }
+
+  /** Tests the session, or ends the wait for the next attempt. */
+  check(timeout) {
+    this.#failedRounds = 0;
+    if (this.#current) this.#current.session.ping(timeout);
+    else this.#search(this.#account.nodes);
+  }
+
+  async request(frame) {
+    if (!this.#current) throw RookeryError.offline();
+    return this.#current.session.request(frame);
+  }
+
+  notify(frame) {
+    this.#current?.session.notify(frame);
+  }
+
+  get #isStopped() {
+    return this.#lifetime.signal.aborted;
+  }
+
+  /** Tries each address once. A session that is still open stays until another one begins. */
+  async #search(urls) {
+    if (this.#isSearching) return;
+    clearTimeout(this.#timer);
+    this.#isSearching = true;
+    let isOpen = false;
+    for (const url of urls) isOpen ||= await this.#tryNode(socketTransport, url);
+    // Browsers show HTTP answers of other nodes only to listed origins, so polling stays here.
+    if (!this.#current) await this.#tryNode(pollingTransport, this.#account.url);
+    this.#isSearching = false;
+    if (!this.#current) this.#searchAfter(this.#backoff(), this.#account.nodes);
+    else if (!isOpen) this.#searchAfter(SOCKET_RETRY_MILLISECONDS, this.#account.nodes);
+  }
+
+  #searchAfter(milliseconds, urls) {
+    clearTimeout(this.#timer);
+    if (!this.#isStopped) this.#timer = setTimeout(() => this.#search(urls), milliseconds);
+  }
+
+  #backoff() {
+    const limit = BACKOFF_MILLISECONDS_MINIMUM * 2 ** this.#failedRounds++;
+    return Math.random() * Math.min(limit, BACKOFF_MILLISECONDS_MAXIMUM);
+  }
+
+  /** Resolves to whether a session began. */
+  async #tryNode(transport, url, { mayRefresh = true } = {}) {
+    if (this.#isStopped) return false;
+    const session = new Session({
+      receive: (frame) => this.#receive(session, frame),
+      closed: (code) => this.#closed(session, code),
+    });
+    try {
+      const hello = { token: this.#account.token, client: this.#app };
+      return this.#adopt(session, url, await session.open(transport, url, hello));
+    } catch (error) {
+      const isTokenRefused = ["token_expired", "unauthenticated"].includes(error.code);
+      if (!isTokenRefused || !mayRefresh) return false;
+      const refusal = await this.#refresh();
+      if (!refusal) return this.#tryNode(transport, url, { mayRefresh: false });
+      if (refusal.retry === "no") this.#report("ended", "revoked");
+      return false;
+    }
+  }
+
+  #adopt(session, url, welcome) {
+    // All ports of a host share cookies, so a refresh can return another user's token.
+    if (welcome.user !== this.#account.user) this.#report("ended", "revoked");
+    if (this.#isStopped) session.close();
+    if (session.isClosed) return false;
+    const previous = this.#current;
+    this.#current = { session, url, since: performance.now() };
+    previous?.session.close();
+    this.#account.rememberNodes([url, ...(welcome.others ?? [])]).catch(console.error);
+    this.#report("session", { ...welcome, clockOffset: welcome.time - Date.now() });
+    this.#refreshEarly(welcome.time);
+    return true;
+  }
+
+  /** Resolves to the error, if there is one. */
+  #refresh() {
+    return this.#account.refresh().then(() => null, (error) => error);
+  }
+
+  /** Keeps a valid token at hand for the next node. After a failure the next `pong` tries again. */
+  #refreshEarly(clusterTime) {
+    if (this.#account.needsRefresh(clusterTime - Date.now())) this.#refresh();
+  }
+
+  #receive(session, frame) {
+    if (session !== this.#current?.session) return;
+    if (frame.op === "pong") {
+      this.#refreshEarly(frame.time);
+    } else if (frame.op === "goaway") {
+      const urls = frame.url ? [frame.url.replace(/\/$/, "")] : this.#othersFirst();
+      this.#searchAfter(frame.after_ms ?? 0, urls);
+    } else {
+      this.#report("frame", frame);
+    }
+  }
+
+  #closed(session, code) {
+    if (code === CLOSE_ACCOUNT_DISABLED) this.#report("ended", "disabled");
+    if (session !== this.#current?.session) return;
+    const wasStable = performance.now() - this.#current.since > STABLE_MILLISECONDS;
+    if (wasStable) this.#failedRounds = 0;
+    this.#searchAfter(wasStable ? 0 : this.#backoff(), this.#othersFirst());
+    this.#current = null;
+    if (!this.#isStopped) this.#report("session", null);
+  }
+
+  #othersFirst() {
+    const { url } = this.#current;
+    return [...this.#account.nodes.filter((other) => other !== url), url];
+  }
+}

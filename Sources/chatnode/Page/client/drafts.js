@@ -1,0 +1,32 @@
+/** `client.drafts`: text that the user has typed and not sent. It stays on this device. */
+export class Drafts {
+  #context;
+  #texts = new Map();
+
+  constructor(context) {
+    this.#context = context;
+    context.events.on("draft changed", (draft) => this.#take(draft));
+  }
+
+  async restore() {
+    for (const draft of await this.#context.store.list("draft/")) this.#take(draft);
+  }
+
+  get(chat) {
+    return this.#texts.get(chat) ?? "";
+  }
+
+  set(chat, text) {
+    const { store, events, link } = this.#context;
+    const key = `draft/${chat}`;
+    events.background(text ? store.put(key, { chat, text }) : store.delete(key));
+    link.broadcast("draft changed", { chat, text });
+    this.#take({ chat, text });
+  }
+
+  #take({ chat, text }) {
+    if (text) this.#texts.set(chat, text);
+    else this.#texts.delete(chat);
+    this.#context.events.emit("draft", chat);
+  }
+}

@@ -1,0 +1,43 @@
+/** Named events with one value each. */
+export class Events {
+  #listeners = new Map();
+
+  /** Returns a function that removes the listener. */
+  on(name, listener) {
+    if (!this.#listeners.has(name)) this.#listeners.set(name, new Set());
+    this.#listeners.get(name).add(listener);
+    return () => this.#listeners.get(name).delete(listener);
+  }
+
+  /** Listens to the frames with this `op`. */
+  onFrame(op, listener) {
+    return this.on("frame", (frame) => frame.op === op && listener(frame));
+  }
+
+  /** Listens to the start of each session. */
+  onSession(listener) {
+    return this.on("status", (isOnline) => isOnline && listener());
+  }
+
+  /** Calls all listeners, even if one throws. */
+  emit(name, value) {
+    for (const listener of [...(this.#listeners.get(name) ?? [])]) {
+      try {
+        listener(value);
+      } catch (error) {
+        (globalThis.reportError ?? console.error)(error);
+      }
+    }
+  }
+
+  /** Reports the failure of work that nothing awaits. `status` reports lost connections. */
+  async background(work) {
+    try {
+      await work;
+    } catch (error) {
+      if (error.code === "offline") return;
+      if (this.#listeners.get("error")?.size) this.emit("error", error);
+      else console.error(error);
+    }
+  }
+}

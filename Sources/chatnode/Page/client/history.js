@@ -1,0 +1,90 @@
+import { coalesced } from "./timing.js";
+
+const STORED_CHATS_MAXIMUM = 50;
+const STORED_ENTRIES_MAXIMUM = 200;
+/** For each chat, so 20 MB in all. */
+const STORED_BYTES_MAXIMUM = 400_000;
+
+/**
+ * Joins two runs of consecutive entries. Returns `null` if a hole lies between them, or if their
+ * digests differ because the cluster was restored from a backup.
+ */
+export function joinEntries(known, added) {
+  if (known.length === 0 || added.length === 0) return [...known, ...added];
+  const [first, last] = [added[0].seq, added.at(-1).seq];
+  if (first > known.at(-1).seq + 1 || last < known[0].seq - 1) return null;
+  const differs = (entry) => (known[entry.seq - known[0].seq] ?? entry).digest !== entry.digest;
+  if (added.some(differs)) return null;
+  const before = known.filter((entry) => entry.seq < first);
+  return [...before, ...added, ...known.filter((entry) => entry.seq > last)];
+}
+
+/** The newest consecutive entries of the most recent chats, in the store. */
+export class StoredHistory {
+  #store;
+  /** Pushed entries that are not stored yet, by chat. */
+  #pushed = new Map();
+
+  constructor({ store, events, link }) {
+    this.#store = store;
+    const flush = () => Promise.all([...this.#pushed.keys()].map((chat) => this.#flush(chat)));
+    const flushSoon = coalesced(events, 250, flush);
+    events.onFrame("entry", (entry) => {
+      if (!link.isHolder) return;
+      const run = joinEntries(this.#pushed.get(entry.chat) ?? [], [entry]) ?? [entry];
+      this.#pushed.set(entry.chat, run.slice(-STORED_ENTRIES_MAXIMUM));
+      flushSoon();
+    });
+    events.on("removed", (chat) => events.background(this.forget(chat)));
+    events.on("reset", () => events.background(this.#keepChats(() => [])));
+  }
+
+  async read(chat) {
+    const pushed = this.#pushed.get(chat) ?? [];
+    const stored = (await this.#store.get(`entries/${chat}`)) ?? [];
+    return joinEntries(stored, pushed) ?? pushed;
+  }
+
+  /** Stores consecutive entries. Of two runs with a hole between them, the newer one stays. */
+  async add(chat, entries) {
+    if (entries.length === 0) return;
+    const merge = (known = []) => {
+      const isOlder = entries.at(-1).seq < known[0]?.seq;
+      return newestThatFit(joinEntries(known, entries) ?? (isOlder ? known : entries));
+    };
+    await Promise.all([
+      this.#store.update(`entries/${chat}`, merge),
+      this.#keepChats((chats) => [...new Set([chat, ...chats])].slice(0, STORED_CHATS_MAXIMUM)),
+    ]);
+  }
+
+  forget(chat) {
+    this.#pushed.delete(chat);
+    return this.#store.delete(`entries/${chat}`);
+  }
+
+  #flush(chat) {
+    const entries = this.#pushed.get(chat);
+    this.#pushed.delete(chat);
+    return this.add(chat, entries);
+  }
+
+  async #keepChats(choose) {
+    let dropped = [];
+    await this.#store.update("recent chats", (chats = []) => {
+      const kept = choose(chats);
+      dropped = chats.filter((chat) => !kept.includes(chat));
+      return kept;
+    });
+    await Promise.all(dropped.map((chat) => this.forget(chat)));
+  }
+}
+
+function newestThatFit(entries) {
+  let bytes = 0;
+  const firstTooMuch = entries.findLastIndex((entry) => {
+    bytes += 2 * JSON.stringify(entry).length;
+    return bytes > STORED_BYTES_MAXIMUM;
+  });
+  return entries.slice(firstTooMuch + 1).slice(-STORED_ENTRIES_MAXIMUM);
+}

@@ -1,0 +1,162 @@
+import { RookeryError } from "./errors.js";
+import { createClientID, randomHex, timeOfClientID } from "./identifiers.js";
+import { pause } from "./timing.js";
+
+/** Messages of one chat that are sent without waiting for answers. */
+const BATCH_MESSAGES = 10;
+/** How far the time in a client id may lie ahead of its entry. */
+const CLIENT_ID_LEAD_MILLISECONDS = 60_000;
+
+/**
+ * `client.outbox`: messages that the cluster has not stored yet. All tabs show them, and the tab
+ * that holds the connection sends them.
+ *
+ * A message is `{key, chat, time, content, client_id, error}`. `content` has the fields of the
+ * `send` frame. `client_id` is stored before the first attempt, so a repeat adds nothing. A
+ * message with an `error` was refused, and waits for `retry` or `discard`.
+ */
+export class Outbox {
+  #context;
+  #messages = new Map();
+  #busyChats = new Set();
+
+  constructor(context) {
+    const { events } = (this.#context = context);
+    events.onSession(() => events.background(this.restore()));
+    events.on("outbox changed", (message) => this.#take(message));
+  }
+
+  /** Adds the stored messages, including those of tabs that have closed. */
+  async restore() {
+    const stored = await this.#context.store.list("outbox/");
+    for (const message of stored) {
+      if (!this.#messages.has(message.key)) this.#messages.set(message.key, message);
+    }
+    for (const chat of new Set(this.list().map((message) => message.chat))) this.#changed(chat);
+  }
+
+  /** The unsent messages of one chat or of all, the oldest first. */
+  list(chat) {
+    const messages = [...this.#messages.values()];
+    return messages
+      .filter((message) => chat === undefined || message.chat === chat)
+      .sort((left, right) => left.time - right.time);
+  }
+
+  /** See `client.send`. Throws if the store cannot keep the message. */
+  async add(chat, content) {
+    // Times order the messages, so they rise even if the clock goes back.
+    const time = Math.max(Date.now(), (this.list().at(-1)?.time ?? 0) + 1);
+    const message = { key: `outbox/${randomHex(16)}`, chat, time, content };
+    const stored = this.#context.store.put(message.key, message);
+    this.#take(message);
+    try {
+      await stored;
+    } catch (error) {
+      this.#take({ ...message, isGone: true });
+      throw error;
+    }
+    this.#context.link.broadcast("outbox changed", message);
+    return message;
+  }
+
+  /** Sends a refused message again. */
+  retry(message) {
+    return this.#update(message, () => ({ error: undefined }));
+  }
+
+  /** Deletes an unsent message. One that is already on its way may still arrive. */
+  async discard(message) {
+    await this.#context.store.delete(message.key);
+    this.#publish({ ...message, isGone: true });
+  }
+
+  /** Changes the stored message, unless another tab has sent or discarded it. */
+  async #update(message, changesOf) {
+    const change = (stored) => stored && { ...stored, ...changesOf(stored) };
+    const updated = await this.#context.store.update(message.key, change);
+    this.#publish(updated ?? { ...message, isGone: true });
+  }
+
+  #publish(message) {
+    this.#context.link.broadcast("outbox changed", message);
+    this.#take(message);
+  }
+
+  #take(update) {
+    const message = Object.assign(this.#messages.get(update.key) ?? update, update);
+    if (message.isGone) this.#messages.delete(message.key);
+    else this.#messages.set(message.key, message);
+    if (message.seq) this.#context.events.emit("sent", message);
+    this.#changed(message.chat);
+  }
+
+  #changed(chat) {
+    this.#context.events.emit("outbox", chat);
+    if (!this.#busyChats.has(chat)) this.#context.events.background(this.#drain(chat));
+  }
+
+  async #drain(chat) {
+    const { link } = this.#context;
+    this.#busyChats.add(chat);
+    try {
+      while (link.isHolder && link.isOnline) {
+        const waiting = this.list(chat).filter((message) => !message.error);
+        if (waiting.length === 0) return;
+        await this.#sendBatch(waiting.slice(0, BATCH_MESSAGES), link.session);
+      }
+    } finally {
+      this.#busyChats.delete(chat);
+    }
+  }
+
+  async #sendBatch(messages, { clockOffset, limits }) {
+    const identify = (stored) => ({
+      client_id: stored.client_id ?? createClientID(Date.now() + clockOffset),
+    });
+    await Promise.all(messages.map((message) => this.#update(message, identify)));
+    const batch = messages.filter((message) => !message.isGone);
+    await Promise.all(batch.map((message, index) => this.#send(message, batch[index - 1], limits)));
+  }
+
+  async #send(message, previous, limits) {
+    const { chat, client_id, content } = message;
+    const frame = { ...content, op: "send", chat, client_id, follows: previous?.client_id };
+    try {
+      // The server would close the connection instead of answering, at every attempt.
+      if (new Blob([JSON.stringify(frame)]).size + 64 > limits.message_bytes) {
+        throw new RookeryError({ code: "too_large", retry: "no" });
+      }
+      const { seq } = await this.#context.link.request(frame);
+      await this.discard({ ...message, seq });
+    } catch (error) {
+      if (!(error instanceof RookeryError)) throw error;
+      await this.#handleRefusal(message, error);
+    }
+  }
+
+  async #handleRefusal(message, error) {
+    if (error.code === "client_id_early" || error.code === "client_id_expired") {
+      const entry = error.code === "client_id_expired" && (await this.#findEntry(message));
+      if (entry) await this.discard({ ...message, seq: entry.seq });
+      else await this.#update(message, () => ({ client_id: createClientID(error.time) }));
+    } else if (!error.isTemporary) {
+      await this.#update(message, () => ({ error: { ...error, message: error.message } }));
+    } else if (error.retry === "same") {
+      await pause(error.after_ms ?? 200);
+    }
+  }
+
+  /** The server forgets ids after seven days, so only the log says if a message arrived. */
+  async #findEntry({ chat, client_id }) {
+    const { server, user } = this.#context;
+    const earliest = timeOfClientID(client_id) - CLIENT_ID_LEAD_MILLISECONDS;
+    let before;
+    for (;;) {
+      const { entries = [] } = await server.request({ op: "get", chat, before, limit: 200 });
+      const found = entries.find((entry) => entry.client_id === client_id && entry.from === user);
+      if (found || entries.length === 0 || entries[0].time < earliest) return found;
+      before = entries[0].seq;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { RookeryError } from "./errors.js";
+import { randomHex } from "./identifiers.js";
+import { pause } from "./timing.js";
+
+const ATTEMPTS_MAXIMUM = 4;
+const SESSION_WAIT_MILLISECONDS = 8000;
+
+/** Requests that outlast a change of node and brief refusals. */
+export class Requests {
+  #link;
+  #events;
+
+  constructor(link, events) {
+    this.#link = link;
+    this.#events = events;
+  }
+
+  async request(frame) {
+    for (let attempt = 1; ; attempt += 1) {
+      if (!this.#link.isOnline) await this.#nextSession();
+      try {
+        return await this.#link.request(frame);
+      } catch (error) {
+        if (!error.isTemporary || attempt === ATTEMPTS_MAXIMUM) throw error;
+        if (error.retry === "same") await pause(error.after_ms ?? 250 * attempt);
+      }
+    }
+  }
+
+  async call(method, path, body) {
+    // With the key, a repeated call creates nothing twice.
+    const key = method === "POST" ? randomHex(32) : undefined;
+    return (await this.request({ op: "call", method, path, body, key })).body ?? {};
+  }
+
+  #nextSession() {
+    if (this.#link.isStopped) throw RookeryError.offline("the client is closed");
+    return new Promise((resolve, reject) => {
+      const finish = () => {
+        clearTimeout(timer);
+        for (const stop of subscriptions) stop();
+        if (this.#link.isOnline) resolve();
+        else reject(RookeryError.offline());
+      };
+      const timer = setTimeout(finish, SESSION_WAIT_MILLISECONDS);
+      const subscriptions = [this.#events.onSession(finish), this.#events.on("logout", finish)];
+    });
+  }
+}

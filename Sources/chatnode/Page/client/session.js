@@ -1,0 +1,86 @@
+import { PendingAnswers } from "./answers.js";
+import { RookeryError } from "./errors.js";
+import { Pace } from "./timing.js";
+
+const WELCOME_TIMEOUT_MILLISECONDS = 5000;
+const PONG_TIMEOUT_MILLISECONDS = 10_000;
+/** How long a request may meet silence before a ping tests the connection. */
+const SILENCE_MILLISECONDS = 2000;
+
+/** One session on one node: requests, their pace, and the heartbeat. */
+export class Session {
+  isClosed = false;
+  #answers = new PendingAnswers();
+  #lastID = 1;
+  #lastPush = 0;
+  #listener;
+  #transport;
+  #pace;
+  #heartbeat;
+  #deadline = null;
+  #silence = null;
+
+  /** @param {{receive: Function, closed: Function}} listener Gets all frames but answers. */
+  constructor(listener) {
+    this.#listener = listener;
+  }
+
+  /** Resolves to the `welcome` frame. */
+  async open(transport, url, hello) {
+    this.#deadline = setTimeout(() => this.close(), WELCOME_TIMEOUT_MILLISECONDS);
+    try {
+      this.#transport = transport(url, { ...hello, op: "hello", id: 1 }, {
+        receive: (frame) => this.#receive(frame),
+        closed: (code) => this.close(code),
+      });
+      const welcome = await this.#answers.expect(1);
+      this.#pace = new Pace(welcome.limits);
+      this.#heartbeat = setInterval(() => this.ping(), welcome.heartbeat_ms);
+      return welcome;
+    } catch (error) {
+      this.close();
+      throw error instanceof RookeryError ? error : RookeryError.offline(error.message);
+    }
+  }
+
+  request(frame) {
+    const id = ++this.#lastID;
+    this.notify({ ...frame, id });
+    this.#silence ??= setTimeout(() => this.ping(), SILENCE_MILLISECONDS);
+    return this.#answers.expect(id);
+  }
+
+  notify(frame) {
+    this.#pace.run(() => this.isClosed || this.#transport.send(frame));
+  }
+
+  /** Closes the session unless a frame arrives in time. */
+  ping(timeout = PONG_TIMEOUT_MILLISECONDS) {
+    this.#transport.send({ op: "ping", push: this.#lastPush });
+    this.#deadline ??= setTimeout(() => this.close(), timeout);
+  }
+
+  close(code) {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    clearInterval(this.#heartbeat);
+    this.#clearDeadlines();
+    this.#transport?.close();
+    this.#answers.abandonAll();
+    this.#listener.closed(code);
+  }
+
+  #receive(frame) {
+    if (this.isClosed) return;
+    this.#clearDeadlines();
+    this.#lastPush = frame.push ?? this.#lastPush;
+    if (!this.#answers.settle(frame)) this.#listener.receive(frame);
+    else if (frame.retry === "reconnect" || frame.retry === "elsewhere") this.close();
+  }
+
+  #clearDeadlines() {
+    clearTimeout(this.#deadline);
+    clearTimeout(this.#silence);
+    this.#deadline = this.#silence = null;
+  }
+}

@@ -1,0 +1,50 @@
+const TYPING_REPEAT_MILLISECONDS = 3000;
+const TYPING_EXPIRY_MILLISECONDS = 6000;
+
+/** `client.typing`: typing indicators in both directions. */
+export class Typing {
+  #context;
+  /** `{chat, user, timer}` for each other user who is typing. */
+  #typists = new Map();
+  #announcedAt = new Map();
+
+  constructor(context) {
+    const { events } = (this.#context = context);
+    events.onFrame("typing", (frame) => (frame.on ? this.#add(frame) : this.#remove(frame)));
+    events.onFrame("entry", ({ chat, from }) => this.#remove({ chat, user: from }));
+    events.on("status", () => this.#typists.forEach((typist) => this.#remove(typist)));
+  }
+
+  /** The ids of the other users who are typing in the chat. */
+  users(chat) {
+    const typists = [...this.#typists.values()].filter((typist) => typist.chat === chat);
+    return typists.map((typist) => typist.user);
+  }
+
+  /** Call it for every key. It sends at most one frame in three seconds. */
+  start(chat) {
+    if (performance.now() - this.#announcedAt.get(chat) < TYPING_REPEAT_MILLISECONDS) return;
+    this.#announcedAt.set(chat, performance.now());
+    this.#context.link.notify({ op: "typing", chat, on: true });
+  }
+
+  stop(chat) {
+    if (!this.#announcedAt.delete(chat)) return;
+    this.#context.link.notify({ op: "typing", chat, on: false });
+  }
+
+  #add({ chat, user }) {
+    if (user === this.#context.user) return;
+    const key = `${chat}/${user}`;
+    clearTimeout(this.#typists.get(key)?.timer);
+    const timer = setTimeout(() => this.#remove({ chat, user }), TYPING_EXPIRY_MILLISECONDS);
+    this.#typists.set(key, { chat, user, timer });
+    this.#context.events.emit("typing", chat);
+  }
+
+  #remove({ chat, user }) {
+    const key = `${chat}/${user}`;
+    clearTimeout(this.#typists.get(key)?.timer);
+    if (this.#typists.delete(key)) this.#context.events.emit("typing", chat);
+  }
+}
