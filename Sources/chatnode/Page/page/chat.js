@@ -1,0 +1,98 @@
+import { avatar, chatLook } from "./avatars.js";
+import { Composer } from "./composer.js";
+import { ChatDetails } from "./details.js";
+import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
+import { iconButton } from "./icons.js";
+import { MessageLog } from "./log.js";
+import { Members } from "./members.js";
+import { counted, describePresence, describeTyping, nameList, partnerOf } from "./names.js";
+import { goTo } from "./routes.js";
+
+/** One open chat: header, messages, composer, and the details beside them. */
+export class ChatView {
+  #client;
+  #members;
+  #log;
+  #composer;
+  #details;
+  #heading = element("div.heading", { tabindex: -1 });
+  #stopListening;
+
+  constructor(client, chat, seq, { line, search }) {
+    const redraw = beforeNextFrame(() => this.#draw());
+    this.chat = chat;
+    this.#client = client;
+    this.#members = new Members(client, chat, redraw);
+    this.#log = new MessageLog(client, chat, seq, {
+      reply: (entry) => this.#composer.replyTo(entry),
+      rewrite: (text) => this.#composer.insert(text),
+    });
+    this.#composer = new Composer(client, chat, this.#members, this.#log);
+    this.#details = new ChatDetails(client, chat, this.#members);
+    const header = element(
+      "header",
+      iconButton("back", "Back to chats", { class: "icon back", onclick: () => goTo() }),
+      this.#heading,
+      iconButton("search", "Search in this chat", { onclick: () => search.begin(chat) }),
+      this.#details.opener,
+    );
+    const column = element("div.chat", header, line, this.#log.node, this.#composer.node);
+    this.nodes = [column, this.#details.node];
+    const names = ["chats", "people", "presence", "typing", "contacts"];
+    this.#stopListening = listen(client, names, redraw);
+    this.#draw();
+  }
+
+  /** On a touch screen the keyboard would cover the messages. */
+  focus() {
+    (isTouchScreen() ? this.#heading : this.#composer).focus();
+  }
+
+  /** Shows the message at `seq`, or the newest one. */
+  reveal(seq) {
+    this.#log.reveal(seq);
+    if (!seq) this.focus();
+  }
+
+  /** Goes back one step: out of the details, to the field, or to the list. */
+  escape() {
+    if (this.#details.isOpen) this.#details.toggle();
+    else if (this.#composer.node.contains(document.activeElement)) goTo();
+    else this.#composer.focus();
+  }
+
+  close() {
+    this.#stopListening();
+    this.#log.close();
+    this.#composer.close();
+  }
+
+  #draw() {
+    const row = this.#client.chats.get(this.chat);
+    if (!row) return;
+    const look = chatLook(this.#client, row);
+    const typing = describeTyping(this.#client, row);
+    const subtitle = typing || this.#describePeople(row);
+    fillIfChanged(this.#heading, [look, subtitle], () => {
+      const second = element(typing ? "small.line.typing" : "small.line", subtitle);
+      return [avatar(look), element("div.lines", element("h2.line", look.name), second)];
+    });
+    this.#members.follow(row);
+    this.#composer.setTitle(look.name);
+    this.#details.draw();
+  }
+
+  #describePeople(row) {
+    const client = this.#client;
+    const partner = partnerOf(row);
+    if (partner) {
+      const { name, status } = client.people.get(partner) ?? {};
+      const presence = describePresence(client, partner) || (name && `@${name}`);
+      return [presence, status?.text].filter(Boolean).join(" · ");
+    }
+    const { others } = this.#members;
+    const online = others.filter((user) => client.presence.isOnline(user)).length;
+    const names = nameList(client, others) || counted(row.members_count ?? 1, "member");
+    return online > 0 ? `${names} · ${online} online` : names;
+  }
+}

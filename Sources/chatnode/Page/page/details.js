@@ -1,0 +1,117 @@
+import { avatar, chatLook } from "./avatars.js";
+import { dangerButton } from "./dialogs.js";
+import { element, fill, fillIfChanged } from "./elements.js";
+import { section, toggle } from "./forms.js";
+import { relationButtons } from "./friends.js";
+import { iconButton } from "./icons.js";
+import { partnerOf } from "./names.js";
+import { goTo } from "./routes.js";
+
+const MUTED_FOR_GOOD = Date.UTC(2200, 0);
+
+/** The personal settings of a chat: how to read each from a row, and how to write it. */
+const CHAT_SETTINGS = [
+  { label: "Pin to the top", isOn: (row) => row.pinned, changes: (pinned) => ({ pinned }) },
+  {
+    label: "Mute",
+    isOn: (row) => row.muted_until > Date.now(),
+    changes: (isOn) => ({ muted_until: isOn ? MUTED_FOR_GOOD : 0 }),
+  },
+  {
+    label: "Notify only of mentions",
+    kind: "group",
+    isOn: (row) => row.notify === "mentions",
+    changes: (isOn) => ({ notify: isOn ? "mentions" : "all" }),
+  },
+  { label: "Archive", isOn: (row) => row.archived, changes: (archived) => ({ archived }) },
+];
+
+/** The third column: who is in the chat, and how the user sees it. */
+export class ChatDetails {
+  node = element("aside.details", { "aria-label": "About this chat", hidden: true, tabindex: -1 });
+  opener = iconButton("more", "About this chat", {
+    "aria-expanded": "false",
+    onclick: () => this.toggle(),
+  });
+  #client;
+  #chat;
+  #members;
+  #profile = element("div.profile");
+  #actions = element("div.buttons");
+  #switches = new Map();
+
+  constructor(client, chat, members) {
+    this.#client = client;
+    this.#chat = chat;
+    this.#members = members;
+  }
+
+  get isOpen() {
+    return !this.node.hidden;
+  }
+
+  toggle() {
+    if (!this.node.firstChild) this.#build();
+    this.node.hidden = this.isOpen;
+    this.opener.ariaExpanded = `${this.isOpen}`;
+    this.draw();
+    (this.isOpen ? this.node : this.opener).focus();
+  }
+
+  draw() {
+    if (!this.isOpen) return;
+    const row = this.#row;
+    const partner = partnerOf(row);
+    const look = chatLook(this.#client, row);
+    const { name, about } = (partner && this.#client.people.get(partner)) ?? {};
+    fillIfChanged(this.#profile, [look, name, about], () => [
+      avatar(look),
+      element("b", look.name),
+      name && element("small", `@${name}`),
+      about && element("p", { dir: "auto" }, about),
+    ]);
+    for (const [setting, { control }] of this.#switches) {
+      if (!control.ariaBusy) control.checked = setting.isOn(row);
+    }
+    if (!partner) this.#members.draw();
+    const relation = this.#client.contacts.relation(partner);
+    fillIfChanged(this.#actions, relation, () => this.#actionButtons(partner, relation));
+  }
+
+  get #row() {
+    return this.#client.chats.get(this.#chat);
+  }
+
+  #change(settings) {
+    return this.#client.chats.changeSettings(this.#chat, settings);
+  }
+
+  #build() {
+    for (const setting of CHAT_SETTINGS) {
+      if (setting.kind && setting.kind !== this.#row.kind) continue;
+      const change = (isOn) => this.#change(setting.changes(isOn));
+      this.#switches.set(setting, toggle(setting.label, false, change));
+    }
+    const close = iconButton("close", "Close", { onclick: () => this.toggle() });
+    const settings = section("For you", element("div", [...this.#switches.values()]));
+    fill(
+      this.node,
+      element("header", element("h2.line", "About this chat"), close),
+      element("div.sheet", this.#profile, settings, this.#members.node, this.#actions),
+    );
+  }
+
+  #actionButtons(partner, relation) {
+    const { chats, contacts, user } = this.#client;
+    const hide = () => this.#change({ hidden_through: this.#row.head });
+    const leave = () => chats.removeMember(this.#chat, user).then(() => goTo());
+    const block = () => contacts.block(partner);
+    const mayBlock = partner && relation !== "blocked";
+    return [
+      partner && relationButtons(this.#client, partner),
+      dangerButton("Clear history", "The messages disappear for you. Others keep them.", hide),
+      mayBlock && dangerButton("Block", "This person can no longer write to you.", block),
+      !partner && dangerButton("Leave group", "Only an admin can add you again.", leave),
+    ];
+  }
+}

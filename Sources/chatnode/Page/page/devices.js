@@ -1,0 +1,29 @@
+import { element } from "./elements.js";
+import { actionButton, loading } from "./forms.js";
+import { dayName } from "./times.js";
+
+/** Such as "Firefox on Linux". User agents also name other browsers, so the order counts. */
+export function describeBrowser() {
+  const first = (names) => names.find((name) => navigator.userAgent.includes(name));
+  const browser = first(["Firefox", "Edg", "Chrome", "Safari"])?.replace("Edg", "Edge");
+  const system = first(["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"]);
+  return [browser ?? "Browser", system].filter(Boolean).join(" on ");
+}
+
+export function deviceList(client) {
+  function row({ device, client: app, last_seen }, reload) {
+    const isThis = device === client.session?.device;
+    const use = isThis ? "This device" : last_seen && `Last used: ${dayName(last_seen)}`;
+    const remove = () => client.call("DELETE", `/v1/devices/${device}`).then(reload);
+    return element(
+      "div.row",
+      element("span.lines", element("b.line", app?.name ?? "Unnamed app"), element("small", use)),
+      !isThis && actionButton("Remove", remove),
+    );
+  }
+
+  return loading(async (reload) => {
+    const { devices } = await client.call("GET", "/v1/devices");
+    return devices.map((device) => row(device, reload));
+  });
+}

@@ -1,0 +1,46 @@
+import { element } from "./elements.js";
+import { actionButton, button } from "./forms.js";
+import { iconButton } from "./icons.js";
+
+/** Opens a modal dialog. The browser keeps the focus in it, and closes it on Escape. */
+export function openDialog(title, ...children) {
+  const close = iconButton("close", "Close", { onclick: () => dialog.close() });
+  const dialog = element(
+    "dialog",
+    { "aria-label": title, closedby: "any", onclose: () => dialog.remove() },
+    element("header", element("h2.line", title), close),
+    element("div.sheet", children),
+  );
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}
+
+export function closeDialogs() {
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+}
+
+/** Asks before an action that cannot be undone. */
+export function confirmAction(label, consequence, action) {
+  const confirm = actionButton(label, () => action().then(() => dialog.close()), "plain.danger");
+  const buttons = element("div.buttons", button("Cancel", () => dialog.close()), confirm);
+  const dialog = openDialog(`${label}?`, element("p", consequence), buttons);
+}
+
+export function dangerButton(label, consequence, action) {
+  return button(label, () => confirmAction(label, consequence, action), "plain.danger");
+}
+
+/** Copies a text. Where the browser does not allow that, it shows the text for copying by hand. */
+export async function copyText(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+  } catch {
+    const box = element("textarea", { readonly: true, "aria-label": "Text to copy" }, text);
+    openDialog("Copy this", element("div.field", box));
+    return box.select();
+  }
+  const toast = element("p.toast", { role: "alert" }, "Copied");
+  (document.querySelector("dialog") ?? document.body).append(toast);
+  setTimeout(() => toast.remove(), 1500);
+}

@@ -1,0 +1,131 @@
+import { Bubble } from "./bubble.js";
+import { arrange, element, fillIfChanged, walkByKey } from "./elements.js";
+import { counted, describeChange } from "./names.js";
+import { dayName, daysAgo } from "./times.js";
+
+/** Messages of one sender within this time share a name and an avatar. */
+const RUN_MILLISECONDS = 600_000;
+
+/** The rows of a timeline. A row is created once, and an unsent message keeps it as an entry. */
+export class EntryRows {
+  node = element("div", {
+    role: "log",
+    "aria-label": "Messages",
+    onkeydown: (event) => walkByKey(event, this.#bubbles.map((bubble) => bubble.node)),
+    onfocusin: () => this.#placeTabStop(),
+  });
+  #context;
+  #rows = [];
+  /** The chat's row as it was on opening, which places the line above the new messages. */
+  #opened;
+  /** The last entry at the time of drawing. It may be of a kind that has no row. */
+  #lastSeq = 0;
+
+  constructor(context) {
+    this.#context = context;
+    this.#opened = context.client.chats.get(context.timeline.chat);
+  }
+
+  find(seq) {
+    return this.#rows.find((row) => row.item.seq === seq);
+  }
+
+  /** The position up to which a user has read the chat who sees these rows. */
+  lastSeqAmong(nodes) {
+    const index = this.#rows.findIndex((row) => row.node === nodes.at(-1));
+    if (index < 0) return 0;
+    const next = this.#rows[index + 1]?.item.seq;
+    return next ? next - 1 : this.#lastSeq;
+  }
+
+  focusLast() {
+    this.#bubbles.at(-1)?.node.focus();
+  }
+
+  draw() {
+    const items = this.#items();
+    const known = new Map(this.#rows.map((row) => [identityOf(row.item), row]));
+    const rows = items.map((item) => {
+      const row = known.get(identityOf(item)) ?? new EntryRow(this.#context, item);
+      known.delete(identityOf(item));
+      return row;
+    });
+    // Screen readers announce messages that arrive, and not pages that load.
+    const isLive = this.#rows.includes(rows[0]) && this.#context.timeline.isFollowing;
+    this.node.ariaLive = isLive ? "polite" : "off";
+    const { read, unread } = this.#opened;
+    const isNew = (item) => item.seq > read && item.kind === "message" && !item.isOwn;
+    const firstNew = items[0]?.seq <= read + 1 && items.find(isNew);
+    for (const [index, item] of items.entries()) {
+      const newCount = item === firstNew ? unread : 0;
+      rows[index].draw(item, { previous: items[index - 1], next: items[index + 1], newCount });
+      if (isLive && !rows[index].node.isConnected) rows[index].node.classList.add("arriving");
+    }
+    this.#rows = rows;
+    this.#lastSeq = this.#context.timeline.entries.at(-1)?.seq ?? 0;
+    arrange(this.node, rows.map((row) => row.node));
+    this.#placeTabStop();
+  }
+
+  get #bubbles() {
+    return this.#rows.map((row) => row.bubble).filter(Boolean);
+  }
+
+  /** Entries that have words, and then the unsent messages in the shape of entries. */
+  #items() {
+    const { client, timeline } = this.#context;
+    const hasWords = (entry) => entry.kind === "message" || describeChange(client, entry);
+    const asEntry = (unsent) => {
+      return { ...unsent.content, kind: "message", from: client.user, time: unsent.time, unsent };
+    };
+    const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];
+    const items = [...timeline.entries.filter(hasWords), ...unsent.map(asEntry)];
+    return items.map((item) => ({ ...item, isOwn: item.from === client.user }));
+  }
+
+  #placeTabStop() {
+    const bubbles = this.#bubbles;
+    const focused = bubbles.find((bubble) => bubble.node.contains(document.activeElement));
+    for (const bubble of bubbles) bubble.setTabStop(bubble === (focused ?? bubbles.at(-1)));
+  }
+}
+
+/** A message or a change of members, with the date and the line for new messages above it. */
+class EntryRow {
+  #client;
+  #notes = element("div");
+
+  constructor(context, item) {
+    this.#client = context.client;
+    this.bubble = item.kind === "message" ? new Bubble(context, item) : null;
+    this.node = element("div.entry", this.#notes, this.bubble?.node);
+  }
+
+  draw(item, { previous, next, newCount }) {
+    this.item = item;
+    const day = previous && daysAgo(previous.time) !== daysAgo(item.time) && dayName(item.time);
+    const change = !this.bubble && describeChange(this.#client, item);
+    fillIfChanged(this.#notes, [day, newCount, change], () => [
+      day && element("p.note", element("span.day", day)),
+      newCount > 0 && element("p.note.new", counted(newCount, "new message")),
+      change && element("p.note", change),
+    ]);
+    const isFirst = Boolean(day) || newCount > 0 || !isSameRun(previous, item);
+    this.bubble?.draw(item, { isFirst, isLast: !isSameRun(item, next) });
+  }
+
+  highlight() {
+    this.node.parentNode.querySelector(".highlighted")?.classList.remove("highlighted");
+    this.node.classList.add("highlighted");
+    this.bubble?.node.focus({ preventScroll: true });
+  }
+}
+
+function identityOf({ from, kind, client_id, seq, unsent }) {
+  return `${from} ${kind} ${unsent?.client_id ?? unsent?.key ?? client_id ?? seq}`;
+}
+
+function isSameRun(earlier, later) {
+  if (earlier?.kind !== "message" || later?.kind !== "message") return false;
+  return earlier.from === later.from && later.time - earlier.time < RUN_MILLISECONDS;
+}

@@ -1,0 +1,113 @@
+// Controls that show a refusal beside what it is about.
+import { element, setAttributes } from "./elements.js";
+import { explain } from "./refusals.js";
+
+let lastFieldNumber = 0;
+
+export function problem(text) {
+  return element("p.problem", { role: "alert" }, text);
+}
+
+export function button(label, onclick, style = "plain") {
+  return element(`button.${style}`, { type: "button", onclick }, label);
+}
+
+export function section(title, ...children) {
+  return element("section", element("h3", title), children);
+}
+
+/** A labelled input. Its `name` is the field that the server names in a refusal. */
+export function field(label, { hint, ...attributes }) {
+  const id = `field-${++lastFieldNumber}`;
+  return element(
+    "div.field",
+    element("label", { for: id }, label),
+    element("input", { id, "aria-describedby": hint && `${id}-hint`, ...attributes }),
+    hint && element("small", { id: `${id}-hint` }, hint),
+  );
+}
+
+/**
+ * A form that calls `submit(values, button)` and shows the text that it returns. `fieldOf` maps
+ * error codes to field names, and `words` maps them to explanations.
+ */
+export function form({ submit, fieldOf = {}, words }, ...children) {
+  const outcome = element("p.outcome", { role: "status" });
+  const node = element("form", { onsubmit }, children, outcome);
+
+  async function onsubmit(event) {
+    event.preventDefault();
+    if (node.ariaBusy) return;
+    const { submitter } = event;
+    const label = submitter.textContent;
+    clearOutcome();
+    node.ariaBusy = "true";
+    submitter.textContent = "One moment …";
+    try {
+      outcome.textContent = await submit(Object.fromEntries(new FormData(node)), submitter);
+    } catch (error) {
+      showRefusal(error);
+    }
+    node.ariaBusy = null;
+    submitter.textContent = label;
+  }
+
+  function clearOutcome() {
+    outcome.textContent = "";
+    for (const old of node.querySelectorAll(".problem")) old.remove();
+    for (const input of node.elements) input.removeAttribute("aria-invalid");
+  }
+
+  function showRefusal(error) {
+    const input = node.elements.namedItem(fieldOf[error.code] ?? error.field?.split(".")[0]);
+    (input ?? outcome).after(problem(explain(error, words)));
+    if (!input) return;
+    setAttributes(input, { "aria-invalid": true });
+    input.focus();
+  }
+
+  return node;
+}
+
+/** Runs the action of a control, once at a time. Resolves to whether it succeeded. */
+export async function attempt(control, action) {
+  if (control.ariaBusy) return false;
+  const place = control.closest(".row, .buttons") ?? control;
+  if (place.nextElementSibling?.matches(".problem")) place.nextElementSibling.remove();
+  control.ariaBusy = "true";
+  try {
+    await action();
+    return true;
+  } catch (error) {
+    place.after(problem(explain(error)));
+    return false;
+  } finally {
+    control.ariaBusy = null;
+  }
+}
+
+export function actionButton(label, action, style) {
+  return button(label, ({ currentTarget }) => attempt(currentTarget, action), style);
+}
+
+/** A switch that goes back if `change(isOn)` fails. */
+export function toggle(label, checked, change) {
+  const input = element("input", { type: "checkbox", role: "switch", checked });
+  input.onclick = (event) => input.ariaBusy && event.preventDefault();
+  input.onchange = async () => {
+    if (!(await attempt(input, () => change(input.checked)))) input.checked = !input.checked;
+  };
+  return element("label.row", element("span.lines", label), input);
+}
+
+/** Shows the nodes that `load` resolves to, or its failure with a button to try again. */
+export function loading(load) {
+  const node = element("div.stack", { tabindex: -1 }, element("small", "One moment …"));
+  const failure = (error) => [problem(explain(error)), button("Try again", reload)];
+  async function reload() {
+    if (node.contains(document.activeElement)) node.focus();
+    node.replaceChildren(...(await load(reload).catch(failure)));
+  }
+  reload();
+  return node;
+}

@@ -1,0 +1,50 @@
+import { element, setAttributes } from "./elements.js";
+
+const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
+
+function circlePath(x, y, radius) {
+  return `M${x} ${y - radius}a${radius} ${radius} 0 1 0 .01 0z`;
+}
+
+const ICON_PATHS = {
+  back: "M15 5 8 12l7 7",
+  close: "M6 6l12 12M18 6 6 18",
+  copy: "M9 9h11v11H9zM15 6V4H4v11h2",
+  delivered: "M1.5 13 6 17.5 16 7M11 16l1.5 1.5L22.5 7",
+  down: "m6 9.5 6 6 6-6",
+  emoji: `${circlePath(12, 12, 8.5)}M8.3 14c1.9 2.7 5.5 2.7 7.4 0M9 9.6v.4M15 9.6v.4`,
+  friends: `${circlePath(9, 8, 3.5)}M3 20a6 6 0 0 1 12 0M16 5a3.3 3.3 0 0 1 0 6M18 15q3 2 3 5`,
+  link: "m9 15 6-6M11 7l2-2a4.2 4.2 0 0 1 6 6l-2 2M13 17l-2 2a4.2 4.2 0 0 1-6-6l2-2",
+  more: [5, 12, 19].map((y) => circlePath(12, y, 1)).join(""),
+  muted: "M6 16v-5a6 6 0 0 1 9-5.2M18 10.5V16l1.5 2H8M10 20.5h4M4 4l16 16",
+  pen: "M4 20h4L19 9l-4-4L4 16zM13 7l4 4",
+  pinned: "M9 4h6l-1 6 3 3.5H7l3-3.5zM12 13.5V20",
+  reply: "M10 6 4 12l6 6M4 12h9a7 7 0 0 1 7 7",
+  search: `${circlePath(11, 11, 6.5)}M16 16l4.5 4.5`,
+  send: "M4.5 12 20 4.5 15 20l-3.5-6.5zM11.5 13.5 20 4.5",
+  sent: "m5 13 4.5 4.5L19.5 7",
+  waiting: `${circlePath(12, 12, 7)}M12 8v4l2.5 1.5`,
+};
+
+/** Screen readers skip an icon without a label. */
+export function icon(name, label) {
+  const picture = document.createElementNS(SVG_NAMESPACE, "svg");
+  const path = document.createElementNS(SVG_NAMESPACE, "path");
+  const meaning = label ? { role: "img", "aria-label": label } : { "aria-hidden": true };
+  setAttributes(picture, { viewBox: "0 0 24 24", ...meaning });
+  path.setAttribute("d", ICON_PATHS[name]);
+  picture.append(path);
+  return picture;
+}
+
+/** The clock or ticks of an own message: "waiting", "sent", "delivered" or "read". */
+export function deliveryIcon(state) {
+  const picture = icon(state === "read" ? "delivered" : state, state);
+  picture.classList.add("delivery", state);
+  return picture;
+}
+
+export function iconButton(name, label, attributes) {
+  const naming = { type: "button", "aria-label": label, title: label };
+  return element("button.icon", { ...naming, ...attributes }, icon(name));
+}

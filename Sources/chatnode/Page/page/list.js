@@ -1,0 +1,118 @@
+import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elements.js";
+import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
+import { drawPreview } from "./preview.js";
+import { goTo, linkTo } from "./routes.js";
+
+export const FILTERS = {
+  All: (row) => !row.archived,
+  Unread: (row) => !row.archived && row.unread > 0,
+  Groups: (row) => !row.archived && row.kind === "group",
+  Archived: (row) => row.archived,
+};
+
+const ROW_HEIGHT_REM = 4.3;
+const ROWS_BEYOND_VIEW = 6;
+
+/** The chat list. Only the rows near the view are in the document, and they are one tab stop. */
+export class ChatList {
+  filter = "All";
+  #client;
+  #selected;
+  #items = new Map();
+  #list = element("ul", { onkeydown: (event) => this.#walk(event) });
+  #notice = element("div");
+  #rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(document.documentElement).fontSize);
+
+  constructor(client) {
+    this.#client = client;
+    const redraw = beforeNextFrame(() => this.#draw());
+    this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
+    this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
+    const names = ["chats", "people", "presence", "typing", "receipts", "outbox", "draft"];
+    listen(client, names, redraw);
+    new ResizeObserver(redraw).observe(this.node);
+    // Times become dates, and mutes end.
+    setInterval(redraw, 60_000);
+  }
+
+  setFilter(filter) {
+    this.filter = filter;
+    this.node.scrollTop = 0;
+    this.#draw();
+  }
+
+  select(chat) {
+    this.#selected = chat;
+    this.#scrollTo(chat);
+  }
+
+  focus(chat) {
+    this.#scrollTo(chat);
+    this.#items.get(chat)?.firstChild.focus();
+  }
+
+  /** Opens the next chat below (1) or above (-1) that passes `test`, and wraps around. */
+  step(direction, test) {
+    const rows = direction > 0 ? this.#rows : this.#rows.reverse();
+    const start = rows.findIndex((row) => row.chat === this.#selected) + 1;
+    const next = [...rows.slice(start), ...rows.slice(0, start)].find(test);
+    if (next) goTo(next.chat);
+  }
+
+  get #rows() {
+    // Reading a chat does not take it out of the unread ones while it is open.
+    const stays = (row) => this.filter === "Unread" && row.chat === this.#selected;
+    return this.#client.chats.list().filter((row) => FILTERS[this.filter](row) || stays(row));
+  }
+
+  #scrollTo(chat) {
+    const top = this.#rows.findIndex((row) => row.chat === chat) * this.#rowHeight;
+    if (top >= 0) {
+      const lowest = top + this.#rowHeight - this.node.clientHeight;
+      this.node.scrollTop = Math.min(top, Math.max(lowest, this.node.scrollTop));
+    }
+    this.#draw();
+  }
+
+  #walk(event) {
+    const rows = this.#rows;
+    const index = rows.findIndex((row) => this.#items.get(row.chat)?.contains(event.target));
+    const target = rows[indexAfterKey(event, index, rows.length)];
+    if (target) this.focus(target.chat);
+  }
+
+  #draw() {
+    const rows = this.#rows;
+    const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * ROWS_BEYOND_VIEW;
+    const above = Math.floor(this.node.scrollTop / this.#rowHeight) - ROWS_BEYOND_VIEW;
+    const first = Math.max(0, Math.min(above, rows.length - count));
+    const shown = rows.slice(first, first + count);
+    const tabStop = shown.find((row) => row.chat === this.#selected) ?? shown[0];
+    const items = new Map();
+    for (const [index, row] of shown.entries()) {
+      const item = this.#items.get(row.chat) ?? element("li", element("a", linkTo(row.chat)));
+      const isOpen = row.chat === this.#selected;
+      setAttributes(item, { "aria-posinset": first + index + 1, "aria-setsize": rows.length });
+      setAttributes(item.firstChild, {
+        "aria-current": isOpen && "page",
+        tabindex: row === tabStop ? 0 : -1,
+      });
+      drawPreview(item.firstChild, this.#client, row, { isOpen });
+      items.set(row.chat, item);
+    }
+    this.#items = items;
+    this.#list.style.height = `${rows.length * this.#rowHeight}px`;
+    this.#list.style.paddingTop = `${first * this.#rowHeight}px`;
+    arrange(this.#list, [...items.values()]);
+    this.#drawNotice(rows.length === 0);
+  }
+
+  #drawNotice(isEmpty) {
+    const { isLoaded } = this.#client.chats;
+    fillIfChanged(this.#notice, [isEmpty, isLoaded, this.filter], () => {
+      if (!isEmpty) return [];
+      if (!isLoaded) return skeleton("Loading chats");
+      return this.filter !== "All" && element("p.empty", "No such chats.");
+    });
+  }
+}

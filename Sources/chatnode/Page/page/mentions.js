@@ -1,0 +1,88 @@
+import { card, userCard } from "./avatars.js";
+import { element, fill, setAttributes } from "./elements.js";
+import { includesText } from "./picker.js";
+import { mentionedNames } from "./words.js";
+
+const SUGGESTIONS_MAXIMUM = 5;
+const EVERYBODY = { name: "all" };
+
+/** Suggests members after an `@`, and finds the mentions in a finished text. */
+export class Mentions {
+  node = element("div.suggestions", { id: "mentions", role: "listbox", "aria-label": "Members" });
+  #client;
+  #members;
+  #input;
+  #insert;
+  #suggestions = [];
+  #index = 0;
+
+  constructor(client, members, input, insert) {
+    this.#client = client;
+    this.#members = members;
+    this.#input = input;
+    this.#insert = insert;
+    input.addEventListener("blur", () => this.#show([]));
+    setAttributes(input, { "aria-controls": "mentions", "aria-autocomplete": "list" });
+  }
+
+  /** The fields `mentions` and `mention_all` of a message with this text. */
+  fieldsFor(text) {
+    const names = mentionedNames(text);
+    const named = this.#client.people.list().filter(({ name }) => names.includes(name));
+    return {
+      mentions: named.length > 0 ? named.map(({ user }) => user) : undefined,
+      mention_all: (this.#members.isAdmin && names.includes(EVERYBODY.name)) || undefined,
+    };
+  }
+
+  suggest() {
+    const typed = this.#typedName;
+    if (typed === undefined) return this.#show([]);
+    const profiles = this.#members.others.map((user) => this.#client.people.get(user) ?? {});
+    if (this.#members.isAdmin) profiles.push(EVERYBODY);
+    const matches = (profile) => includesText([profile.name, profile.display_name], typed);
+    this.#show(profiles.filter(matches).slice(0, SUGGESTIONS_MAXIMUM));
+  }
+
+  /** Returns whether the suggestions used the key. */
+  handleKey(key) {
+    const count = this.#suggestions.length;
+    if (count === 0 || this.#typedName === undefined) return false;
+    if (key === "ArrowDown") this.#show(this.#suggestions, (this.#index + 1) % count);
+    else if (key === "ArrowUp") this.#show(this.#suggestions, (this.#index + count - 1) % count);
+    else if (key === "Enter" || key === "Tab") this.#choose(this.#suggestions[this.#index]);
+    else if (key === "Escape") this.#show([]);
+    else return false;
+    return true;
+  }
+
+  /** What stands between an `@` and the caret. */
+  get #typedName() {
+    const { value, selectionStart } = this.#input;
+    return value.slice(0, selectionStart).slice(-66).match(/(?<!\S)@(\S*)$/)?.[1];
+  }
+
+  #choose({ name }) {
+    this.#input.selectionStart -= this.#typedName?.length ?? 0;
+    this.#insert(`${name} `);
+  }
+
+  #show(suggestions, index = 0) {
+    this.#suggestions = suggestions;
+    this.#index = index;
+    fill(this.node, suggestions.map((profile, place) => this.#option(profile, place)));
+    setAttributes(this.#input, { "aria-activedescendant": this.node.children[index]?.id });
+  }
+
+  #option(profile, place) {
+    const attributes = {
+      id: `mention-${place}`,
+      role: "option",
+      "aria-selected": place === this.#index,
+      onmousedown: (event) => event.preventDefault(),
+      onclick: () => this.#choose(profile),
+    };
+    if (profile.user) return element("div.row", attributes, userCard(this.#client, profile.user));
+    return element("div.row", attributes, card({ name: "Everybody", tone: "tone-2" }, "@all"));
+  }
+}

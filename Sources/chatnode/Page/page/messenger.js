@@ -1,0 +1,87 @@
+import { ChatView } from "./chat.js";
+import { openNewChat } from "./creation.js";
+import { closeDialogs } from "./dialogs.js";
+import { element, fill, fillIfChanged, listen, setClasses } from "./elements.js";
+import { button } from "./forms.js";
+import { installShortcuts } from "./keys.js";
+import { chatTitle } from "./names.js";
+import { installNotifications } from "./notifications.js";
+import { preference, setPreference } from "./preferences.js";
+import { addressOf, currentRoute, goTo } from "./routes.js";
+import { Sidebar } from "./sidebar.js";
+import { connectionLine } from "./status.js";
+
+/** The screen of a user who is logged in. It shows what the address names. */
+export class Messenger {
+  /** The open chat, or `null`. */
+  view = null;
+  #client;
+  #line;
+  #main = element("main");
+  #notice = element("div.empty");
+
+  constructor(client) {
+    this.#client = client;
+    this.#line = connectionLine(client);
+    this.sidebar = new Sidebar(client, connectionLine(client));
+  }
+
+  show() {
+    const client = this.#client;
+    fill(document.body, this.sidebar.node, fill(this.#main, this.#notice));
+    addEventListener("hashchange", () => this.#navigate());
+    listen(client, ["chats", "people"], () => this.#update());
+    client.on("logout", () => setPreference("chat", ""));
+    installShortcuts(this);
+    installNotifications(client);
+    const lastChat = preference("chat");
+    if (!location.hash && client.chats.get(lastChat) && matchMedia("(width >= 760px)").matches) {
+      history.replaceState(null, "", addressOf(lastChat));
+    }
+    this.#navigate();
+  }
+
+  #navigate() {
+    const { chat, seq, name } = currentRoute();
+    const previous = this.view;
+    closeDialogs();
+    this.#update();
+    this.sidebar.list.select(chat);
+    if (previous && previous === this.view) previous.reveal(seq);
+    if (previous && !chat) this.sidebar.list.focus(previous.chat);
+    if (name) openNewChat(this.#client, name);
+    setPreference("chat", chat ?? "");
+  }
+
+  #update() {
+    const { chat, seq } = currentRoute();
+    const row = this.#client.chats.get(chat);
+    setClasses(document.body, { "in-chat": chat });
+    if (this.view?.chat !== row?.chat) {
+      this.view?.close();
+      const surroundings = { line: this.#line, search: this.sidebar.search };
+      this.view = row ? new ChatView(this.#client, chat, seq, surroundings) : null;
+      fill(this.#main, this.view?.nodes ?? this.#notice);
+      this.view?.focus();
+    }
+    if (!row) this.#drawNotice(chat);
+    const unread = this.#client.chats.unreadTotal;
+    const place = row ? `${chatTitle(this.#client, row)} - ` : "";
+    document.title = `${unread > 0 ? `(${unread}) ` : ""}${place}Rookery`;
+  }
+
+  #drawNotice(chat) {
+    const { chats } = this.#client;
+    const isEmpty = chats.list().length === 0;
+    setClasses(document.body, { "without-chats": chats.isLoaded && isEmpty });
+    const notice = (title, text, action) => [element("h2", title), element("p", text), action];
+    fillIfChanged(this.#notice, [chats.isLoaded, isEmpty, chat], () => {
+      if (!chats.isLoaded) return [];
+      const back = button("Back to chats", () => goTo(), "primary");
+      const start = button("Start a chat", () => openNewChat(this.#client), "primary");
+      if (chat) return notice("You are not in this chat", "An admin of it can add you.", back);
+      if (!isEmpty) return notice("Choose a chat", "Press ? to see the keyboard shortcuts.");
+      return notice("Nobody here yet", "Find somebody by name, or send a friend your link.", start);
+    });
+  }
+}

@@ -1,0 +1,24 @@
+// Choices that belong to this browser and not to the account.
+
+function openPreferences() {
+  try {
+    return localStorage ?? {};
+  } catch (error) {
+    console.warn("Local storage is not available, so preferences last until a reload.", error);
+    return {};
+  }
+}
+
+const storedPreferences = openPreferences();
+
+export function preference(name) {
+  return storedPreferences[`rookery ${location.pathname} ${name}`];
+}
+
+export function setPreference(name, value) {
+  storedPreferences[`rookery ${location.pathname} ${name}`] = value;
+}
+
+export function applyAppearance() {
+  document.documentElement.dataset.appearance = preference("appearance") ?? "system";
+}

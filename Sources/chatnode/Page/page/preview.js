@@ -1,0 +1,45 @@
+// The content of one row of the chat list.
+import { avatar, chatLook } from "./avatars.js";
+import { element, fillIfChanged, setClasses } from "./elements.js";
+import { deliveryIcon, icon } from "./icons.js";
+import { describeEntry, describeTyping } from "./names.js";
+import { briefTime } from "./times.js";
+
+export function drawPreview(node, client, row, { isOpen }) {
+  const { unread, mentions, pinned } = row;
+  const look = chatLook(client, row);
+  const time = row.last && briefTime(row.last.time);
+  const muted = client.chats.isMuted(row.chat);
+  const { text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
+  const badge = (label) => ({ role: "img", "aria-label": label, title: label });
+  setClasses(node, { unread, muted });
+  fillIfChanged(node, [look, time, text, style, delivery, unread, mentions, pinned, muted], () => [
+    avatar(look),
+    element("b.name.line", look.name),
+    element("time", time),
+    element(`span.preview.line.${style}`, text),
+    element(
+      "span.marks",
+      muted && icon("muted", "muted"),
+      pinned && icon("pinned", "pinned"),
+      delivery && deliveryIcon(delivery),
+      mentions > 0 && element("span.count.mentions", badge("mentions you"), "@"),
+      unread > 0 && element("span.count.messages", badge(`${unread} unread`), `${unread}`),
+    ),
+  ]);
+}
+
+function latestActivity(client, row, { isOpen }) {
+  const typing = describeTyping(client, row);
+  if (typing) return { text: typing, style: "typing" };
+  const draft = !isOpen && client.drafts.get(row.chat).slice(0, 200).trim();
+  if (draft) return { text: `Draft: ${draft}`, style: "danger" };
+  const unsent = client.outbox.list(row.chat).at(-1);
+  const unsentText = unsent?.content.text.slice(0, 200);
+  if (unsent?.error) return { text: `Not sent: ${unsentText}`, style: "danger" };
+  if (unsent) return { text: `You: ${unsentText}`, delivery: "waiting" };
+  const { last } = row;
+  if (!last || last.seq <= row.hidden_through) return { text: "" };
+  const isOwn = last.kind === "message" && last.from === client.user;
+  return { text: describeEntry(client, last), delivery: isOwn && client.receipts.state(last) };
+}

@@ -1,0 +1,33 @@
+const READING_MILLISECONDS = 500;
+
+/**
+ * Marks a chat as read up to what stays in view for half a second, in a visible tab with the
+ * focus. Returns `check`, to call when the view changes, and `stop`.
+ */
+export function watchReading(client, chat, lastVisibleSeq) {
+  const seenSeq = () => (!document.hidden && document.hasFocus() ? lastVisibleSeq() : 0);
+  let timer = null;
+
+  function check() {
+    const row = client.chats.get(chat);
+    if (timer !== null || !row || row.read >= row.head) return;
+    const seq = seenSeq();
+    if (seq <= row.read) return;
+    timer = setTimeout(() => {
+      timer = null;
+      const stillSeen = seenSeq();
+      client.chats.markRead(chat, Math.min(seq, stillSeen));
+      if (stillSeen > seq) check();
+    }, READING_MILLISECONDS);
+  }
+
+  function stop() {
+    clearTimeout(timer);
+    removeEventListener("focus", check);
+    document.removeEventListener("visibilitychange", check);
+  }
+
+  addEventListener("focus", check);
+  document.addEventListener("visibilitychange", check);
+  return { check, stop };
+}

@@ -1,0 +1,38 @@
+const REFUSALS = {
+  already_friends: "You are friends already.",
+  disabled: "This account is disabled. Ask the operator of this server.",
+  limit_reached: "The limit is reached. Remove something first.",
+  name_taken: "This name is taken. Choose another one.",
+  not_allowed: "You are not allowed to do this.",
+  not_found: "This is no longer available.",
+  not_member: "This person is no longer in the group.",
+  offline: "No server answers. Check your connection and try again.",
+  revoked: "This device was logged out. Log in again.",
+  too_large: "This is too long. Shorten it.",
+  too_long: "This is too long. Shorten it.",
+  unknown_op: "This server does not have that feature.",
+  wrong_credentials: "The name or the password is wrong.",
+};
+
+export const NAME_RULE = "Up to 64 letters a to z, digits, dots, hyphens and underscores.";
+export const PASSWORD_RULE = "8 to 128 characters, and not a common password.";
+const FIELD_REFUSALS = {
+  name: "This name has other characters, or too many.",
+  password: "This password is too short, too long or too common.",
+  new: "This password is too short, too long or too common.",
+};
+
+/** Says in words why something failed. `special` has better words for some codes. */
+export function explain(error, special = {}) {
+  const known = special[error.code] ?? REFUSALS[error.code];
+  if (typeof known === "string") return known;
+  if (error.code === "invalid_field") {
+    return FIELD_REFUSALS[error.field] ?? "This is too long or not valid. Change it.";
+  }
+  if (error.code === "rate_limited") {
+    return `Too many attempts. Try again in ${Math.ceil((error.after_ms ?? 1) / 1000)} s.`;
+  }
+  if (error.retry === "same") return "The server is busy. Try again in a moment.";
+  if (error.name !== "RookeryError") console.error(error);
+  return `That did not work (${error.message}).`;
+}

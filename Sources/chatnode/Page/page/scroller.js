@@ -1,0 +1,86 @@
+import { element } from "./elements.js";
+
+const END_TOLERANCE_PIXELS = 24;
+const PRELOAD_PIXELS = 600;
+
+/** A scrolling area that stays at its end, or keeps the rows in view where they are. */
+export class Scroller {
+  isAtEnd = true;
+  #rows;
+  #lastTop = 0;
+  #observer;
+
+  /** `rows` is the element in `content` with the rows. `moved` follows every change of view. */
+  constructor(content, rows, moved) {
+    this.#rows = rows;
+    this.node = element("div.scroller", { tabindex: -1 }, content);
+    this.node.onscroll = () => {
+      this.#noticeScrolling();
+      moved();
+    };
+    this.#observer = new ResizeObserver(() => {
+      if (this.isAtEnd) this.scrollToEnd();
+      moved();
+    });
+    this.#observer.observe(this.node);
+    this.#observer.observe(content);
+  }
+
+  get isNearStart() {
+    return this.node.clientHeight > 0 && this.node.scrollTop < PRELOAD_PIXELS;
+  }
+
+  get isNearEnd() {
+    return this.node.clientHeight > 0 && this.#distanceToEnd < PRELOAD_PIXELS;
+  }
+
+  get visibleRows() {
+    const view = this.node.getBoundingClientRect();
+    return [...this.#rows.children].filter((row) => {
+      const { top, bottom } = row.getBoundingClientRect();
+      return bottom > view.top && top < view.bottom;
+    });
+  }
+
+  /** Runs `change`. The view then follows the end if `mayFollow`, or shows the same rows. */
+  keepingPlace(change, { mayFollow }) {
+    this.#noticeScrolling();
+    this.isAtEnd &&= mayFollow;
+    // The first row loses its date and name when older rows arrive, so its bottom is the anchor.
+    const bottomOf = (row) => row.getBoundingClientRect().bottom;
+    const anchors = this.isAtEnd ? [] : this.visibleRows.map((row) => [row, bottomOf(row)]);
+    change();
+    if (this.isAtEnd) return this.scrollToEnd();
+    const [row, bottom] = anchors.find(([anchor]) => anchor.isConnected) ?? [];
+    if (row && bottomOf(row) !== bottom) this.node.scrollTop += bottomOf(row) - bottom;
+    this.#settle();
+  }
+
+  scrollToEnd() {
+    this.node.scrollTop = this.node.scrollHeight;
+    this.#settle();
+  }
+
+  scrollToRow(row) {
+    row.scrollIntoView({ block: "center" });
+    this.#settle();
+  }
+
+  close() {
+    this.#observer.disconnect();
+  }
+
+  get #distanceToEnd() {
+    return this.node.scrollHeight - this.node.scrollTop - this.node.clientHeight;
+  }
+
+  /** Content that grows does not count as scrolling away from the end. */
+  #noticeScrolling() {
+    if (this.node.scrollTop !== this.#lastTop) this.#settle();
+  }
+
+  #settle() {
+    this.#lastTop = this.node.scrollTop;
+    this.isAtEnd = this.#distanceToEnd < END_TOLERANCE_PIXELS;
+  }
+}

@@ -1,0 +1,127 @@
+import { card, chatLook, userCard } from "./avatars.js";
+import { element, fill, walkByKey } from "./elements.js";
+import { actionButton, loading, section } from "./forms.js";
+import { icon, iconButton } from "./icons.js";
+import { chatTitle, describeEntry, partnerOf } from "./names.js";
+import { TYPING_PAUSE_MILLISECONDS, findPeople, includesText } from "./picker.js";
+import { goTo, linkTo } from "./routes.js";
+import { briefTime } from "./times.js";
+
+const CHAT_RESULTS_MAXIMUM = 8;
+
+/** The search field and its results: chats at once, people and messages after a pause. */
+export class Search {
+  #client;
+  /** The only chat to search in, if there is one. */
+  #chat;
+  #timer;
+  #input = element("input", {
+    type: "search",
+    placeholder: "Search",
+    "aria-label": "Search chats, people and messages",
+    oninput: () => this.#draw(),
+    onkeydown: (event) => this.#handleKey(event),
+  });
+
+  constructor(client) {
+    this.#client = client;
+    const end = iconButton("close", "End search", { onclick: () => this.end() });
+    const shortcut = element("kbd", { "aria-hidden": true }, "Ctrl K");
+    this.box = element("label.search", icon("search"), this.#input, shortcut, end);
+    this.results = element("div.results", {
+      hidden: true,
+      onkeydown: (event) => walkByKey(event, [this.#input, ...this.#hits]),
+    });
+  }
+
+  get isActive() {
+    return !this.results.hidden;
+  }
+
+  begin(chat) {
+    this.#chat = chat;
+    // On a phone the chat covers the field.
+    if (!this.box.offsetParent) goTo();
+    this.#draw();
+    this.#input.focus();
+    this.#input.select();
+  }
+
+  end() {
+    this.#chat = undefined;
+    this.#input.value = "";
+    this.#draw();
+  }
+
+  get #hits() {
+    return [...this.results.querySelectorAll("a, button")];
+  }
+
+  #handleKey(event) {
+    if (event.isComposing || !["ArrowDown", "Enter"].includes(event.key)) return;
+    event.preventDefault();
+    if (event.key === "Enter") this.#hits[0]?.click();
+    else this.#hits[0]?.focus();
+  }
+
+  #draw() {
+    clearTimeout(this.#timer);
+    const words = this.#input.value.trim();
+    const row = this.#client.chats.get(this.#chat);
+    const messages = section(row ? `Messages in ${chatTitle(this.#client, row)}` : "Messages");
+    this.results.hidden = !words && !row;
+    fill(this.results, words && !row && this.#findChats(words), messages);
+    if (!words) return;
+    this.#timer = setTimeout(() => {
+      if (!row) messages.before(loading(() => this.#findPeople(words)));
+      messages.append(loading(() => this.#findMessages(words)));
+    }, TYPING_PAUSE_MILLISECONDS);
+  }
+
+  #findChats(words) {
+    const client = this.#client;
+    const accountName = (row) => partnerOf(row) && `@${client.people.get(partnerOf(row))?.name}`;
+    const matches = (row) => includesText([chatTitle(client, row), accountName(row)], words);
+    const hits = client.chats.list().filter(matches).slice(0, CHAT_RESULTS_MAXIMUM).map((row) => {
+      const content = card(chatLook(client, row), accountName(row) ?? "Group");
+      const link = element("a.row", linkTo(row.chat), content);
+      link.addEventListener("click", () => this.end());
+      return link;
+    });
+    return hits.length > 0 && section("Chats", hits);
+  }
+
+  async #findPeople(words) {
+    const client = this.#client;
+    const users = await findPeople(client, words, client.chats.list().map(partnerOf));
+    const open = async (user) => {
+      goTo(await client.chats.openDirect(user));
+      this.end();
+    };
+    const hits = users.map((user) => actionButton(userCard(client, user), () => open(user), "row"));
+    return hits.length > 0 ? [section("People", hits)] : [];
+  }
+
+  async #findMessages(words, cursor) {
+    const page = await this.#client.search(words, { chat: this.#chat, cursor });
+    const hits = page.entries.flatMap((entry) => this.#messageHit(entry, words));
+    if (page.done) return hits.length > 0 ? hits : [element("small", "Nothing found.")];
+    const more = actionButton("Search older messages", async () => {
+      const older = await this.#findMessages(words, page.cursor);
+      more.replaceWith(...older);
+      older[0].focus();
+    });
+    return [...hits, more];
+  }
+
+  #messageHit(entry, words) {
+    const row = this.#client.chats.get(entry.chat);
+    if (!row) return [];
+    const start = entry.text.toLowerCase().indexOf(words.toLowerCase().split(" ")[0]) - 12;
+    const text = start > 0 ? `…${entry.text.slice(start)}` : entry.text;
+    const excerpt = describeEntry(this.#client, { ...entry, text });
+    const content = card(chatLook(this.#client, row), excerpt);
+    const time = element("time", briefTime(entry.time));
+    return element("a.row", linkTo(entry.chat, entry.seq), content, time);
+  }
+}

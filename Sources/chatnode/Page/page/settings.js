@@ -1,0 +1,87 @@
+import { deviceList } from "./devices.js";
+import { confirmAction, dangerButton, openDialog } from "./dialogs.js";
+import { element } from "./elements.js";
+import { actionButton, button, field, form, loading, section, toggle } from "./forms.js";
+import { openShortcuts } from "./keys.js";
+import { counted } from "./names.js";
+import { notificationToggle } from "./notifications.js";
+import { applyAppearance, preference, setPreference } from "./preferences.js";
+import { PASSWORD_RULE } from "./refusals.js";
+
+export function openSettings(client) {
+  const deletion = "You leave all groups and cannot log in again. Your messages remain.";
+  const accountButtons = element(
+    "div.buttons",
+    actionButton("Log out", () => logOut(client)),
+    button("Change password", () => openPasswordChange(client)),
+    dangerButton("Delete account", deletion, () => client.deleteAccount()),
+  );
+  const shortcuts = element("div.buttons", button("Keyboard shortcuts", openShortcuts));
+  openDialog(
+    "Settings",
+    section("Profile", loading(() => profileControls(client))),
+    section("This browser", appearanceChoice(), notificationToggle(), shortcuts),
+    section("Devices", deviceList(client)),
+    section("Account", accountButtons),
+  );
+}
+
+async function profileControls(client) {
+  const own = await client.call("GET", "/v1/users/me");
+  async function submit({ status, ...changes }) {
+    const newStatus = status ? { ...own.status, text: status } : {};
+    await client.people.changeOwn({ ...changes, status: newStatus });
+    return "Saved.";
+  }
+  const hint = `People find you as @${own.name}.`;
+  const changeReceipts = (receipts) => client.people.changeOwn({ receipts });
+  return [
+    form(
+      { submit },
+      field("Display name", { name: "display_name", value: own.display_name, hint }),
+      field("Status", { name: "status", value: own.status?.text }),
+      field("About you", { name: "about", value: own.about }),
+      element("div.buttons", element("button.primary", "Save")),
+    ),
+    toggle("Send and see read receipts", own.receipts !== false, changeReceipts),
+  ];
+}
+
+function appearanceChoice() {
+  const option = (name) => element("option", { value: name.toLowerCase() }, name);
+  const select = element("select", ["System", "Light", "Dark"].map(option));
+  select.value = preference("appearance") ?? "system";
+  select.onchange = () => {
+    setPreference("appearance", select.value);
+    applyAppearance();
+  };
+  return element("label.row", element("span.lines", "Appearance"), select);
+}
+
+function openPasswordChange(client) {
+  async function submit(passwords, pressed) {
+    await client.call("PUT", "/v1/users/me/password", passwords);
+    pressed.form.reset();
+    return "Changed. Your other devices are logged out.";
+  }
+  const secret = (name, autocomplete) => ({ name, autocomplete, type: "password", required: true });
+  const words = { wrong_credentials: "This is not your current password." };
+  const content = form(
+    { submit, words, fieldOf: { wrong_credentials: "old" } },
+    field("Current password", { ...secret("old", "current-password"), autofocus: true }),
+    field("New password", { ...secret("new", "new-password"), hint: PASSWORD_RULE }),
+    element("div.buttons", element("button.primary", "Change password")),
+  );
+  openDialog("Password", content);
+}
+
+function logOut(client) {
+  const unsent = client.outbox.list().length;
+  const locally = !client.isOnline;
+  const warnings = [
+    unsent > 0 && `This deletes ${counted(unsent, "unsent message")}.`,
+    locally && "Without a connection, this device keeps its access until you remove it elsewhere.",
+  ].filter(Boolean);
+  if (warnings.length === 0) return client.logOut();
+  return confirmAction("Log out", warnings.join(" "), () => client.logOut({ locally }));
+}

@@ -1,0 +1,64 @@
+import { avatar, userLook } from "./avatars.js";
+import { openNewChat } from "./creation.js";
+import { beforeNextFrame, element, fillIfChanged, listen, setAttributes } from "./elements.js";
+import { button } from "./forms.js";
+import { openFriends } from "./friends.js";
+import { icon, iconButton } from "./icons.js";
+import { ChatList, FILTERS } from "./list.js";
+import { counted } from "./names.js";
+import { Search } from "./search.js";
+import { openSettings } from "./settings.js";
+
+/** The left column: the user's own menus, search, filters and the chat list. */
+export class Sidebar {
+  #client;
+  #account;
+  #friends;
+  #filters = new Map();
+
+  constructor(client, line) {
+    this.#client = client;
+    this.list = new ChatList(client);
+    this.search = new Search(client);
+    this.#account = iconButton("more", "Settings", { onclick: () => openSettings(client) });
+    this.#friends = iconButton("friends", "Friends", { onclick: () => openFriends(client) });
+    const newChat = iconButton("pen", "New chat", { onclick: () => openNewChat(client) });
+    for (const name of Object.keys(FILTERS)) {
+      this.#filters.set(name, button(name, () => this.#choose(name), "chip"));
+    }
+    this.node = element(
+      "nav.sidebar",
+      { "aria-label": "Chats" },
+      element("header", this.#account, element("h1", "Chats"), this.#friends, newChat),
+      this.search.box,
+      line,
+      this.search.results,
+      element("div.filters", { role: "group", "aria-label": "Show" }, [...this.#filters.values()]),
+      this.list.node,
+    );
+    listen(client, ["chats", "people", "contacts"], beforeNextFrame(() => this.#draw()));
+    this.#draw();
+  }
+
+  #choose(filter) {
+    this.list.setFilter(filter);
+    this.#draw();
+  }
+
+  #draw() {
+    const look = userLook(this.#client, this.#client.user);
+    fillIfChanged(this.#account, look, () => avatar(look));
+    const requests = this.#client.contacts.list("incoming").length;
+    const badge = requests > 0 && element("span.count", `${requests}`);
+    fillIfChanged(this.#friends, requests, () => [icon("friends"), badge]);
+    this.#friends.ariaLabel = badge ? `Friends, ${counted(requests, "request")}` : "Friends";
+    for (const [name, chip] of this.#filters) {
+      const count = this.#client.chats.list().filter(FILTERS[name]).length;
+      const isChosen = this.list.filter === name;
+      const hidden = name === "Archived" && count === 0 && !isChosen;
+      setAttributes(chip, { "aria-pressed": `${isChosen}`, hidden });
+      if (name !== "Unread") continue;
+      fillIfChanged(chip, count, () => [name, count > 0 && element("b", ` ${count}`)]);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+const DAY_MILLISECONDS = 86_400_000;
+
+/** Creating a format takes milliseconds, so each is created when it is first used. */
+function timeFormat(options) {
+  let format;
+  return (time) => (format ??= new Intl.DateTimeFormat(undefined, options)).format(time);
+}
+
+export const clockTime = timeFormat({ timeStyle: "short" });
+const weekday = timeFormat({ weekday: "short" });
+const shortDate = timeFormat({ day: "numeric", month: "short" });
+const longDate = timeFormat({ day: "numeric", month: "long" });
+const fullDate = timeFormat({ dateStyle: "medium" });
+
+export function daysAgo(time) {
+  const midnight = (moment) => new Date(moment).setHours(0, 0, 0, 0);
+  return Math.round((midnight(Date.now()) - midnight(time)) / DAY_MILLISECONDS);
+}
+
+export function calendarDate(time) {
+  return daysAgo(time) > 300 ? fullDate(time) : longDate(time);
+}
+
+/** "Today", "Yesterday" or "12 May". */
+export function dayName(time) {
+  return ["Today", "Yesterday"][daysAgo(time)] ?? calendarDate(time);
+}
+
+/** "14:05", "Yesterday", "Mon" or "5 Dec". */
+export function briefTime(time) {
+  const days = daysAgo(time);
+  if (days < 1) return clockTime(time);
+  if (days === 1) return "Yesterday";
+  if (days < 7) return weekday(time);
+  return days > 300 ? fullDate(time) : shortDate(time);
+}

@@ -1,0 +1,51 @@
+// The service worker. It opens the page without a network, and handles clicks on notifications.
+
+const { scope } = registration;
+const CACHE = `rookery ${scope}`;
+const FILES = ["", "app.js", "client.js", "style.css", "icon.svg", "manifest.json"];
+const ADDRESSES = FILES.map((file) => scope + file);
+/** A page that is loading takes all its files from one version. */
+const UPDATE_DELAY_MILLISECONDS = 3000;
+
+/** Stores all files or none. */
+async function storeFiles(cacheMode) {
+  const cache = await caches.open(CACHE);
+  await cache.addAll(ADDRESSES.map((address) => new Request(address, { cache: cacheMode })));
+}
+
+async function updateFiles() {
+  await new Promise((resolve) => setTimeout(resolve, UPDATE_DELAY_MILLISECONDS));
+  try {
+    await storeFiles("no-cache");
+  } catch (error) {
+    console.info("The node does not answer, so the stored page stays.", error);
+  }
+}
+
+async function openChat(chat) {
+  const [tab] = await clients.matchAll({ type: "window" });
+  if (!tab) return clients.openWindow(`${scope}#/${chat}`);
+  tab.postMessage({ chat });
+  return tab.focus();
+}
+
+addEventListener("install", (event) => {
+  // On the first visit the browser has just loaded the files.
+  event.waitUntil(storeFiles(registration.active ? "no-cache" : "force-cache"));
+  skipWaiting();
+});
+
+addEventListener("activate", (event) => event.waitUntil(clients.claim()));
+
+addEventListener("fetch", (event) => {
+  const [address] = event.request.url.split(/[?#]/);
+  if (event.request.method !== "GET" || !ADDRESSES.includes(address)) return;
+  const stored = caches.match(address, { cacheName: CACHE, ignoreVary: true });
+  event.respondWith(stored.then((response) => response ?? fetch(event.request)));
+  if (event.request.mode === "navigate") event.waitUntil(updateFiles());
+});
+
+addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  event.waitUntil(openChat(event.notification.tag));
+});
