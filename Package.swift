@@ -37,6 +37,28 @@ struct Module {
     var testFiles: [String] = []
 }
 
+/// `ChatPage` joins and serves them. Their names must differ, also across folders.
+let webClientFiles: [String] = [
+    "app.js", "client.js", "icon.svg", "index.html", "manifest.json", "style.css", "worker.js",
+    "client/account.js", "client/answers.js", "client/chats.js", "client/connection.js",
+    "client/contacts.js", "client/drafts.js", "client/errors.js", "client/events.js",
+    "client/history.js", "client/http.js", "client/identifiers.js", "client/marks.js",
+    "client/outbox.js", "client/people.js", "client/presence.js", "client/receipts.js",
+    "client/requests.js", "client/rows.js", "client/session.js", "client/store.js",
+    "client/tabs.js", "client/timeline.js", "client/timing.js", "client/transports.js",
+    "client/typing.js",
+    "page/avatars.js", "page/bubble.js", "page/chat.js", "page/composer.js", "page/creation.js",
+    "page/details.js", "page/devices.js", "page/dialogs.js", "page/elements.js", "page/emoji.js",
+    "page/entries.js", "page/forms.js", "page/friends.js", "page/icons.js", "page/keys.js",
+    "page/list.js", "page/log.js", "page/login.js", "page/members.js", "page/mentions.js",
+    "page/messenger.js", "page/names.js", "page/notifications.js", "page/picker.js",
+    "page/preferences.js", "page/preview.js", "page/reading.js", "page/refusals.js",
+    "page/routes.js", "page/scroller.js", "page/search.js", "page/settings.js", "page/sidebar.js",
+    "page/status.js", "page/times.js", "page/words.js",
+    "styles/base.css", "styles/composer.css", "styles/controls.css", "styles/layout.css",
+    "styles/messages.css", "styles/sidebar.css",
+].map { "Page/\($0)" }
+
 let modules: [Module] = [
     // Base: what the standard library lacks, ids and times, settings.
     Module(
@@ -108,7 +130,7 @@ let modules: [Module] = [
             "ClusterNode", "Configuration", "Gateway", "Peering", "LogStorage", "SystemIO",
             "CSystem", "Base", "Settings",
         ],
-        embeds: ["Page/index.html", "Page/style.css", "Page/app.js", "Page/icon.svg"],
+        embeds: webClientFiles,
         testUses: ["Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,

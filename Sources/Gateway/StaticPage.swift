@@ -1,16 +1,22 @@
 public import Base
+import HTTPWire
 
-/// A file that the client port serves to browsers. The node reads it at start.
+/// A file that the client port serves to browsers. The node compresses it once, at start.
 public struct StaticPage: Hashable, Sendable {
     /// With a leading slash, such as `/` for the start page.
-    public var path: String
+    public let path: String
     /// A media type, such as `text/html; charset=utf-8`.
-    public var contentType: String
-    public var body: Bytes
+    public let contentType: String
+    public let body: Bytes
+    let compressedBody: Bytes
+    /// The `ETag`. It is weak because both encodings share it.
+    let entityTag: String
 
     public init(path: String, contentType: String, body: Bytes) {
         self.path = path
         self.contentType = contentType
         self.body = body
+        compressedBody = Gzip.compress(body)
+        entityTag = "W/\"\(String(XXH64.hash(body), radix: 16))\""
     }
 }

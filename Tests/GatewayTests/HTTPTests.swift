@@ -408,6 +408,22 @@ import Testing
         #expect(head.hasSuffix("\r\n\r\n"))
     }
 
+    @Test func `the page is compressed on request, and not sent again if it is known`() throws {
+        var rig = Rig()
+        let client = rig.connect()
+        try rig.request(.get, "/", headers: [("Accept-Encoding", "br, gzip")], on: client)
+        let response = try #require(try rig.response(on: client))
+        #expect(response.headers["Content-Encoding"] == "gzip")
+        #expect(response.headers["Access-Control-Allow-Origin"] == "*")
+        #expect(response.body == Gzip.compress("<p>hello</p>"))
+        let tag = try #require(response.headers["ETag"])
+        try rig.request(.get, "/", headers: [("If-None-Match", tag)], on: client)
+        #expect(try rig.response(on: client)?.status == 304)
+        let headers = [("If-None-Match", "W/\"0\""), ("Accept-Encoding", "gzip;q=0")]
+        try rig.request(.get, "/", headers: headers, on: client)
+        #expect(try rig.response(on: client)?.body == "<p>hello</p>")
+    }
+
     @Test func `an idle connection is closed, and a late request gets an error first`() throws {
         var rig = Rig()
         let (idle, late, later) = (rig.connect(), rig.connect(), rig.connect())
