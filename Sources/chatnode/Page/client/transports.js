@@ -9,7 +9,7 @@ export function socketTransport(url, hello, { receive, closed }) {
   socket.onopen = () => send(hello);
   socket.onmessage = ({ data }) => receive(JSON.parse(data));
   socket.onclose = ({ code }) => closed(code);
-  return { send, close: () => socket.close() };
+  return { send, close: () => socket.close(1000) };
 }
 
 /** Long polling, for networks that block WebSockets. */

@@ -4,11 +4,15 @@ import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
 
 /** Shows the form until `logIn` succeeds, and resolves to the client. `error` says why it shows. */
 export function showLogIn(logIn, error) {
+  // A browser holds one log-in, so this tab follows when another one logs in.
+  const otherTabs = new BroadcastChannel(`login ${location.pathname}`);
+  otherTabs.onmessage = () => location.reload();
   return new Promise((resolve) => {
     async function submit({ name, password }, pressed) {
-      // Another tab may have logged in since this form appeared.
       const register = pressed.value === "register";
-      resolve((await logIn({})) ?? (await logIn({ name: name.trim(), password, register })));
+      resolve(await logIn({ name: name.trim(), password, register }));
+      otherTabs.postMessage(null);
+      otherTabs.close();
     }
     const fieldOf = { name_taken: "name", wrong_credentials: "password" };
     const heading = [element("img", { src: "icon.svg", alt: "" }), element("h1", "Rookery")];

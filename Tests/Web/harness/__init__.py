@@ -1,0 +1,1 @@
+"""What the browser checks share: a cluster, proxies in front of it, users, and browser tabs."""

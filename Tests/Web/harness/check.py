@@ -1,0 +1,88 @@
+"""The base of all browser checks."""
+
+import atexit
+import functools
+import unittest
+
+from playwright.sync_api import expect, sync_playwright
+
+from .cluster import shared_cluster
+from .settings import CHROMIUM, TIMEOUT_SECONDS
+from .tab import Tab
+from .users import User
+from .waiting import wait_for
+
+DESKTOP = {"viewport": {"width": 1280, "height": 800}, "locale": "en-GB"}
+PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
+LAUNCH = {"executable_path": CHROMIUM, "args": ["--disable-gpu", "--disable-lcd-text"]}
+
+# The browser logs these for every refused request and lost connection.
+NETWORK_MESSAGES = ("Failed to load resource", "WebSocket connection to", "WebSocket is already")
+
+
+@functools.cache
+def shared_browser():
+    playwright = sync_playwright().start()
+    atexit.register(playwright.stop)
+    expect.set_options(timeout=TIMEOUT_SECONDS * 1000)
+    return playwright.chromium.launch(**LAUNCH)
+
+
+class Check(unittest.TestCase):
+    """Starts with Anna, Mara and their direct chat, and ends with a picture.
+
+    A check fails if a page throws, logs an error, or breaks its content security policy.
+    """
+
+    maxDiff = None
+
+    def setUp(self):
+        self.cluster = shared_cluster()
+        self.addCleanup(self.cluster.repair)
+        self.anna, self.mara = User("Anna Lindholm"), User("Mara Oyelaran")
+        self.chat = self.anna.direct(self.mara)
+        self.tabs = []
+        self.errors = []
+
+    def tearDown(self):
+        for tab in [tab for tab in self.tabs if not tab.page.is_closed()][:1]:
+            tab.picture(self._testMethodName.removeprefix("test_"))
+        self.assertEqual(self.errors, [])
+
+    def new_device(self, **options):
+        context = shared_browser().new_context(**{**DESKTOP, **options})
+        self.addCleanup(context.close)
+        return context
+
+    def new_tab(self, device=None, url=None):
+        page = (device or self.new_device()).new_page()
+        page.set_default_timeout(TIMEOUT_SECONDS * 1000)
+        page.on("pageerror", lambda error: self.errors.append(error.stack or error.message))
+        page.on("console", self._record)
+        page.goto(url or f"{self.cluster.url}/")
+        self.tabs.append(Tab(page))
+        return self.tabs[-1]
+
+    def log_in(self, user, chat=None, device=None, url=None):
+        tab = self.new_tab(device, url or f"{user.cluster.url}/")
+        tab.submit_login(user.name)
+        expect(tab.page.locator("main .empty h2")).to_be_attached()
+        if chat:
+            tab.open(chat)
+        return tab
+
+    def set_offline(self, tab, is_offline):
+        self.cluster.set_network(is_down=is_offline)
+        if is_offline:
+            self.cluster.cut()
+        tab.page.context.set_offline(is_offline)
+
+    def expect_history(self, tab, texts):
+        """The tab and the server have exactly these messages in the direct chat."""
+        wait_for(tab.texts, texts)
+        tab.expect_all_sent()
+        self.assertEqual(self.mara.texts(self.chat), texts)
+
+    def _record(self, message):
+        if message.type == "error" and not message.text.startswith(NETWORK_MESSAGES):
+            self.errors.append(message.text)

@@ -1,0 +1,103 @@
+"""A reverse proxy that serves one node below a path, and breaks the network on request."""
+
+import asyncio
+import contextlib
+import mimetypes
+import re
+import threading
+
+from .settings import PAGE, SERVES_SOURCES
+
+PREFIX = "/team/chat"
+LOOP = asyncio.new_event_loop()
+threading.Thread(target=LOOP.run_forever, daemon=True).start()
+
+
+def run(coroutine):
+    return asyncio.run_coroutine_threadsafe(coroutine, LOOP).result()
+
+
+def response(status, content_type="text/plain", body=b""):
+    head = f"HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\nContent-Length: {len(body)}"
+    return f"{head}\r\nConnection: close\r\n\r\n".encode() + body
+
+
+class Proxy:
+    def __init__(self, node_port):
+        self.node_port = node_port
+        self.connections = {}
+        self.sockets = set()
+        self.repair()
+        self.server = run(asyncio.start_server(self._serve, "127.0.0.1", 0))
+        self.origin = f"http://127.0.0.1:{self.server.sockets[0].getsockname()[1]}"
+        self.url = self.origin + PREFIX
+
+    def repair(self):
+        self.is_down = False
+        self.blocks_sockets = False
+        self.drops_answers = False
+        self.delay_seconds = 0  # in each direction
+        self.pages = {}  # HTML that the proxy serves itself, by path
+        self.paths = []
+        self.bytes_served = 0
+
+    def cut(self):
+        """Ends all open connections."""
+
+        async def abort():
+            for writer in self.connections:
+                writer.transport.abort()
+
+        run(abort())
+
+    async def _serve(self, reader, writer):
+        self.connections[writer] = asyncio.current_task()
+        # A browser or node that goes away ends the connection on the other side too.
+        with contextlib.suppress(OSError, asyncio.IncompleteReadError), contextlib.closing(writer):
+            head = (await reader.readuntil(b"\r\n\r\n")).decode()
+            if not self.is_down:
+                await self._route(head, reader, writer)
+        del self.connections[writer]
+        self.sockets.discard(writer)
+
+    async def _route(self, head, reader, writer):
+        target = head.split(" ")[1]
+        path = target.removeprefix(PREFIX)
+        self.paths.append(path)
+        is_socket = path == "/v1/socket"
+        source = PAGE / (path[1:] or "index.html")
+        if target in self.pages:
+            writer.write(response("200 OK", "text/html", self.pages[target].encode()))
+        elif path == target or (is_socket and self.blocks_sockets):
+            writer.write(response("403 Forbidden"))
+        elif SERVES_SOURCES and source.resolve().is_relative_to(PAGE) and source.is_file():
+            writer.write(response("200 OK", mimetypes.guess_type(source)[0], source.read_bytes()))
+        else:
+            if is_socket:
+                self.sockets.add(writer)
+            else:
+                # With one request for each connection, only the first line needs a new path.
+                head = re.sub(r"(?im)^Connection:[^\r]*", "Connection: close", head)
+            await self._forward(head.replace(PREFIX, "", 1), reader, writer)
+
+    async def _forward(self, head, reader, writer):
+        # The TCP handshake takes a round trip, and the request half of one.
+        await asyncio.sleep(3 * self.delay_seconds)
+        node_reader, node_writer = await asyncio.open_connection("127.0.0.1", self.node_port)
+        node_writer.write(head.encode())
+        await asyncio.gather(
+            self._pipe(reader, node_writer, is_answer=False),
+            self._pipe(node_reader, writer, is_answer=True),
+        )
+
+    async def _pipe(self, reader, writer, is_answer):
+        def write(data):
+            if not writer.is_closing():
+                writer.write(data)
+
+        with contextlib.suppress(OSError), contextlib.closing(writer):
+            while data := await reader.read(1 << 16):
+                self.bytes_served += len(data) if is_answer else 0
+                if not (is_answer and self.drops_answers):
+                    LOOP.call_later(self.delay_seconds, write, data)
+            await asyncio.sleep(self.delay_seconds + 0.001)

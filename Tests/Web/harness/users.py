@@ -1,0 +1,110 @@
+"""Users who act through the HTTP API, past the proxies."""
+
+import collections
+import functools
+import http.client
+import json
+import random
+import time
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+from .cluster import shared_cluster
+from .settings import TIMEOUT_SECONDS
+
+PASSWORD = "correct horse"
+NAME_COUNTS = collections.Counter()
+
+
+def unused_name(name):
+    NAME_COUNTS[name] += 1
+    return name if NAME_COUNTS[name] == 1 else f"{name}{NAME_COUNTS[name]}"
+
+
+def client_id():
+    bits = int(time.time() * 1000) << 80 | 7 << 76 | 2 << 62 | random.getrandbits(62)
+    return str(uuid.UUID(int=bits))
+
+
+def in_parallel(work, values):
+    with ThreadPoolExecutor(8) as pool:
+        return list(pool.map(work, values))
+
+
+class User:
+    def __init__(self, display_name, name=None, cluster=None):
+        self.cluster = cluster or shared_cluster()
+        self.name = unused_name(name or display_name.split()[0].lower())
+        self.token = ""
+        account = {"name": self.name, "password": PASSWORD, "display_name": display_name}
+        self.id = self.call("POST", "/v1/users", **account)["user"]
+        self.log_in()
+
+    def log_in(self):
+        login = self.call("POST", "/v1/sessions", name=self.name, password=PASSWORD)
+        self.token, self.device = login["token"], login["device"]
+
+    def call(self, method, path, **body):
+        """Repeats the call for as long as the server asks for that."""
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        key = client_id()
+        while True:
+            answer = self._request(method, path, body, key)
+            if "code" not in answer:
+                return answer
+            if answer["code"] == "token_expired":
+                self.log_in()
+            elif answer["retry"] == "no" or time.monotonic() > deadline:
+                raise AssertionError(f"{method} {path}: {answer}")
+            time.sleep(answer.get("after_ms", 50) / 1000)
+
+    def _request(self, method, path, body, key):
+        port = next(node.ports["clientPort"] for node in self.cluster.nodes if node.process)
+        headers = {"Authorization": f"Bearer {self.token}", "Idempotency-Key": key}
+        with closing(http.client.HTTPConnection("127.0.0.1", port, TIMEOUT_SECONDS)) as connection:
+            connection.request(method, path, json.dumps(body).encode() if body else None, headers)
+            return json.loads(connection.getresponse().read() or "{}")
+
+    def direct(self, other):
+        return self.call("POST", "/v1/chats", kind="direct", user=other.id)["chat"]
+
+    def group(self, title, *others):
+        group = {"title": title, "members": [other.id for other in others], "history": "all"}
+        return self.call("POST", "/v1/chats", kind="group", **group)["chat"]
+
+    def send(self, chat, text, **fields):
+        path = f"/v1/chats/{chat}/messages"
+        return self.call("POST", path, client_id=client_id(), text=text, **fields)["seq"]
+
+    def send_numbered(self, chat, count):
+        for number in range(1, count + 1):
+            self.send(chat, f"Message {number}")
+
+    def row(self, chat):
+        return self.call("GET", f"/v1/chats/{chat}")
+
+    def messages(self, chat):
+        """The messages among the newest 200 entries."""
+        entries = self.call("GET", f"/v1/chats/{chat}/messages?limit=200")["entries"]
+        return [entry for entry in entries if entry["kind"] == "message"]
+
+    def texts(self, chat):
+        return [message["text"] for message in self.messages(chat)]
+
+
+@functools.cache
+def busy_user():
+    """A user with 500 direct chats and 300 groups, and the group with 3,000 messages."""
+    user = User("Bea Busy")
+
+    def add_partner(number):
+        partner = User(f"Person {number}", name=f"person-{number}")
+        partner.send(partner.direct(user), f"Hello from {number}")
+        return partner
+
+    partners = in_parallel(add_partner, range(500))
+    in_parallel(lambda number: partners[number].group(f"Group {number}", user), range(299))
+    chat = partners[0].group("Long story", user)
+    partners[0].send_numbered(chat, 3000)
+    return user, chat

@@ -1,0 +1,118 @@
+"""Pictures of the main screens. On each, texts have enough contrast and controls have names."""
+
+from pathlib import Path
+
+from playwright.sync_api import expect
+
+from harness.check import PHONE, Check
+from harness.users import User
+
+LOW_CONTRAST = Path(__file__).with_name("contrast.js").read_text()
+NAMED_ROLES = {"button", "link", "textbox", "searchbox", "switch", "combobox", "dialog", "image"}
+LIGHT, DARK = "rgb(233, 237, 233)", "rgb(13, 18, 16)"
+
+
+class Appearance(Check):
+    def examine(self, tab, name):
+        for scheme in ("dark", "light"):
+            tab.page.emulate_media(color_scheme=scheme)
+            tab.picture(f"screens/{name}-{scheme}")
+            self.assertEqual(tab.page.evaluate(LOW_CONTRAST), [], f"{name}, {scheme}")
+        for node in tab.devtools("Accessibility.getFullAXTree")["nodes"]:
+            if node["role"]["value"] in NAMED_ROLES:
+                self.assertTrue(node["name"]["value"], f"{name}: {node['role']} has no name")
+
+    def create_chats(self):
+        anna, mara = self.anna, self.mara
+        jon, yuki, tomek = map(User, ["Jon Petersen", "Yuki Tanaka", "Tomek Wolski"])
+        club = yuki.group("Book club", anna)
+        for sender, chat, text in [
+            (anna, anna.group("Choir", yuki), "I will bring the music"),
+            (anna, anna.direct(tomek), "Deal."),
+            (tomek, tomek.group("Coast rescue volunteers", anna), "Training moved to Thursday"),
+            (anna, anna.direct(yuki), "Great, thank you! Until tomorrow"),
+            (anna, jon.group("Flat 4b", anna), "Could somebody let the cat in?"),
+            (jon, jon.direct(anna), "Call me when you are home"),
+            *[(yuki, club, "Chapter 9 is where it turns")] * 12,
+            (anna, self.chat, "See you at the pier 👋"),
+        ]:
+            sender.send(chat, text)
+        walk = anna.group("Lighthouse walk", mara, jon, yuki, tomek)
+        mara.send(walk, "The ferry leaves at *9:10* from pier 4")
+        question = anna.send(walk, "Who has the big map?")
+        jon.send(walk, "Not me, but I know the way")
+        read = jon.send(walk, "The left path is closed after storms: https://coast.example/paths")
+        yuki.send(walk, f"I do! @{anna.name} should I bring the binoculars too?", reply_to=question)
+        tomek.send(walk, "Weather says 12 °C, wind from the west. Jackets!")
+        tomek.send(walk, "And I can drive two people home afterwards")
+        anna.send(walk, "Binoculars, yes please! 🔭", seen=read)
+        anna.call("PUT", f"/v1/chats/{walk}/settings", pinned=True)
+        anna.call("PUT", f"/v1/chats/{club}/settings", muted_until=2**42)
+        jon.call("POST", "/v1/friends", user=anna.id)
+        return walk
+
+    def test_desktop_screens(self):
+        walk = self.create_chats()
+        tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
+        tab.page.mouse.move(0, 0)
+        expect(tab.messages.last.get_by_label("read")).to_be_visible()
+        expect(tab.row(self.chat).locator(".online")).to_be_visible()
+        mara.type("Good")
+        tab.expect_text("Mara is typing")
+        self.examine(tab, "desktop")
+        for label, text in [
+            ("About this chat", "owner"),
+            ("Settings", "This device"),
+            ("Friends, 1 request", "Requests for you"),
+            ("New chat", "Copy my link"),
+            ("Emoji", "🎉"),
+        ]:
+            tab.button(label).click()
+            tab.expect_text(text)
+            self.examine(tab, label.split()[0].strip(",").lower())
+            tab.press("Escape")
+        self.set_offline(tab, True)
+        tab.write("And I take the seat in the car, Tomek")
+        expect(tab.connection_line).to_contain_text("1 message")
+        self.examine(tab, "offline")
+
+    def test_phone_screens(self):
+        walk = self.create_chats()
+        tab = self.log_in(self.anna, device=self.new_device(**PHONE))
+        self.examine(tab, "phone-list")
+        tab.open(walk)
+        self.examine(tab, "phone")
+        self.mara.call("PUT", f"/v1/blocks/{self.anna.id}")
+        tab.open(self.chat)
+        tab.field.fill("Are you coming?")
+        tab.button("Send").tap()
+        expect(tab.alert).to_be_in_viewport()
+        self.examine(tab, "phone-failed")
+
+    def test_screens_without_content(self):
+        tab = self.new_tab()
+        tab.expect_text("Create account")
+        self.examine(tab, "login")
+        self.examine(self.log_in(User("Nadia New")), "empty")
+        self.examine(self.log_in(User("Nadia New"), device=self.new_device(**PHONE)), "phone-empty")
+        tab = self.log_in(self.anna)
+        self.cluster.set_network(drops_answers=True)
+        tab.go(self.chat)
+        expect(tab.input("Loading messages")).to_be_visible()
+        self.examine(tab, "loading")
+
+    def test_the_colour_scheme_follows_the_system_until_the_user_chooses(self):
+        tab = self.log_in(self.anna, device=self.new_device(color_scheme="dark"))
+        expect(tab.page.locator("body")).to_have_css("background-color", DARK)
+        tab.button("Settings").click()
+        tab.page.get_by_role("combobox", name="Appearance").select_option("Light")
+        tab.page.reload()
+        expect(tab.page.locator("body")).to_have_css("background-color", LIGHT)
+
+    def test_reduced_motion_and_forced_colours(self):
+        tab = self.log_in(self.anna, self.chat)
+        tab.write("Hello")
+        expect(tab.page.locator(".entry").last).to_have_css("animation-name", "arrive")
+        tab.page.emulate_media(reduced_motion="reduce", forced_colors="active")
+        expect(tab.page.locator(".entry").last).to_have_css("animation-name", "none")
+        expect(tab.page.locator(".bubble")).to_have_css("border-top-width", "1px")

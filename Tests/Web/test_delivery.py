@@ -1,0 +1,182 @@
+"""Every message arrives once and in order, whatever nodes and networks do."""
+
+import time
+import unittest
+
+from playwright.sync_api import expect
+
+from harness.check import Check
+from harness.frames import FrameFilter
+from harness.settings import SERVES_SOURCES
+from harness.waiting import wait_for
+
+
+def numbered(count):
+    return [f"Message {number}" for number in range(1, count + 1)]
+
+
+class Delivery(Check):
+    def test_the_node_of_the_page_is_killed_while_somebody_writes(self):
+        home = self.anna.call("GET", "/v1/gateway")["url"]
+        tab = self.log_in(self.anna, self.chat, url=f"{home}/")
+        tab.wait_until_installed()
+        for text in numbered(20):
+            tab.write(text)
+            if text == "Message 10":
+                self.cluster.connected_node().kill()
+        self.expect_history(tab, numbered(20))
+        tab.reload()
+        tab.write("Message 21")
+        self.expect_history(tab, numbered(21))
+
+    def test_all_nodes_restart_one_after_the_other(self):
+        tab = self.log_in(self.anna, self.chat)
+        reader = self.log_in(self.mara, self.chat)
+        texts = iter(numbered(30))
+        for node in self.cluster.nodes:
+            for step in (node.stop, self.cluster.repair):
+                for _ in range(5):
+                    tab.write(next(texts))
+                step()
+        self.expect_history(tab, numbered(30))
+        wait_for(reader.texts, numbered(30))
+
+    def test_goaway_opens_the_new_connection_first(self):
+        device = self.new_device()
+        frames = FrameFilter(device)
+        tab = self.log_in(self.anna, self.chat, device)
+        old = self.cluster.connected_node()
+        new = next(node for node in self.cluster.nodes if node is not old)
+        new.proxy.is_down = True
+        frames.push(op="goaway", reason="ring", after_ms=0, url=new.proxy.url)
+        tab.write("Message 1")
+        self.expect_history(tab, numbered(1))
+        self.assertEqual(old.proxy.paths.count("/v1/socket"), 1)
+        new.proxy.is_down = False
+
+        def ask_to_move():
+            frames.push(op="goaway", reason="ring", after_ms=0, url=new.proxy.url)
+            tab.next_frame()
+            return len(old.proxy.sockets)
+
+        wait_for(ask_to_move, 0)
+        tab.write("Message 2")
+        self.expect_history(tab, numbered(2))
+        self.assertIs(self.cluster.connected_node(), new)
+
+    @unittest.skipIf(SERVES_SOURCES, "the service worker stores only the joined files")
+    def test_100_messages_typed_offline_outlast_a_night_and_a_reload(self):
+        device = self.new_device()
+        device.clock.install()
+        self.mara.send(self.chat, "Good night")
+        tab = self.log_in(self.anna, self.chat, device)
+        tab.wait_until_installed()
+        self.set_offline(tab, True)
+        for text in numbered(100):
+            tab.write(text)
+        expect(tab.connection_line).to_contain_text("No connection. 100 messages")
+        # From here on the browser's clock is also eight hours wrong.
+        device.clock.fast_forward("08:00:00")
+        tab.reload()
+        wait_for(tab.texts, ["Good night", *numbered(100)])
+        expect(tab.connection_line).to_contain_text("No connection. 100 messages")
+        self.mara.send(self.chat, "Good morning")
+        self.set_offline(tab, False)
+        self.expect_history(tab, ["Good night", "Good morning", *numbered(100)])
+        expect(tab.connection_line).to_have_count(0)
+
+    def send_100_at_once(self, device):
+        tab = self.log_in(self.anna, self.chat, device)
+        script = """(field, texts) => texts.forEach((text) => {
+            field.value = text;
+            field.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter" }));
+        })"""
+        tab.field.evaluate(script, numbered(100))
+        self.expect_history(tab, numbered(100))
+
+    def test_100_messages_at_once_keep_their_order(self):
+        self.send_100_at_once(self.new_device())
+
+    def test_100_messages_keep_their_order_when_the_first_is_rate_limited(self):
+        device = self.new_device()
+        FrameFilter(device).refuse_next_message(code="rate_limited", retry="same", after_ms=100)
+        self.send_100_at_once(device)
+
+    def send_and_lose_the_answer(self, tab):
+        self.cluster.set_network(drops_answers=True)
+        tab.write("Once")
+        wait_for(lambda: (tab.texts(), self.mara.texts(self.chat)), (["Once"], ["Once"]))
+
+    def test_a_lost_answer_does_not_double_a_message(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.send_and_lose_the_answer(tab)
+        bubble = tab.messages.last.element_handle()
+        self.cluster.cut()
+        self.cluster.repair()
+        self.expect_history(tab, ["Once"])
+        self.assertTrue(bubble.evaluate("(node) => node.isConnected"), "it was drawn again")
+
+    def test_an_expired_id_is_replaced_only_if_its_message_is_missing(self):
+        device = self.new_device()
+        frames = FrameFilter(device)
+        tab = self.log_in(self.anna, self.chat, device)
+        expired = {"code": "client_id_expired", "retry": "no", "time": int(time.time() * 1000)}
+        self.send_and_lose_the_answer(tab)
+        frames.refuse_next_message(**expired)
+        self.cluster.cut()
+        self.cluster.repair()
+        self.expect_history(tab, ["Once"])
+        frames.refuse_next_message(**expired)
+        tab.write("Again")
+        self.expect_history(tab, ["Once", "Again"])
+
+    def test_a_device_catches_up_with_what_it_missed(self):
+        group = self.mara.group("Choir", self.anna)
+        self.mara.send_numbered(self.chat, 100)
+        tab = self.log_in(self.anna, self.chat)
+        self.set_offline(tab, True)
+        tab.messages.first.scroll_into_view_if_needed()
+        tab.expect_text("Earlier messages need a connection")
+        tab.button("To the newest message").click()
+        self.mara.send_numbered(self.chat, 300)
+        self.mara.call("DELETE", f"/v1/chats/{group}/members/{self.anna.id}")
+        self.mara.send(group, "In between")
+        self.set_offline(tab, False)
+        tab.expect_newest("Message 300")
+        expect(tab.row(group)).to_have_count(0)
+        self.mara.call("PUT", f"/v1/chats/{group}/members/{self.anna.id}", role="member")
+        tab.open(group)
+        wait_for(tab.texts, ["In between"])
+
+    def test_a_gap_is_filled(self):
+        device = self.new_device()
+        frames = FrameFilter(device)
+        tab = self.log_in(self.anna, self.chat, device)
+        frames.incoming = lambda frame: None if frame["op"] == "entry" else frame
+        self.mara.send_numbered(self.chat, 5)
+        frames.push(op="gap", chat=self.chat, head=6)
+        self.expect_history(tab, numbered(5))
+
+    def test_a_restored_backup_replaces_stored_entries_and_chats(self):
+        device = self.new_device()
+        frames = FrameFilter(device)
+        tab = self.log_in(self.anna, self.chat, device)
+        lost = {"kind": "message", "from": self.mara.id, "time": 1, "digest": "0", "text": "Lost"}
+        frames.push(op="entry", chat=self.chat, seq=2, ord=1, **lost)
+        frames.push(op="entry", chat=self.chat, seq=3, ord=2, **lost)
+        wait_for(tab.texts, ["Lost", "Lost"])
+        self.set_offline(tab, True)
+        self.mara.send(self.chat, "Restored")
+        tab.write("Unsent")
+        frames.outgoing = lambda frame: {**frame, "cursor": None}
+        frames.incoming = lambda frame: {**frame, "reset": True}
+        self.set_offline(tab, False)
+        self.expect_history(tab, ["Restored", "Unsent"])
+
+    def test_long_polling_serves_a_network_without_websockets(self):
+        self.cluster.set_network(blocks_sockets=True)
+        tab = self.log_in(self.anna, self.chat)
+        self.mara.send(self.chat, "Message 1")
+        tab.write("Message 2")
+        self.expect_history(tab, numbered(2))
+        self.assertEqual(self.cluster.socket_count(), 0)

@@ -1,0 +1,143 @@
+"""Window sizes, long lists and long chats."""
+
+from playwright.sync_api import expect
+
+from harness.check import PHONE, Check
+from harness.users import busy_user, in_parallel
+from harness.waiting import wait_for
+
+# The last one is 1280 x 800 at a zoom of 400 %.
+WINDOWS = [(360, 640), (390, 844), (768, 1024), (1280, 800), (1920, 1080), (320, 200)]
+ROWS_MAXIMUM = 200
+MEMORY_MEGABYTES_MAXIMUM = 60
+
+SCROLL_TO_PREVIOUS_PAGE = """async () => {
+    const oldest = () => document.querySelector("article .text");
+    const anchor = oldest();
+    document.querySelector(".scroller").scrollTop = 0;
+    const { top } = anchor.getBoundingClientRect();
+    const deadline = Date.now() + 60_000;
+    while (oldest() === anchor && Date.now() < deadline) await new Promise(requestAnimationFrame);
+    return anchor.getBoundingClientRect().top - top;
+}"""
+
+
+class Layout(Check):
+    def expect_few_rows(self, tab):
+        self.assertLessEqual(tab.page.locator(".entry, .chats li").count(), ROWS_MAXIMUM)
+
+    def expect_visible_in_all_windows(self, tab, chat, count):
+        for width, height in WINDOWS:
+            tab.go("")
+            tab.page.set_viewport_size({"width": width, "height": height})
+            tab.open(chat)
+            expect(tab.field).to_be_in_viewport(ratio=0.99)
+            if count:
+                tab.expect_newest(f"Message {count}")
+            else:
+                tab.expect_text("Say hello to Mara")
+            tab.picture(f"windows/{width}x{height}-{count}")
+
+    def test_field_and_newest_message_are_visible(self):
+        chats = {0: self.chat}
+        for count in (1, 20):
+            chats[count] = self.mara.group(f"Chat of {count}", self.anna)
+            self.mara.send_numbered(chats[count], count)
+        tab = self.log_in(self.anna)
+        for count, chat in chats.items():
+            self.expect_visible_in_all_windows(tab, chat, count)
+        user, chat = busy_user()
+        self.expect_visible_in_all_windows(self.log_in(user), chat, 3000)
+
+    def test_a_phone_shows_one_screen_at_a_time(self):
+        self.mara.send_numbered(self.chat, 30)
+        tab = self.log_in(self.anna, device=self.new_device(**PHONE))
+        tab.row(self.chat).tap()
+        expect(tab.row(self.chat)).to_be_hidden()
+        tab.expect_newest("Message 30")
+        # The keyboard opens, and Enter breaks the line.
+        tab.page.set_viewport_size({"width": 390, "height": 480})
+        tab.write("one")
+        tab.type("two")
+        tab.expect_newest("Message 30")
+        tab.button("Send").tap()
+        wait_for(lambda: self.mara.texts(self.chat)[-1], "one\ntwo")
+        tab.page.go_back()
+        expect(tab.row(self.chat)).to_be_visible()
+        for control in tab.page.locator("button:visible, a:visible, input:visible").all():
+            self.assertGreaterEqual(control.bounding_box()["height"], 44)
+
+    def test_500_direct_chats_and_300_groups_are_listed(self):
+        tab = self.log_in(busy_user()[0])
+        expect(tab.page.locator(".chats li").first).to_have_attribute("aria-setsize", "800")
+        names = set()
+        for top in range(0, 800 * 65, 1200):
+            tab.page.locator(".chats").evaluate("(list, top) => { list.scrollTop = top }", top)
+            tab.next_frame()
+            names.update(tab.rows.locator(".name").all_text_contents())
+        people = {f"Person {number}" for number in range(500)}
+        groups = {f"Group {number}" for number in range(299)}
+        self.assertEqual(names, people | groups | {"Long story"})
+        self.expect_few_rows(tab)
+        tab.button("Groups").click()
+        expect(tab.page.locator(".chats li").first).to_have_attribute("aria-setsize", "300")
+
+    def test_scrolling_through_3000_messages_keeps_the_place(self):
+        tab = self.log_in(*busy_user())
+        seen = set(tab.texts())
+        while "Message 1" not in seen:
+            self.assertAlmostEqual(tab.page.evaluate(SCROLL_TO_PREVIOUS_PAGE), 0, delta=1)
+            texts = tab.texts()
+            self.assertNotIn(texts[0], seen)
+            seen.update(texts)
+            self.expect_few_rows(tab)
+        self.assertEqual(len(seen), 3000)
+        tab.page.locator(".scroller").evaluate("(log) => { log.scrollTop = 0 }")
+        tab.expect_text("The beginning")
+        tab.button("To the newest message").click()
+        tab.expect_newest("Message 3000")
+
+    def test_a_link_opens_a_chat_at_its_message(self):
+        user, chat = busy_user()
+        tab = self.log_in(user, chat)
+        for number in (1500, 20, 2900):
+            tab.go(f"{chat}/{number + 1}")
+            expect(tab.page.locator(".highlighted .text")).to_have_text(f"Message {number}")
+            expect(tab.page.locator(".highlighted")).to_be_in_viewport()
+        tab.page.reload()
+        expect(tab.page.locator(".highlighted")).to_be_in_viewport()
+
+        def scroll_down():
+            tab.page.locator(".scroller").evaluate("(log) => { log.scrollTop += 500 }")
+            return tab.texts()[-1]
+
+        wait_for(scroll_down, "Message 3000")
+
+    def test_new_messages_do_not_move_what_the_user_reads(self):
+        self.mara.send_numbered(self.chat, 35)
+        tab = self.log_in(self.anna, self.chat)
+        wait_for(lambda: self.anna.row(self.chat)["unread"], 0)
+        tab.messages.first.scroll_into_view_if_needed()
+        expect(tab.button("To the newest message")).to_be_visible()
+        place = tab.messages.first.bounding_box()
+        self.mara.send_numbered(self.chat, 200)
+        expect(tab.button("To the newest message")).to_have_text("200")
+        self.assertEqual(tab.messages.first.bounding_box(), place)
+        tab.write("Here I am")
+        tab.expect_newest("Here I am")
+
+    def test_memory_and_store_stay_small_after_10000_messages(self):
+        user, _ = busy_user()
+        chat = self.mara.group("Flood", user)
+        self.addCleanup(user.call, "DELETE", f"/v1/chats/{chat}/members/{user.id}")
+        tab = self.log_in(user, chat)
+        in_parallel(lambda number: self.mara.send(chat, f"Wave {number}"), range(9999))
+        self.mara.send(chat, "The last one")
+        tab.expect_newest("The last one")
+        self.expect_few_rows(tab)
+        self.assertLessEqual(tab.stored(f"store['entries/{chat}'].length"), 200)
+        tab.devtools("HeapProfiler.collectGarbage")
+        heap = tab.devtools("Runtime.getHeapUsage")
+        megabytes = (heap["usedSize"] + heap.get("embedderHeapUsedSize", 0)) / 1e6
+        print(f"{megabytes:.1f} MB", end=" ", flush=True)
+        self.assertLess(megabytes, MEMORY_MEGABYTES_MAXIMUM)

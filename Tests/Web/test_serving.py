@@ -1,0 +1,89 @@
+"""The files as a node serves them, and the library on another site."""
+
+import gzip
+import re
+import tempfile
+import unittest
+import urllib.request
+
+from playwright.sync_api import expect
+
+from harness.check import LAUNCH, Check, shared_browser
+from harness.settings import PAGE, ROOT, SERVES_SOURCES
+from harness.users import PASSWORD
+from harness.waiting import wait_for
+
+LIBRARY_MANUAL = ROOT / "Sources/chatnode/chatnode.docc/ClientLibrary.md"
+
+
+@unittest.skipIf(SERVES_SOURCES, "the proxies serve the files")
+class Serving(Check):
+    def test_the_first_load_takes_100_kb_and_8_requests_at_most(self):
+        tab = self.new_tab()
+        tab.wait_until("Boolean(navigator.serviceWorker.controller)")
+        proxy = self.cluster.proxies[0]
+        print(f"{proxy.bytes_served} bytes, {len(proxy.paths)} requests", end=" ", flush=True)
+        self.assertLessEqual(proxy.bytes_served, 100_000)
+        self.assertLessEqual(len(proxy.paths), 8, proxy.paths)
+
+    def test_the_page_works_without_a_proxy(self):
+        url = self.cluster.nodes[1].url
+        self.cluster.set_network(is_down=True)
+        tab = self.log_in(self.anna, self.chat, url=f"{url}/")
+        tab.write("Direct")
+        self.expect_history(tab, ["Direct"])
+
+    def test_compressed_files_equal_the_plain_ones(self):
+        def fetch(path, encoding):
+            url, headers = self.cluster.nodes[0].url + path, {"Accept-Encoding": encoding}
+            opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with opener.open(urllib.request.Request(url, headers=headers)) as response:
+                return response.read()
+
+        for path in ("/", "/app.js", "/client.js", "/style.css", "/worker.js", "/icon.svg"):
+            self.assertEqual(gzip.decompress(fetch(path, "gzip")), fetch(path, "identity"))
+
+    def test_the_page_is_installable(self):
+        # Browsers install nothing from private windows, so this one has a profile.
+        profile = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        self.addCleanup(profile.cleanup)
+        device = shared_browser().browser_type.launch_persistent_context(profile.name, **LAUNCH)
+        self.addCleanup(device.close)
+        errors = self.new_tab(device).devtools("Page.getInstallabilityErrors")
+        self.assertEqual(errors["installabilityErrors"], [])
+
+    def test_the_program_in_the_manual_chats_from_another_site(self):
+        program = re.search(r"```html\n(.*?)```", LIBRARY_MANUAL.read_text(), re.DOTALL)[1]
+        self.assertLess(len(program.splitlines()), 40)
+        self.cluster.site.pages["/"] = program.replace("http://127.0.0.1:8081", self.cluster.url)
+        tab = self.new_tab(url=self.cluster.site.origin)
+        tab.input("Chat with").fill(self.mara.name)
+        tab.submit_login(self.anna.name)
+        tab.input("Message").fill("Hello")
+        tab.press("Enter")
+        wait_for(lambda: self.mara.texts(self.chat), ["Hello"])
+        self.mara.send(self.chat, "Hi")
+        lines = ["Anna Lindholm: Hello", "Mara Oyelaran: Hi"]
+        expect(tab.page.get_by_role("listitem")).to_have_text(lines)
+
+    def test_two_clients_in_memory_exchange_a_signal(self):
+        script = """async ([url, names, password, chat]) => {
+            const { connect } = await import(`${url}/client.js`);
+            const [anna, mara] = await Promise.all(
+                names.map((name) => connect({ name, password, storage: null })));
+            mara.on("frame", (frame) => frame.op === "signal" && (window.received = frame.data));
+            await Promise.all([anna, mara].map((client) => client.call("GET", "/v1/users/me")));
+            anna.signal(chat, "call/offer", { sdp: "v=0" });
+        }"""
+        tab = self.new_tab()
+        names = [self.anna.name, self.mara.name]
+        tab.page.evaluate(script, [self.cluster.url, names, PASSWORD, self.chat])
+        wait_for(lambda: tab.page.evaluate("window.received"), {"sdp": "v=0"})
+
+
+class Sources(unittest.TestCase):
+    def test_lines_are_short_and_nothing_parses_markup(self):
+        for path in PAGE.rglob("*.*"):
+            for number, line in enumerate(path.read_text().splitlines(), 1):
+                self.assertLessEqual(len(line), 100, f"{path}:{number}")
+                self.assertNotRegex(line, r"(inner|outer|insertAdjacent)HTML", f"{path}:{number}")
