@@ -32,6 +32,9 @@ async function openChat(chat) {
 addEventListener("install", (event) => {
   // On the first visit the browser has just loaded the files.
   event.waitUntil(storeFiles(registration.active ? "no-cache" : "force-cache"));
+  // Where it can, the browser reads the cache itself and does not wait for this script.
+  const conditions = ADDRESSES.slice(1).map((urlPattern) => ({ urlPattern }));
+  event.addRoutes?.({ condition: { or: conditions }, source: { cacheName: CACHE } });
   skipWaiting();
 });
 

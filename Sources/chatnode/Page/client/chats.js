@@ -18,6 +18,7 @@ export class Chats {
   #stale = new Set();
   /** For each request for rows, the frames that arrived since it was sent. */
   #recordings = new Set();
+  #isSaved = true;
   #syncSoon;
   #saveSoon;
 
@@ -209,13 +210,16 @@ export class Chats {
 
   #changed() {
     this.#sorted = null;
+    this.#isSaved = false;
     this.#saveSoon();
     this.#context.events.emit("chats");
   }
 
   /** Rows and cursor form one value, so they fit together no matter which tab wrote last. */
-  #save() {
-    return this.#context.store.put("chats", {
+  async #save() {
+    if (this.#isSaved) return;
+    this.#isSaved = true;
+    await this.#context.store.put("chats", {
       rows: this.#rows,
       cursor: this.#cursor,
       stale: this.#stale,

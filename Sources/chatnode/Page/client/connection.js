@@ -4,7 +4,7 @@ import { pollingTransport, socketTransport } from "./transports.js";
 
 const BACKOFF_MILLISECONDS_MINIMUM = 500;
 const BACKOFF_MILLISECONDS_MAXIMUM = 10_000;
-/** A session that ends sooner counts as a failed attempt. */
+/** After a shorter session the client waits a little, so that it does not spin. */
 const STABLE_MILLISECONDS = 2000;
 const SOCKET_RETRY_MILLISECONDS = 60_000;
 const NETWORK_PROBE_MILLISECONDS = 2000;
@@ -152,7 +152,7 @@ export class Connection {
     if (code === CLOSE_ACCOUNT_DISABLED) this.#report("ended", "disabled");
     if (session !== this.#current?.session) return;
     const wasStable = performance.now() - this.#current.since > STABLE_MILLISECONDS;
-    if (wasStable) this.#failedRounds = 0;
+    this.#failedRounds = 0;
     this.#searchAfter(wasStable ? 0 : this.#backoff(), this.#othersFirst());
     this.#current = null;
     if (!this.#isStopped) this.#report("session", null);

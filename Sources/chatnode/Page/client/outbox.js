@@ -26,12 +26,14 @@ export class Outbox {
     events.on("outbox changed", (message) => this.#take(message));
   }
 
-  /** Adds the stored messages, including those of tabs that have closed. */
+  /** Catches up with the store, in which other tabs may have added and removed messages. */
   async restore() {
-    const stored = await this.#context.store.list("outbox/");
-    for (const message of stored) {
-      if (!this.#messages.has(message.key)) this.#messages.set(message.key, message);
+    const unmatched = new Map(this.#messages);
+    for (const message of await this.#context.store.list("outbox/")) {
+      const isKnown = unmatched.delete(message.key) || this.#messages.has(message.key);
+      if (!isKnown) this.#messages.set(message.key, message);
     }
+    for (const { key, chat } of unmatched.values()) this.#take({ key, chat, isGone: true });
     for (const chat of new Set(this.list().map((message) => message.chat))) this.#changed(chat);
   }
 

@@ -11,7 +11,7 @@ export const FILTERS = {
 };
 
 const ROW_HEIGHT_REM = 4.3;
-const ROWS_BEYOND_VIEW = 6;
+const ROWS_BEYOND_VIEW = 4;
 
 /** The chat list. Only the rows near the view are in the document, and they are one tab stop. */
 export class ChatList {

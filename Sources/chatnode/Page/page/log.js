@@ -39,7 +39,8 @@ export class MessageLog {
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     this.#reading = watchReading(client, chat, () => this.lastVisibleSeq);
     this.node = element("div.log", this.#scroller.node, this.#newest);
-    this.#timeline.onChange(this.#redraw);
+    // The first rows do not wait for the next frame to begin.
+    this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     this.#stopListening = listen(client, ["chats", "people", "receipts", "status"], this.#redraw);
     this.#redraw();
   }

@@ -80,6 +80,8 @@ export class Scroller {
   }
 
   #settle() {
+    // A hidden area has no position.
+    if (this.node.clientHeight === 0) return;
     this.#lastTop = this.node.scrollTop;
     this.isAtEnd = this.#distanceToEnd < END_TOLERANCE_PIXELS;
   }
