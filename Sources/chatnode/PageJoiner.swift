@@ -5,7 +5,7 @@ public import Base
 /// A part takes the place of the first line that imports it, and loses its `export` keywords. So
 /// an import must stand on one line and rename nothing, and the top-level names of all parts must
 /// differ. Imports of other files stay.
-public struct PageJoiner {
+public struct PageJoiner: Sendable {
     /// By file name, without folders.
     private let parts: [String: [UInt8]]
 
