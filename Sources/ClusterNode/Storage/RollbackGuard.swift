@@ -54,6 +54,9 @@ package struct RollbackGuard: Sendable {
     /// Whether the log has ids of replicas from an earlier process.
     private let hasReplicas: Bool
     private var heard: SortedMap<NodeID, ReportedMark>
+    /// What was known of peers before a process reported that had not acted yet. That one may be a
+    /// second process with the peer's id, whose words do not count against the first.
+    private var beforeNewProcess: SortedMap<NodeID, ReportedMark?> = SortedMap()
     /// Peers that have not told yet what they remember.
     private var awaited: Set<NodeID>
     private var saveAt: Instant?
@@ -110,6 +113,7 @@ package struct RollbackGuard: Sendable {
             }
             if isNew, phase != .leaving { number(after: remembered.mark.log) }
         }
+        noteProcess(peer, of: node, by: report)
         if let known = heard[node], known.incarnation != peer, report.hasActed,
             known.mark > report.began
         {
@@ -123,6 +127,20 @@ package struct RollbackGuard: Sendable {
         note(report.mark, of: node, by: peer, at: now)
         awaited.remove(node)
         decideIfAllAnswered()
+    }
+
+    private mutating func noteProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport) {
+        #if PLANTED_FAULTS
+            if plantedFault == .secondProcessRemembered { return }
+        #endif
+        let isAnother = heard[node]?.incarnation != peer
+        if report.hasActed {
+            if let before = beforeNewProcess.removeValue(forKey: node), isAnother {
+                heard[node] = before
+            }
+        } else if isAnother, beforeNewProcess[node] == nil {
+            beforeNewProcess[node] = .some(heard[node])
+        }
     }
 
     /// Every frame of a peer says how far its log is durable. It counts once the peer's process has
@@ -182,7 +200,11 @@ package struct RollbackGuard: Sendable {
     // MARK: Time and disk
 
     package var nextDeadline: Instant? {
-        if case .asking(let until) = phase { until } else { saveAt }
+        switch phase {
+        case .asking(let until): until
+        case .numbering, .takingPart: saveAt
+        case .leaving, .standingAside: nil
+        }
     }
 
     package mutating func timeDidAdvance(to now: Instant) {

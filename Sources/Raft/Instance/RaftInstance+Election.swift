@@ -61,6 +61,7 @@ extension RaftInstance {
 
     private mutating func renewVoteLease(to leader: RaftMember, at now: Instant) {
         voteLease = (leader, now + settings.electionTimeoutMinimum)
+        mayBeRestored = false
     }
 
     /// Records a message from the leader of this term. Returns false if the sender cannot be that
@@ -138,7 +139,7 @@ extension RaftInstance {
     }
 
     mutating func becomeCandidate(at now: Instant, into directives: inout [RaftDirective]) {
-        hardState = HardState(term: term.next, vote: identity.node)
+        hardState = HardState(term: takeCampaignTerm(), vote: identity.node)
         votedReplica = identity.replica
         role = .candidate
         leaderMember = nil
@@ -151,6 +152,15 @@ extension RaftInstance {
         #if PLANTED_FAULTS
             if plantedFault == .candidateAsksBeforePersist { requestVotes(into: &directives) }
         #endif
+    }
+
+    // Deviates: Raft /// A removed voter may campaign5.2 — the term may rise by more than one, see
+    // `termsSkippedMaximum`.
+    private mutating func takeCampaignTerm() -> Term {
+        defer { mayBeRestored = false }
+        let half = settings.termsSkippedMaximum / 2
+        guard mayBeRestored, half > 0, !electorate.isOwnOnlyVoter else { return term.next }
+        return max(term.next, Term(term.rawValue &+ UInt64(half + random.below(half))))
     }
 
     /// A removed voter may campaign but does not vote for itself.

@@ -69,6 +69,8 @@ public struct RaftInstance: Sendable {
     /// The vote lease outlives the term in which it was given. Nil if the leader's process is known
     /// to be gone.
     var voteLease: (leader: RaftMember, until: Instant)?
+    /// Whether this replica knows its group only from its disk, which may be an old copy.
+    var mayBeRestored: Bool
     /// After a restart, a voter refuses all candidates until its forgotten vote lease must be over.
     var votesWithheldUntil: Instant
     /// The entries last read from the log, kept for the next follower that needs the same.
@@ -106,6 +108,7 @@ public struct RaftInstance: Sendable {
         votedReplica =
             recovery.hardState.vote.flatMap { inForce.voter(on: $0) }?.replica ?? .none
         let isFirstStart = recovery.hardState.term == .zero
+        mayBeRestored = log.lastTerm > .zero
         votesWithheldUntil = isFirstStart ? now : now + settings.electionTimeoutMinimum
         electionTimeout = settings.electionTimeoutMinimum
         electionDeadline = now
