@@ -105,7 +105,8 @@ let modules: [Module] = [
     Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
-            "ClusterNode", "Configuration", "Gateway", "Peering", "LogStorage", "SystemIO",
+            "ClusterNode", "Configuration", "Gateway", "Peering", "HTTPWire", "LogStorage",
+            "SystemIO",
             "CSystem", "Base", "Settings",
         ],
         embeds: ["Page/index.html", "Page/style.css", "Page/app.js", "Page/icon.svg"],

@@ -30,6 +30,10 @@ public protocol ReplicatedMachine: Sendable {
     /// Answers a query about the present state. Total, like `apply`.
     func answer(_ query: Bytes) -> Bytes
 
+    /// For a query that reads old entries: a view from which a worker makes the same answer. Nil
+    /// for all others.
+    func reading(for query: Bytes) -> (any HistoryReading)?
+
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
@@ -44,6 +48,15 @@ public protocol ReplicatedMachine: Sendable {
 extension ReplicatedMachine {
     /// Most state machines need the rules only for commands, and get them with each.
     public mutating func follow(_ rules: MachineRules) {}
+
+    public func reading(for query: Bytes) -> (any HistoryReading)? { nil }
+}
+
+/// An immutable view of entries, from which a worker answers a query while the state machine goes
+/// on.
+public protocol HistoryReading: Sendable {
+    /// The bytes of the answer.
+    func run() -> Bytes
 }
 
 /// A reply to a command. It is encoded only where a request waits for it.

@@ -49,6 +49,12 @@ public struct ConversationPage: Hashable, Sendable {
     /// The server cannot say what has changed since the cursor. The list is complete, and
     /// everything stored before is void.
     public var isReset = false
+    /// Each user named in the rows.
+    public var people: [UserProfile] = []
+    /// Unread messages in all chats but the muted and archived ones, and the chats that have some.
+    /// Nil if they are not known.
+    public var unreadTotal: UInt64?
+    public var unreadChats: UInt64?
 
     public init(chats: [ConversationHead], cursor: Bytes, isDone: Bool) {
         self.chats = chats
@@ -121,6 +127,9 @@ extension ConversationPage: JSONBody {
             }
             json.endArray()
         }
+        if !people.isEmpty { json.members("people", people) }
+        json.member("unread_total", ifAny: unreadTotal)
+        json.member("unread_chats", ifAny: unreadChats)
         json.member("reset", ifTrue: isReset)
         json.member("cursor", cursor)
         json.member("done", isDone)
@@ -133,6 +142,11 @@ extension ConversationPage: JSONBody {
             }, cursor: try fields.bytes("cursor"),
             isDone: try fields.require("done", try fields.optionalFlag("done")))
         isReset = try fields.optionalFlag("reset") ?? false
+        if fields.optional("people") != nil {
+            people = try fields.list("people", UserProfile.init(from:))
+        }
+        unreadTotal = try fields.optionalNumber("unread_total")
+        unreadChats = try fields.optionalNumber("unread_chats")
         guard fields.optional("changes") != nil else { return }
         changes = try fields.list("changes") { change throws(ErrorReport) in
             try UserChange(try change.bytes("op"), change)

@@ -28,7 +28,9 @@ extension ClientFrame {
         if operation.equals("mark") { return .mark(try MarkFrame(fields)) }
         if operation.equals("get") { return .get(try GetFrame(id: id, fields)) }
         if operation.equals("sync") { return .sync(try SyncFrame(id: id, fields)) }
-        if operation.equals("hello") { return .hello(try Hello(id: id, fields)) }
+        if operation.equals("hello") {
+            return .hello(try Hello(id: id, token: try fields.bytes("token"), fields))
+        }
         if operation.equals("call") { return .call(try CallFrame(id: id, fields)) }
         if operation.equals("watch") { return .watch(try WatchFrame(id: id, fields)) }
         if operation.equals("typing") {
@@ -77,8 +79,8 @@ extension ClientFrame {
 }
 
 extension Hello {
-    init(id: FrameID?, _ fields: Fields) throws(ErrorReport) {
-        self.init(id: id, token: try fields.bytes("token"))
+    init(id: FrameID?, token: Bytes, _ fields: Fields) throws(ErrorReport) {
+        self.init(id: id, token: token)
         device = try fields.optionalIdentifier("device")
         cursor = try fields.optionalBytes("cursor")
         resume = Self.resume(fields.optional("resume"))
@@ -193,6 +195,10 @@ extension CallFrame {
         self.init(
             id: try fields.require("id", id), method: try fields.bytes("method"),
             target: try fields.bytes("path"), body: fields.optional("body"))
+        key = try fields.optionalBytes("key")
+        guard (1...64).contains(key?.count ?? 1) else {
+            throw .invalidField("key", "must have 1 to 64 bytes")
+        }
     }
 
     func write(into json: inout JSONWriter) {
@@ -200,6 +206,7 @@ extension CallFrame {
         json.member("id", ifAny: id)
         json.member("method", method)
         json.member("path", target)
+        json.member("key", ifAny: key)
         if let body {
             json.key("body")
             json.value(body)

@@ -105,6 +105,8 @@ public struct CallFrame: Hashable, Sendable {
     /// The path with the query.
     public var target: Bytes
     public var body: JSONValue?
+    /// In place of the header `Idempotency-Key`.
+    public var key: Bytes?
 
     public init(id: FrameID, method: Bytes, target: Bytes, body: JSONValue? = nil) {
         self.id = id

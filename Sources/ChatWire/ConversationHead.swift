@@ -11,6 +11,13 @@ public struct ConversationHead: Hashable, Sendable {
     /// The position up to which the user has read.
     public var read: SequenceNumber
     public var unread: UInt64 = 0
+    /// Unread messages that mention the user; 64 means 64 or more.
+    public var mentions: UInt64 = 0
+    /// The other user of a direct chat, or up to four other members of a group without a title.
+    public var users: [UserID] = []
+    public var role = ChatRole.member
+    /// Of a group.
+    public var membersCount: UInt64?
     /// The newest entry, as a preview if it is long.
     public var last: EntryFrame?
     public var membersVersion: UInt64 = 0
@@ -44,19 +51,16 @@ extension ConversationHead: JSONBody {
         json.member("ord", ord)
         json.member("read", read)
         json.member("unread", unread)
+        if mentions > 0 { json.member("mentions", mentions) }
+        json.members("users", users)
+        if role != .member { json.member("role", role.jsonName) }
+        json.member("members_count", ifAny: membersCount)
         if let last {
             json.key("last")
-            json.raw(Self.object(last.encodedTailForPush()))
+            json.shortened(last)
         }
         json.member("members_version", membersVersion)
         settings.writeMembers(into: &json)
-    }
-
-    private static func object(_ tail: Bytes) -> Bytes {
-        var writer = ByteWriter(reserving: tail.count + 1)
-        writer.write(UInt8(ascii: "{"))
-        writer.writeRaw(tail)
-        return writer.take()
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -65,6 +69,10 @@ extension ConversationHead: JSONBody {
             title: try fields.optionalText("title"), head: try fields.sequence("head"),
             ord: try fields.number("ord"), read: try fields.sequence("read"))
         unread = try fields.number("unread")
+        mentions = try fields.optionalNumber("mentions") ?? 0
+        users = try fields.identifiers("users")
+        role = try fields.optionalChoice("role") ?? .member
+        membersCount = try fields.optionalNumber("members_count")
         membersVersion = try fields.number("members_version")
         settings = try ConversationSettings(fields)
         if let entry = try fields.optionalFields("last") { last = try EntryFrame(from: entry) }

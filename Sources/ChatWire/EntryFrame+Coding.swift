@@ -17,6 +17,7 @@ extension EntryFrame {
         json.hexDigits(digest)
         json.member("reply_to", ifAny: replyTo)
         json.members("mentions", mentions)
+        json.member("mention_all", ifTrue: mentionsAll)
         json.members("attachments", attachments)
         json.member("edited", ifAny: edited)
         json.member("deleted", ifTrue: isDeleted)
@@ -45,6 +46,7 @@ extension EntryFrame {
         hasMore = try fields.optionalFlag("more") ?? false
         replyTo = try fields.optionalSequence("reply_to")
         mentions = try fields.identifiers("mentions")
+        mentionsAll = try fields.optionalFlag("mention_all") ?? false
         attachments = try fields.texts("attachments")
         edited = try fields.optionalSequence("edited")
         isDeleted = try fields.optionalFlag("deleted") ?? false
@@ -61,5 +63,15 @@ extension JSONWriter {
         beginObject()
         entry.writeMembers(into: &self)
         endObject()
+    }
+
+    /// The entry as it is pushed: a large one as its preview.
+    mutating func shortened(_ entry: EntryFrame) {
+        // Escapes make a text six times as long at most.
+        let isSmall =
+            entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
+        value(
+            isSmall || entry.encodedTail().count < EntryFrame.wholeBytesMaximum
+                ? entry : entry.preview())
     }
 }

@@ -32,6 +32,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var hasMore = false
     public var replyTo: SequenceNumber?
     public var mentions: [UserID] = []
+    public var mentionsAll = false
     public var attachments: [String] = []
     /// The edit whose text this message shows.
     public var edited: SequenceNumber?

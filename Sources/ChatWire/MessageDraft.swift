@@ -10,6 +10,7 @@ public struct MessageDraft: Hashable, Sendable {
     public var replyTo: SequenceNumber?
     /// At most `mentionsMaximum`.
     public var mentions: [UserID] = []
+    public var mentionsAll = false
     /// At most `attachmentsMaximum`, each of at most `attachmentBytesMaximum` bytes.
     public var attachments: [String] = []
     /// The sender's previous message, which must be in the chat before this one.
@@ -46,6 +47,7 @@ extension MessageDraft: JSONBody {
         json.member("seen", ifAny: seen)
         json.member("reply_to", ifAny: replyTo)
         json.members("mentions", mentions)
+        json.member("mention_all", ifTrue: mentionsAll)
         json.members("attachments", attachments)
         if let follows { json.member("follows", follows) }
     }
@@ -56,6 +58,7 @@ extension MessageDraft: JSONBody {
         seen = try fields.optionalSequence("seen")
         replyTo = try fields.optionalSequence("reply_to")
         mentions = try fields.identifiers("mentions", maximum: Self.mentionsMaximum)
+        mentionsAll = try fields.optionalFlag("mention_all") ?? false
         attachments = try fields.texts(
             "attachments", maximum: Self.attachmentsMaximum, bytes: Self.attachmentBytesMaximum)
         follows = try fields.optionalClientID("follows")

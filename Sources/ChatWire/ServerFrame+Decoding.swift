@@ -78,6 +78,8 @@ extension Welcome {
         heartbeatMilliseconds = Int(try fields.number("heartbeat_ms"))
         isResumed = try fields.optionalFlag("resumed") ?? false
         isBehind = try fields.optionalFlag("behind")
+        version = try fields.optionalText("version")
+        others = try fields.texts("others")
         if let given = try fields.optionalFields("limits") { limits = try ClientLimits(given) }
     }
 }
@@ -90,6 +92,8 @@ extension ClientLimits {
         pageEntries = try fields.optionalCount("page_entries") ?? pageEntries
         mentions = try fields.optionalCount("mentions") ?? mentions
         attachments = try fields.optionalCount("attachments") ?? attachments
+        messagesPerSecond = try fields.optionalCount("messages_per_second")
+        messagesBurst = try fields.optionalCount("messages_burst")
     }
 }
 

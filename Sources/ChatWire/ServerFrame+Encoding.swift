@@ -132,6 +132,8 @@ extension Welcome {
         json.member("resumed", isResumed)
         json.member("cursor", cursor)
         if let isBehind { json.member("behind", isBehind) }
+        json.member("version", ifAny: version)
+        json.members("others", others)
         json.key("limits")
         json.beginObject()
         json.member("text_scalars", Int64(limits.textScalars))
@@ -140,6 +142,8 @@ extension Welcome {
         json.member("page_entries", Int64(limits.pageEntries))
         json.member("mentions", Int64(limits.mentions))
         json.member("attachments", Int64(limits.attachments))
+        json.member("messages_per_second", ifAny: limits.messagesPerSecond.map(Int64.init))
+        json.member("messages_burst", ifAny: limits.messagesBurst.map(Int64.init))
         json.endObject()
     }
 }

@@ -57,6 +57,10 @@ public struct Welcome: Hashable, Sendable {
     /// Whether something has changed since the cursor of the `hello`; nil if that had none.
     public var isBehind: Bool?
     public var limits = ClientLimits()
+    /// Of the node's program.
+    public var version: String?
+    /// Addresses of other nodes.
+    public var others: [String] = []
 
     public init(
         session: ClientSessionID, user: UserID, device: DeviceID, node: NodeID, time: WallTime,
@@ -80,6 +84,9 @@ public struct ClientLimits: Hashable, Sendable {
     public var pageEntries = Page.limitMaximum
     public var mentions = MessageDraft.mentionsMaximum
     public var attachments = MessageDraft.attachmentsMaximum
+    /// Requests of a connection; nil without a limit.
+    public var messagesPerSecond: Int?
+    public var messagesBurst: Int?
 
     public init() {}
 }
@@ -97,6 +104,10 @@ public struct ConversationChange: Hashable, Sendable {
     public var change: Change
     /// With `read`.
     public var read: SequenceNumber?
+    /// With `read`: the unread messages at this point, and the mentions among them. Nil after an
+    /// interruption.
+    public var unread: UInt64?
+    public var mentions: UInt64?
     /// With `muted` and `settings`.
     public var settings: ConversationSettings?
 

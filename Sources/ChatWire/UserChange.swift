@@ -124,6 +124,8 @@ extension ConversationChange {
         json.member("chat", chat)
         json.member("change", change.rawValue)
         json.member("read", ifAny: read)
+        json.member("unread", ifAny: unread)
+        json.member("mentions", ifAny: mentions)
         settings?.writeMembers(into: &json)
     }
 
@@ -133,6 +135,8 @@ extension ConversationChange {
         self.init(
             chat: try fields.identifier("chat"), change: change,
             read: try fields.optionalSequence("read"))
+        unread = try fields.optionalNumber("unread")
+        mentions = try fields.optionalNumber("mentions")
         if change == .muted || change == .settings { settings = try ConversationSettings(fields) }
     }
 }

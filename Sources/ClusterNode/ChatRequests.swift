@@ -24,13 +24,18 @@ package struct ChatRequests: Sendable {
     /// A page of a chat list of which answers are missing.
     fileprivate struct PendingList: Sendable {
         let wanted: ListRequest
+        /// Decides which chats are muted.
+        let time: WallTime
+        var totals = UnreadTotals()
+        /// How many chats each group is asked for at first.
+        var share = 0
         var stream: UInt64 = 0
         /// What the membership group said; nil in format 1.
         var account: UserChatList?
         var positions: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
         var heads: [ChatHead] = []
-        /// The last place that all answers reach. Below it, chats may be missing.
-        var end: ListPlace?
+        /// The last place of each group that has more, and whether only its share has ended it.
+        var ends: SortedMap<ReplicaGroupID, (place: ListPlace, isShare: Bool)> = SortedMap()
         /// Groups whose answers are missing, with the number of them.
         var unanswered: SortedMap<ReplicaGroupID, Int> = SortedMap()
         /// Those of them that will not answer. Only used for look-ups.
@@ -90,9 +95,10 @@ package struct ChatRequests: Sendable {
     /// - Parameter format: the one in force. Programs of format 1 list all chats of a user and
     ///   know no pages.
     package mutating func askList(
-        _ wanted: ListRequest, in format: ClusterFormat, for request: RequestID
+        _ wanted: ListRequest, in format: ClusterFormat, for request: RequestID,
+        at time: WallTime = WallTime(milliseconds: 0)
     ) {
-        pending[request] = PendingList(wanted: wanted)
+        pending[request] = PendingList(wanted: wanted, time: time)
         // Nothing is told of the time before a list that begins anew.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
         let query: MembershipQuery =
@@ -106,14 +112,26 @@ package struct ChatRequests: Sendable {
         _ answer: ClusterResponse, _ partitions: PartitionMap, for request: RequestID,
         at now: Instant
     ) {
-        guard let wanted = pending[request]?.wanted else { return }
+        guard let wanted = pending[request]?.wanted, let time = pending[request]?.time else {
+            return
+        }
         let (stream, queries): (UInt64, [(MessageQuery, ReplicaGroupID)])
         switch answer {
         case .found(.chatList(let list)):
             pending.update(request) { $0.account = list }
-            let groups = Set(list.partitions.map { partitions.group(of: partitions.shard(of: $0)) })
-                .sorted()
-            (stream, queries) = (list.position, groups.map { (wanted.query(to: $0), $0) })
+            var shards = SortedMap<ShardID, Bool>()
+            for partition in list.partitions where shards.count < partitions.shardsCount {
+                shards[partitions.shard(of: partition)] = true
+            }
+            let groups = shards.keys.map { partitions.group(of: $0) }
+            let uncounted = zip(list.settings, list.values).filter { !$1.isCounted(at: time) }.map(
+                \.0)
+            // Chats are spread evenly, so a group seldom has much more than its share of a page.
+            let share = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
+            (stream, queries) = (
+                list.position, groups.map { (wanted.query(to: $0, limit: share, uncounted), $0) }
+            )
+            pending.update(request) { $0.share = share }
         case .found(.chats(let position, let listed)):
             (stream, queries) = (
                 position, Self.queries(for: listed.map(\.chat), wanted, partitions)
@@ -122,11 +140,15 @@ package struct ChatRequests: Sendable {
             pending.removeValue(forKey: request)
             return directives.append(.answer(request, answer))
         }
+        pending.update(request) { $0.stream = stream }
+        deadlines.append(ListDeadline(request: request, at: now + Self.answerTimeout))
+        ask(queries, for: request)
+    }
+
+    private mutating func ask(_ queries: [(MessageQuery, ReplicaGroupID)], for request: RequestID) {
         pending.update(request) {
-            $0.stream = stream
             for (_, group) in queries { $0.unanswered[group, default: 0] += 1 }
         }
-        deadlines.append(ListDeadline(request: request, at: now + Self.answerTimeout))
         for (query, group) in queries { directives.append(.query(query, group, for: request)) }
         finishIfComplete(request)
     }
@@ -152,9 +174,13 @@ package struct ChatRequests: Sendable {
     ) {
         pending.update(request) { list in
             switch answer {
-            case .page(.list(let index, let heads, let isDone)):
+            case .page(.list(let index, let heads, let isDone, let totals)):
+                let isFirst = list.positions[group] == nil
+                if isFirst { list.totals = list.totals + totals }
                 list.add(heads, of: group, at: index)
-                if !isDone, let last = heads.last?.place { list.end = max(list.end ?? last, last) }
+                list.ends[group] =
+                    isDone
+                    ? nil : heads.last.map { ($0.place, isFirst && heads.count == list.share) }
             case .page(.heads(let index, let heads)): list.add(heads, of: group, at: index)
             // The group remains unanswered.
             case .page, .failed, .membership, .found, .message, .list:
@@ -171,7 +197,7 @@ package struct ChatRequests: Sendable {
         guard let list = pending[request],
             list.unanswered.keys.allSatisfy(list.failed.contains)
         else { return }
-        finish(request)
+        if let query = list.furtherQuery { ask([query], for: request) } else { finish(request) }
     }
 
     private mutating func finish(_ request: RequestID) {
@@ -191,8 +217,12 @@ extension ListRequest {
         position(of: group) ?? .zero
     }
 
-    fileprivate func query(to group: ReplicaGroupID) -> MessageQuery {
-        .list(user: user, since: since(group), before: before, limit: UInt16(clamping: limit))
+    fileprivate func query(to group: ReplicaGroupID, limit: Int, _ uncounted: [ChatID])
+        -> MessageQuery
+    {
+        .list(
+            user: user, since: since(group), before: before, limit: UInt16(clamping: limit),
+            uncounted: uncounted)
     }
 }
 
@@ -205,6 +235,20 @@ extension ChatRequests.PendingList {
         heads += some
     }
 
+    /// The last place that all answers reach. Below it, chats may be missing.
+    private var end: ListPlace? { ends.values.map(\.place).max() }
+
+    /// For the group whose share ends the page before it is full.
+    fileprivate var furtherQuery: (MessageQuery, ReplicaGroupID)? {
+        guard failed.isEmpty, let end,
+            let group = ends.first(where: { $0.value == (end, true) })?.key
+        else { return nil }
+        let missing = wanted.limit - heads.indices.count { end <= heads[$0].place }
+        var rest = wanted
+        rest.before = end
+        return missing > 0 ? (rest.query(to: group, limit: missing, []), group) : nil
+    }
+
     /// The newest chats of all answers, as far as none can be missing between them.
     fileprivate func page(_ accountsGroup: ReplicaGroupID?) -> ListedChats {
         var page = ListedChats(
@@ -215,15 +259,17 @@ extension ChatRequests.PendingList {
         page.missing = unanswered.keys.map {
             HeadsPosition(group: $0, index: wanted.since($0))
         }
-        let rows = heads.filter { head in
-            (wanted.before.map { head.place < $0 } ?? true)
-                && (end.map { $0 <= head.place } ?? true)
+        let end = end
+        // Places are sorted, not rows, which are costly to move.
+        let rows = heads.indices.map { (place: heads[$0].place, index: $0) }.filter { place, _ in
+            (wanted.before.map { place < $0 } ?? true) && (end.map { $0 <= place } ?? true)
         }.sorted { $1.place < $0.place }
-        page.heads = Array(rows.prefix(wanted.limit))
+        page.heads = rows.prefix(wanted.limit).map { heads[$0.index] }
         page.isDone = end == nil && rows.count <= wanted.limit
         if let account, let accountsGroup {
             page.positions.append(
                 HeadsPosition(group: accountsGroup, index: account.updates.through))
+            if unanswered.isEmpty { page.totals = totals }
             page.updates = account.updates.updates
             page.isOutdated = !account.updates.isComplete
             for (chat, settings) in zip(account.settings, account.values) {

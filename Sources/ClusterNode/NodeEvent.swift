@@ -65,6 +65,9 @@ public enum WorkRequest: Sendable {
     case restore(any MachineRestoration)
     /// Let go of something large.
     case release(any Sendable)
+    /// Answered with `encoded`.
+    case read(any HistoryReading)
+    case post(HookPost)
 }
 
 public enum WorkResult: Sendable {
@@ -73,6 +76,7 @@ public enum WorkResult: Sendable {
     case encoded(Bytes)
     case restored(any Sendable)
     case released
+    case posted(HookAnswer)
     case failed
 }
 

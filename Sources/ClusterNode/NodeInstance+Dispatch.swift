@@ -30,6 +30,8 @@ extension NodeInstance {
                 carryOutDelivery(at: moment)
             } else if gateway.hasDirectives {
                 carryOutGateway(at: moment, into: &directives)
+            } else if hooks.hasDirectives {
+                carryOutHooks(at: moment, into: &directives)
             } else if coordination?.hasDirectives == true {
                 carryOutCoordination(at: moment, into: &directives)
             } else if controller?.hasDirectives == true {
@@ -70,8 +72,12 @@ extension NodeInstance {
         case (.restoration(let group, let replica, let position), .restored(let state)):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .snapshotRestored(state, position), at: moment)
+        case (.reading(let group, let requester), .encoded(let bytes)):
+            reply(.done(bytes), to: requester, of: group, at: moment)
+        case (.hook(let request), .posted(let answer)):
+            hooks.handle(.posted(answer), for: request, at: agreed(moment))
         case (.release, .released): break
-        case (.snapshot, _), (.restoration, _), (.release, _):
+        case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.hook, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }
@@ -82,7 +88,7 @@ extension GatewayWorkResult {
         switch result {
         case .hashed(let bytes): self = .hashed(bytes)
         case .verified(let isRight): self = .verified(isRight)
-        case .encoded, .restored, .released, .failed: self = .failed
+        case .encoded, .restored, .released, .posted, .failed: self = .failed
         }
     }
 }

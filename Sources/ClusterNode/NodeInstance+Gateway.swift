@@ -3,6 +3,7 @@ import Gateway
 import Membership
 import Messages
 import Peering
+import Placement
 import Replication
 import Settings
 
@@ -61,14 +62,22 @@ extension NodeInstance {
             case .ask(let request, let wanted): submit(wanted, for: request, at: moment)
             case .work(let request, let work):
                 startWork(WorkRequest(work), for: .gateway(request), into: &directives)
+            case .notePresent(let user): hooks.notePresent(user)
             case .observe(let observation): observations.append(.gateway(observation))
             }
         }
         gateway.reuse(taken)
     }
 
-    /// Sends a request of the gateway to the group that can answer it.
-    private mutating func submit(
+    mutating func answer(_ request: RequestID, with response: ClusterResponse, at moment: Moment) {
+        guard !HookDispatcher.owns(request) else {
+            return hooks.handle(.answered(response), for: request, at: agreed(moment))
+        }
+        gateway.call { $0.answered(request, response, at: moment, into: &$1) }
+    }
+
+    /// Sends a request of the gateway or the hooks to the group that can answer it.
+    mutating func submit(
         _ wanted: ClusterRequest, for request: RequestID, at moment: Moment
     ) {
         guard let membership = plan.membershipGroup?.id else {
@@ -77,17 +86,12 @@ extension NodeInstance {
         switch wanted {
         case .decide(let wanted):
             guard let command = wanted.command(in: tables.format) else {
-                return gateway.call {
-                    $0.answered(request, .failed(.notReady), at: moment, into: &$1)
-                }
+                return answer(request, with: .failed(.notReady), at: moment)
             }
             let bytes = command.encoded()
             guard bytes.count <= Limits.commandBytesMaximum else {
                 // Only texts and lists that every rule forbids are so long.
-                return gateway.call {
-                    $0.answered(
-                        request, .membership(.refused(.limitReached)), at: moment, into: &$1)
-                }
+                return answer(request, with: .membership(.refused(.limitReached)), at: moment)
             }
             submit(
                 bytes, to: membership, as: .decision, command.repetition,
@@ -101,13 +105,13 @@ extension NodeInstance {
             gateway.call { $0.answered(request, .message(.marked), at: moment, into: &$1) }
         case .command(let command, let chat):
             guard tables.format >= .rules || command.isOfFirstFormat else {
-                return gateway.call {
-                    $0.answered(request, .failed(.notReady), at: moment, into: &$1)
-                }
+                return answer(request, with: .failed(.notReady), at: moment)
             }
+            var purpose = RequestPurpose.gateway(request, .messageReply)
+            if case .post(let post) = command { purpose = .post(request, sender: post.sender) }
             submit(
-                command.encoded(), to: group(of: chat), as: .command, .harmless,
-                for: .gateway(request, .messageReply), at: moment)
+                command.encoded(), to: group(of: chat), as: .command, .harmless, for: purpose,
+                at: moment)
         case .query(let query, let chat):
             submit(
                 query.encoded(), to: group(of: chat), as: .query, .harmless,
@@ -116,7 +120,15 @@ extension NodeInstance {
             submit(
                 query.encoded(), to: group, as: .query, .harmless,
                 for: .gateway(request, .messageAnswer), at: moment)
-        case .list(let wanted): chatRequests.askList(wanted, in: tables.format, for: request)
+        case .everywhere(let query):
+            let (groups, bytes) = (tables.partitions.messageGroups, query.encoded())
+            mergedQueries.begin(request, groupsCount: groups.count)
+            for group in groups {
+                submit(bytes, to: group, as: .query, .harmless, for: .part(of: request), at: moment)
+            }
+        case .list(let wanted):
+            chatRequests.askList(
+                wanted, in: tables.format, for: request, at: clientTime(at: moment))
         }
     }
 
@@ -157,7 +169,11 @@ extension WorkRequest {
 
 extension MessageCommand {
     fileprivate var isOfFirstFormat: Bool {
-        if case .post(let post) = self { post.follows == nil } else { true }
+        if case .post(let post) = self {
+            post.follows == nil && !post.body.mentionsAll
+        } else {
+            true
+        }
     }
 }
 

@@ -20,6 +20,7 @@ extension NodeInstance {
             storage.plantedFault = fault
             rollback.plantedFault = fault
             outbox.plantedFault = fault
+            hooks.plantedFault = fault
             if gateway.instance.plantedFault != fault {
                 gateway.call { gateway, _ in gateway.plantedFault = fault }
             }

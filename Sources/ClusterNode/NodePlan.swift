@@ -38,7 +38,7 @@ public struct NodePlan: Sendable {
     }
 
     /// The version of this program, as its registration tells other nodes.
-    var version: String { "0.4" }
+    var version: String { Release.version }
 
     /// The tables of a new cluster.
     var foundation: ControllerFoundation {

@@ -50,6 +50,7 @@ public enum Observation: Hashable, Sendable {
     case peerRolledBack(NodeID, remembered: LogMark, standsAside: Bool)
     case coordination(CoordinationServiceObservation)
     case gateway(GatewayObservation)
+    case hook(String, ReplicaGroupID, HookObservation)
     /// What the cluster's controller, on this node, noticed.
     case controller(ControllerObservation)
     /// The controller proposed a change of the tables.
@@ -83,6 +84,8 @@ extension Observation: Loggable {
         case .gateway(let observation): observation.logLine
         case .controller(let observation): observation.logLine.of("controller")
         case .controllerChanges(let reason): reason.logLine.of("controller")
+        case .hook(let name, let group, let observation):
+            observation.logLine(ofHook: name).of(group)
         case .audit(let change): change.logLine
         case .started(_, let incarnation):
             .info(

@@ -9,10 +9,15 @@ struct PendingWork: Sendable {
         case snapshot(ReplicaGroupID, ReplicaID, SnapshotPurpose)
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
         case release
+        case reading(ReplicaGroupID, for: Requester)
+        case hook(RequestID)
     }
 
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
     private var last: UInt64 = 0
+
+    /// Whether further readings are refused. Each holds entries, and takes some milliseconds.
+    var isCrowded: Bool { purposes.count >= 2_048 }
 
     mutating func begin(for purpose: Purpose) -> WorkID {
         last += 1

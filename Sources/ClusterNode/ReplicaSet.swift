@@ -32,6 +32,8 @@ package struct ReplicaSet: Sendable {
     private var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
     /// Groups that had a replica here, and the last term that it knew when it was removed.
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
+    /// Whether a request has come since the replicas last ended a turn.
+    var isAsked = false
     /// Limits the snapshots that all replicas send together.
     private var snapshotLimiter: SnapshotRateLimiter
     private var directives = DirectiveQueue<ReplicaDirective>()
@@ -281,6 +283,11 @@ package struct ReplicaSet: Sendable {
         membership.map { body($0.machine) }
     }
 
+    /// Returns false without a replica of the membership group.
+    mutating func removeBlockers(of sender: UserID, from recipients: inout [UserID]) -> Bool {
+        membership?.removeBlockers(of: sender, from: &recipients) != nil
+    }
+
     /// Whether the replica has something to propose or to ask at the end of the turn.
     mutating func hasQueued(in group: ReplicaGroupID) -> Bool {
         switch slots[group] {
@@ -312,6 +319,7 @@ package struct ReplicaSet: Sendable {
     package mutating func propose(
         _ command: Bytes, for requester: Requester, in group: ReplicaGroupID
     ) {
+        isAsked = true
         switch slots[group] {
         case .coordination:
             // Effects tell clients, and the leader itself, that their commands were applied.
@@ -324,6 +332,7 @@ package struct ReplicaSet: Sendable {
     }
 
     mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
+        isAsked = true
         switch slots[group] {
         case .coordination: coordination?.ask(query, for: requester)
         case .membership: membership?.ask(query, for: requester)
@@ -400,5 +409,12 @@ package struct ReplicaSet: Sendable {
 
     mutating func takeCoordinationEffects() -> [CoordinationEffect] {
         coordination?.takePlainEffects() ?? []
+    }
+}
+
+extension ReplicaInstance<MembershipMachine> {
+    /// Mutating, so that the replica is not copied for each message.
+    fileprivate mutating func removeBlockers(of sender: UserID, from recipients: inout [UserID]) {
+        machine.removeBlockers(of: sender, from: &recipients)
     }
 }

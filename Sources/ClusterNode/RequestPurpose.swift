@@ -6,7 +6,13 @@ import Replication
 
 /// What the result of a request of this node is for.
 enum RequestPurpose: Sendable {
+    /// A request of the gateway or of the hooks.
     case gateway(RequestID, AnswerShape)
+    case post(RequestID, sender: UserID)
+    /// A part of one of the `MergedQueries`.
+    case part(of: RequestID)
+    /// The query of `BlockChecks`.
+    case blocks
     /// Where the chats of a chat list are.
     case list(RequestID)
     /// A part of a chat list.

@@ -38,7 +38,7 @@ struct ConfigurationReader {
     }
 
     private mutating func cluster() throws(ConfigurationFailure) -> ClusterConfiguration {
-        let cluster = clusterName() ?? ""
+        let cluster = root.plainName("cluster") ?? ""
         let state = Path.join(folder, root.text("stateDirectory") ?? ".")
         let secrets = root.textIfAny("secretDirectory").map { Path.join(folder, $0) }
         let shards = root.integerIfAny(
@@ -48,6 +48,7 @@ struct ConfigurationReader {
         let nodes = nodes(state: state)
         var settings = ClusterSettings()
         for section in SettingTable.sections { readSection(section, into: &settings) }
+        settings.node.hooks = HookListReader.read(from: &root)
         root.finish()
         let configuration = ClusterConfiguration(
             cluster: cluster, stateDirectory: state,
@@ -61,24 +62,6 @@ struct ConfigurationReader {
                 })
         }
         return configuration
-    }
-
-    private mutating func clusterName() -> String? {
-        guard let name = root.text("cluster") else { return nil }
-        let isPlain = name.utf8.allSatisfy { byte in
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-                UInt8(ascii: "-"):
-                true
-            default: false
-            }
-        }
-        guard isPlain, name.utf8.count <= 64 else {
-            let line = root.member("cluster")?.line ?? root.line
-            root.report(line, "\"cluster\" must be 1 to 64 of a-z, 0-9 and \"-\", not \"\(name)\"")
-            return nil
-        }
-        return name
     }
 
     private mutating func nodes(state: String) -> [NodeConfiguration] {

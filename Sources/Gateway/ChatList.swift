@@ -12,6 +12,8 @@ struct ChatList: Sendable {
     let limit: Int
 
     private static let pageBytesMaximum = 512 << 10
+    /// About the most that one of `people` takes.
+    private static let profileBytes = 700
 
     /// - Parameter text: the client's cursor. One that does not decode leads to a full sync.
     init(cursor text: Bytes?, limit: Int) {
@@ -34,16 +36,26 @@ struct ChatList: Sendable {
             before: cursor.unfinished.map { ListPlace(time: $0.time, chat: $0.chat) }, limit: limit)
     }
 
-    func page(of found: ListedChats) -> ConversationPage {
+    /// The page without its `people`, and who they are.
+    func page(of found: ListedChats) -> (page: ConversationPage, people: [UserID]) {
+        var people = HashTable<UserID, Bool>()
         var shown: [ConversationHead] = []
+        shown.reserveCapacity(found.heads.count)
         var bytes = 0
         for row in found.heads {
             bytes += 256 + row.title.utf8.count
             bytes += min(row.last?.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
-            if bytes > Self.pageBytesMaximum, !shown.isEmpty { break }
+            if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, !shown.isEmpty {
+                break
+            }
             var head = ConversationHead(row)
             if let settings = found.settings[row.chat] {
                 head.settings = ConversationSettings(settings)
+            }
+            for user in head.users { people[user] = true }
+            if let last = row.last {
+                people[last.from] = true
+                for user in last.users.prefix(4) { people[user] = true }
             }
             shown.append(head)
         }
@@ -52,7 +64,8 @@ struct ChatList: Sendable {
             chats: shown, cursor: next.encoded(), isDone: next.unfinished == nil)
         // Later pages are of the same moment as the first one.
         if !isContinued { page.changes = found.updates.map(UserChange.init) }
-        return page
+        (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
+        return (page, people.sortedKeys())
     }
 
     /// The cursor for the next page, or for the next list if there is none.

@@ -16,6 +16,8 @@ public enum ClusterRequest: Hashable, Sendable {
     case query(MessageQuery, chat: ChatID)
     /// Linearizable, at this message group.
     case groupQuery(MessageQuery, ReplicaGroupID)
+    /// A search or unread totals. The answers of all message groups are merged.
+    case everywhere(MessageQuery)
     /// A page of a chat list. The answers of all groups are merged.
     case list(ListRequest)
 }
@@ -56,6 +58,8 @@ public struct ListedChats: Hashable, Sendable {
     public var updates: [UserUpdate] = []
     /// Some updates may be missing, because the position of the membership group is too old.
     public var isOutdated = false
+    /// Nil if a group is missing, and in format 1.
+    public var totals: UnreadTotals?
 
     public init(
         user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [ChatHead], isDone: Bool
@@ -91,7 +95,7 @@ public enum ClusterResponse: Hashable, Sendable {
     case found(MembershipAnswer)
     /// To `command` and `mark`.
     case message(MessageReply)
-    /// To `query` and `groupQuery`.
+    /// To `query`, `groupQuery` and `everywhere`.
     case page(MessageAnswer)
     /// To `list`.
     case list(ListedChats)

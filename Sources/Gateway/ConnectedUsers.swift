@@ -5,7 +5,8 @@ public import Base
 /// The leaders of message groups stream entries by it. A node numbers the changes among its own
 /// users, and the other nodes acknowledge them.
 public struct ConnectedUsers: Sendable {
-    /// Only used for look-ups.
+    /// Whether the user has a socket there, or only a session that may be resumed. Only used for
+    /// look-ups.
     private var byNode: SortedMap<NodeID, HashTable<UserID, Bool>> = SortedMap()
     /// The number of the last change among this node's own users.
     private(set) var lastChange: UInt64 = 0
@@ -14,10 +15,12 @@ public struct ConnectedUsers: Sendable {
 
     public init() {}
 
-    /// Everybody with a socket on `node`.
+    /// Everybody with a session on `node`.
     public func users(on node: NodeID) -> HashTable<UserID, Bool> { byNode[node] ?? HashTable() }
 
-    func isConnected(_ user: UserID) -> Bool { byNode.values.contains { $0[user] != nil } }
+    public func isConnected(_ user: UserID) -> Bool { byNode.values.contains { $0[user] == true } }
+
+    func isConnected(_ user: UserID, to node: NodeID) -> Bool { byNode[node]?[user] == true }
 
     var linkedNodes: [NodeID] { acknowledged.keys }
 
@@ -48,10 +51,15 @@ public struct ConnectedUsers: Sendable {
         byNode[node, default: HashTable()][user] = isHere ? true : nil
     }
 
-    mutating func replace(_ users: [UserID], on node: NodeID) {
+    mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) {
+        _ = byNode[node]?.update(user) { $0 = hasSocket }
+    }
+
+    mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
         var table = HashTable<UserID, Bool>()
         table.reserve(users.count)
         for user in users { table[user] = true }
+        for user in suspended { table[user] = false }
         byNode[node] = table
     }
 

@@ -6,22 +6,29 @@ public import Base
 /// after an acknowledgement includes the user.
 public enum ConnectedUsersMessage: Hashable, Sendable {
     /// Everybody, as of this change of the sender. The first message on each link.
-    case everybody(change: UInt64, [UserID])
-    /// A user's first socket on the sender has opened, or the last one has closed.
+    case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
+    /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
     /// The receiver's changes up to this one are known.
     case acknowledged(change: UInt64)
     /// A `typing` or `signal` frame for the sockets of these users on the receiver.
     case frame(Bytes, to: [UserID])
+    /// A user's sessions on the sender have lost their last socket, or have one again.
+    case socket(of: UserID, isOpen: Bool)
+    /// Ask the devices of these users whether they are there.
+    case probe([UserID])
+    /// A device of this user has answered.
+    case present(UserID)
 }
 
 extension ConnectedUsersMessage: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .everybody(let change, let users):
+        case .everybody(let change, let users, let suspended):
             writer.write(UInt8(0))
             writer.write(change)
             writer.write(list: users)
+            writer.write(list: suspended)
         case .changed(let change, let user, let isHere):
             writer.write(UInt8(1))
             writer.write(change)
@@ -34,17 +41,32 @@ extension ConnectedUsersMessage: ByteCodable {
             writer.write(UInt8(3))
             writer.writeCounted(text)
             writer.write(list: users)
+        case .socket(let user, let isOpen):
+            writer.write(UInt8(4))
+            writer.write(user)
+            writer.write(isOpen)
+        case .probe(let users):
+            writer.write(UInt8(5))
+            writer.write(list: users)
+        case .present(let user):
+            writer.write(UInt8(6))
+            writer.write(user)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .everybody(change: try reader.read(), try reader.readList())
+        case 0:
+            self = .everybody(
+                change: try reader.read(), try reader.readList(), suspended: try reader.readList())
         case 1:
             self = .changed(
                 change: try reader.read(), try reader.read(), isHere: try reader.readBool())
         case 2: self = .acknowledged(change: try reader.read())
         case 3: self = .frame(try reader.readCounted(), to: try reader.readList())
+        case 4: self = .socket(of: try reader.read(), isOpen: try reader.readBool())
+        case 5: self = .probe(try reader.readList())
+        case 6: self = .present(try reader.read())
         case let tag: throw reader.unknown("message about connected users", tag: tag)
         }
     }

@@ -1,6 +1,6 @@
-import Base
+public import Base
 import ChatWire
-import Messages
+public import Messages
 
 // Entries and chats of the message groups, as clients see them.
 extension EntryFrame {
@@ -13,9 +13,18 @@ extension EntryFrame {
         text = entry.body?.text
         replyTo = entry.body?.replyTo
         mentions = entry.body?.mentions ?? []
+        mentionsAll = entry.body?.mentionsAll ?? false
         attachments = entry.body?.attachments ?? []
         users = entry.users
         role = entry.role
+    }
+
+    /// A list shows a preview of a large text, which needs the hash of the whole one.
+    init(listing entry: ChatEntry, chat: ChatID) {
+        self.init(entry, chat: chat)
+        if text?.count ?? 0 >= Self.previewScalarsCount {
+            bodyHash = EntryDigest.bodyHash(of: entry)
+        }
     }
 
     /// The entry as it is pushed, without `op` and `push`. A large one is replaced by its preview.
@@ -28,11 +37,24 @@ extension EntryFrame {
     }
 }
 
+extension FoundEntry {
+    /// As in the client protocol, such as `message`.
+    public var kindName: String { EntryKind(entry.kind).rawValue }
+
+    /// The JSON object with the whole text.
+    public var document: Bytes { Self.object(EntryFrame(entry, chat: chat).encodedTail()) }
+
+    /// The JSON object as it is pushed.
+    public var shortDocument: Bytes { Self.object(EntryFrame.pushedTail(of: entry, chat: chat)) }
+
+    private static func object(_ tail: Bytes) -> Bytes { Bytes([UInt8(ascii: "{")] + tail.array) }
+}
+
 extension PlainEntry {
     /// Nil unless the entry is a message with only a text.
     init?(_ entry: ChatEntry, chat: ChatID) {
         guard entry.kind == .message, let id = entry.clientID, let body = entry.body,
-            body.replyTo == nil, body.mentions.isEmpty, body.attachments.isEmpty,
+            body.isPlain,
             entry.users.isEmpty, entry.role == nil
         else { return nil }
         self.init(
@@ -63,14 +85,13 @@ extension ConversationHead {
             head: head.head, ord: head.ord, read: head.read)
         unread = head.unread
         membersVersion = head.membersVersion
-        last = head.last.map { entry in
-            var frame = EntryFrame(entry, chat: head.chat)
-            // The list shows a preview of a large text, which needs the hash of the whole one.
-            if let text = frame.text, text.count >= EntryFrame.wholeBytesMaximum / 2 {
-                frame.bodyHash = EntryDigest.bodyHash(of: entry)
-            }
-            return frame
-        }
+        last = head.last.map { EntryFrame(listing: $0, chat: head.chat) }
+        guard let details = head.details else { return }
+        mentions = UInt64(details.mentions)
+        users = details.others
+        guard head.kind == .group else { return }
+        role = details.role
+        membersCount = UInt64(details.membersCount)
     }
 }
 

@@ -1,6 +1,7 @@
 import Base
 
-/// The sessions whose sockets are on this node, from `hello` on.
+/// The sessions of this node, from `hello` on. One that has lost its connection stays under its id
+/// for a while.
 struct SessionTable: Sendable {
     private var sessions = SlotTable<ConnectionID, ClientSession>()
     /// Only used for look-ups. Each list is ascending.
@@ -8,6 +9,8 @@ struct SessionTable: Sendable {
     /// Sessions that receive nothing yet, in the order in which other nodes were told of them. Some
     /// may have closed.
     var waiting: [ConnectionID] = []
+    /// When the sessions without a connection end.
+    var suspended = DeadlineQueue<ConnectionID>()
 
     subscript(connection: ConnectionID) -> ClientSession? {
         get { sessions[connection] }
@@ -15,14 +18,18 @@ struct SessionTable: Sendable {
     }
 
     /// Returns the number for a push that is sent at once; nil if the push must wait.
-    mutating func takeNumber(_ connection: ConnectionID) -> UInt64? {
-        sessions.update(connection) { $0.takeNumber() } ?? nil
+    mutating func takeNumber(_ connection: ConnectionID, for push: ClientSession.Push) -> UInt64? {
+        sessions.update(connection) { $0.takeNumber(for: push) } ?? nil
     }
 
     func isPresent(_ user: UserID) -> Bool { connectionsByUser[user] != nil }
 
     /// Every session of `user`, ascending.
     func connections(of user: UserID) -> [ConnectionID] { connectionsByUser[user] ?? [] }
+
+    func hasSocket(_ user: UserID) -> Bool {
+        connections(of: user).contains { !suspended.contains($0) }
+    }
 
     /// All users with a session, ascending.
     var users: [UserID] { connectionsByUser.sortedKeys() }
@@ -40,12 +47,12 @@ struct SessionTable: Sendable {
         connectionsByUser[session.user] = connections
     }
 
-    /// Returns the user if this was the last session.
-    mutating func remove(_ connection: ConnectionID) -> UserID? {
-        guard let user = sessions[connection]?.user else { return nil }
+    mutating func remove(_ connection: ConnectionID) -> ClientSession? {
+        guard let session = sessions[connection] else { return nil }
         sessions.remove(connection)
-        let left = connections(of: user).filter { $0 != connection }
-        connectionsByUser[user] = left.isEmpty ? nil : left
-        return left.isEmpty ? user : nil
+        suspended.cancel(connection)
+        let left = connections(of: session.user).filter { $0 != connection }
+        connectionsByUser[session.user] = left.isEmpty ? nil : left
+        return session
     }
 }

@@ -36,7 +36,8 @@ struct SocketSession: Sendable {
 
     var decoder: WebSocketDecoder
     var stage: Stage
-    var session = ClientSessionID(0)
+    /// Whether long polling carries the frames.
+    var isPolled = false
     /// The user's home node when this node last looked.
     var home: NodeID
     var requests = RequestQueue()
@@ -57,9 +58,8 @@ struct SocketSession: Sendable {
     }
 
     /// A valid `hello` arrived.
-    mutating func join(_ joining: Joining, session: ClientSessionID, home: NodeID) {
+    mutating func join(_ joining: Joining, home: NodeID) {
         stage = .joining(joining)
-        self.session = session
         self.home = home
     }
 
@@ -71,7 +71,7 @@ struct SocketSession: Sendable {
 
     /// When the client counts as disconnected, if nothing arrives for two and a half heartbeats.
     func silentAt(_ settings: GatewaySettings) -> Instant {
-        lastReceivedAt + settings.heartbeat * 5 / 2
+        lastReceivedAt + (isPolled ? PollSession.timeout : settings.heartbeat * 5 / 2)
     }
 
     func deadline(_ settings: GatewaySettings) -> Instant? {

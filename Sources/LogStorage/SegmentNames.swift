@@ -11,6 +11,9 @@ public enum SegmentNames {
         number(ofSetAside: name) != nil || LeftFiles.contains(name)
     }
 
+    /// Recovery looks at the size of a spare segment only.
+    public static func isSpare(_ name: FileName) -> Bool { number(ofSpare: name) != nil }
+
     static func segment(_ sequence: UInt64) -> FileName {
         FileName(made: "wal-" + LogStorageFailure.hex(sequence))
     }

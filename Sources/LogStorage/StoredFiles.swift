@@ -5,6 +5,8 @@ public struct StoredFiles: Sendable {
     /// The files' bytes, zeros where they cannot be read. Of segments that were set aside, and of
     /// files that are neither the log's nor snapshots, only the names count.
     public var contents: SortedMap<FileName, Bytes>
+    /// The sizes of spare segments whose bytes were not read, since they mean nothing.
+    public var spareBytes: SortedMap<FileName, Int> = SortedMap()
     /// What the system refused to read.
     public var unreadable: SortedMap<FileName, ReadFailure>
     /// What the disk has left beside them; nil if that is not known.

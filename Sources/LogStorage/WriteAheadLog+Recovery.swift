@@ -79,7 +79,7 @@ extension WriteAheadLog {
             settings: settings, identity: identity, position: .start, format: .first)
         log.freeBytes = stored.freeBytes ?? .max
         var directives: [StorageDirective] = []
-        log.adoptSpares(of: stored.contents, into: &directives)
+        log.adoptSpares(of: stored, into: &directives)
         let token = log.beginSegment(
             tail: [], groups: SortedMap(), releasing: [], into: &directives)
         return Recovery(
@@ -100,7 +100,7 @@ extension WriteAheadLog {
         // The last incarnation may have ended between a segment's new name and its sync: what is
         // named next must not outlive it.
         var directives = reader.cut + [.synchronizeDirectory]
-        log.adoptSpares(of: stored.contents, into: &directives)
+        log.adoptSpares(of: stored, into: &directives)
         let token = log.beginSegment(
             tail: history.tail, groups: history.summariesBeforeTail, releasing: [],
             into: &directives)
@@ -125,7 +125,7 @@ extension WriteAheadLog {
         let tail = salvage.rewrite(into: segment, from: log.position.next)
         log.ledgers = salvage.ledgers
         var directives: [StorageDirective] = [.synchronizeDirectory]
-        log.adoptSpares(of: files, into: &directives)
+        log.adoptSpares(of: stored, into: &directives)
         let damaged = log.segments.map(\.name).filter { name in
             salvage.damage.contains { $0.file == name }
         }
@@ -188,15 +188,16 @@ extension WriteAheadLog {
 
     /// Keeps spares of the right size, and a remnant while space is short. Removes the others.
     private mutating func adoptSpares(
-        of files: SortedMap<FileName, Bytes>, into directives: inout [StorageDirective]
+        of stored: StoredFiles, into directives: inout [StorageDirective]
     ) {
-        for (name, bytes) in files {
+        for (name, content) in stored.contents {
             guard let number = SegmentNames.number(ofSpare: name) else { continue }
             nextSpare = max(nextSpare, number &+ 1)
-            if bytes.count == settings.segmentBytes, spares.count < max(1, settings.spareSegments) {
+            let bytes = stored.spareBytes[name] ?? content.count
+            if bytes == settings.segmentBytes, spares.count < max(1, settings.spareSegments) {
                 spares.append(name)
-            } else if isShortOfSpace, remnant == nil, bytes.count < settings.segmentBytes {
-                remnant = (name, bytes.count)
+            } else if isShortOfSpace, remnant == nil, bytes < settings.segmentBytes {
+                remnant = (name, bytes)
             } else {
                 directives.append(.remove(name))
             }

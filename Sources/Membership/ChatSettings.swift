@@ -13,6 +13,9 @@ public struct ChatSettings: Hashable, Sendable {
 
     public init() {}
 
+    /// Whether unread totals include the chat.
+    public func isCounted(at now: WallTime) -> Bool { !isArchived && mutedUntil <= now }
+
     mutating func apply(_ change: ChatSettingsChange) {
         mutedUntil = change.mutedUntil ?? mutedUntil
         notifiesMentionsOnly = change.notifiesMentionsOnly ?? notifiesMentionsOnly

@@ -21,6 +21,11 @@ struct LookupTable<Key: Hashable>: Sendable {
         return true
     }
 
+    /// Makes room for about this many keys, so that nothing moves while they are added.
+    mutating func reserve(_ count: Int) {
+        for part in parts.indices { parts[part].reserve(count / parts.count) }
+    }
+
     private static func hash(_ key: Key) -> (part: Int, hash: UInt32) {
         var hasher = Hasher()
         hasher.combine(key)

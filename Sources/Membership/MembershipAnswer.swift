@@ -23,6 +23,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     case settings(ChatSettings)
     case visible([LastSeen])
     case privateReaders([UserID])
+    case blocks([UserBlock])
+    case pushRecipients([PushRecipient])
 }
 
 /// What the membership group knows of a user's chat list.
@@ -173,35 +175,25 @@ extension MembershipAnswer: ByteCodable {
             writer.write(through)
             writer.write(isDone)
             writer.write(list: revocations)
-        case .devices(let devices):
-            writer.write(UInt8(8))
-            writer.write(list: devices)
+        case .devices(let devices): writer.write(devices, tag: 8)
         case .friends(let users, let relations, let profiles):
             writer.write(UInt8(9))
             writer.write(list: users)
             writer.write(list: relations)
             writer.write(list: profiles)
-        case .blocked(let users):
-            writer.write(UInt8(10))
-            writer.write(list: users)
-        case .profiles(let profiles):
-            writer.write(UInt8(11))
-            writer.write(list: profiles)
-        case .data(let values):
-            writer.write(UInt8(12))
-            writer.write(list: values)
+        case .blocked(let users): writer.write(users, tag: 10)
+        case .profiles(let profiles): writer.write(profiles, tag: 11)
+        case .data(let values): writer.write(values, tag: 12)
         case .updates(let list):
             writer.write(UInt8(13))
             writer.write(list)
         case .settings(let settings):
             writer.write(UInt8(14))
             writer.write(settings)
-        case .visible(let list):
-            writer.write(UInt8(15))
-            writer.write(list: list)
-        case .privateReaders(let users):
-            writer.write(UInt8(16))
-            writer.write(list: users)
+        case .visible(let list): writer.write(list, tag: 15)
+        case .privateReaders(let users): writer.write(users, tag: 16)
+        case .blocks(let blocks): writer.write(blocks, tag: 17)
+        case .pushRecipients(let recipients): writer.write(recipients, tag: 18)
         }
     }
 
@@ -238,8 +230,18 @@ extension MembershipAnswer: ByteCodable {
         case 14: self = .settings(try reader.read())
         case 15: self = .visible(try reader.readList())
         case 16: self = .privateReaders(try reader.readList())
+        case 17: self = .blocks(try reader.readList())
+        case 18: self = .pushRecipients(try reader.readList())
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
+    }
+}
+
+extension ByteWriter {
+    /// An answer that is one list.
+    fileprivate mutating func write(_ list: [some ByteCodable], tag: UInt8) {
+        write(tag)
+        write(list: list)
     }
 }
 

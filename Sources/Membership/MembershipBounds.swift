@@ -53,6 +53,8 @@ enum MembershipBounds {
     /// Groups that one command leaves when an account is deleted.
     static let groupsLeftMaximum = 64
     static let profilesMaximum = 100
+    /// Short profiles in one answer: of friends, or of the users in a page.
+    static let peopleMaximum = 1_000
 
     /// How much older revocations become with a command.
     static func step(from last: WallTime, to time: WallTime) -> UInt64 {

@@ -32,14 +32,7 @@ extension MembershipMachine {
             return .chat(
                 kind: record.kind, title: record.title, version: record.version,
                 pending: !record.pending.isEmpty, record.chatMembers)
-        case .outbox(let last, let limit):
-            let start = pendingChats.lowerBound(of: last)
-            let isFound = start < pendingChats.count && pendingChats[start] == last
-            return .outbox(
-                pendingChats[(isFound ? start + 1 : start)...].prefix(Int(limit)).compactMap {
-                    chat in
-                    index(of: chat).flatMap { chats[$0].announced }
-                })
+        case .outbox(let last, let limit): return outbox(after: last, limit: Int(limit))
         case .counts:
             return .counts(
                 users: UInt64(users.count), chats: UInt64(chats.count),
@@ -54,12 +47,7 @@ extension MembershipMachine {
             let relations = users[index].friends.relations
             return .friends(
                 relations.keys, relations.values,
-                relations.keys.compactMap { user in
-                    // A thousand long texts would not fit one frame between nodes.
-                    var profile = profile(of: user)
-                    profile?.about = ""
-                    return profile
-                })
+                people(relations.keys))
         case .blocked(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .blocked(users[index].friends.blocked)
@@ -77,6 +65,28 @@ extension MembershipMachine {
         case .privateReaders(let wanted):
             return .privateReaders(
                 wanted.filter { user in index(of: user).map { !users[$0].sharesReads } ?? false })
+        case .people(let wanted): return .profiles(people(wanted))
+        case .blocks(let wanted): return .blocks(wanted.filter(has))
+        case .pushRecipients(let wanted, let now):
+            return .pushRecipients(
+                wanted.prefix(PushRecipient.usersMaximum).compactMap { pushRecipient($0, at: now) })
+        }
+    }
+
+    private func outbox(after last: ChatID, limit: Int) -> MembershipAnswer {
+        let start = pendingChats.indices.lowerBound { pendingChats[$0] <= last }
+        return .outbox(
+            pendingChats[start...].prefix(limit).compactMap { chat in
+                index(of: chat).flatMap { chats[$0].announced }
+            })
+    }
+
+    /// A thousand long texts would not fit one frame between nodes.
+    private func people(_ wanted: [UserID]) -> [Profile] {
+        wanted.prefix(MembershipBounds.peopleMaximum).compactMap { user in
+            var profile = profile(of: user)
+            profile?.about = ""
+            return profile
         }
     }
 

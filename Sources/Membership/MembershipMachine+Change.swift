@@ -143,14 +143,14 @@ extension UserState {
         isDeleted = true
         displayName = ""
         email = ""
-        about = ""
-        status = nil
+        self.about = ""
+        self.status = nil
         lastSeenMinute = 0
         hash = Bytes()
         devices = DeviceList()
-        friends = FriendList()
-        settings = SortedMap()
-        data = OwnData()
-        updates = UserUpdates()
+        self.friends = FriendList()
+        self.settings = SortedMap()
+        self.data = OwnData()
+        self.updates = UserUpdates()
     }
 }

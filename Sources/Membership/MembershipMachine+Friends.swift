@@ -139,8 +139,6 @@ extension MembershipMachine {
 
     /// Whether one of `users` has blocked `actor`.
     func isBlocked(_ actor: UserID, byAnyOf users: some Sequence<UserID>) -> Bool {
-        users.contains { user in
-            index(of: user).map { self.users[$0].friends.hasBlocked(actor) } ?? false
-        }
+        users.contains { has(UserBlock(by: $0, user: actor)) }
     }
 }

@@ -26,6 +26,11 @@ public enum MembershipQuery: Hashable, Sendable {
     case visible([UserID], to: UserID)
     /// Those of these users who neither send nor get `read` receipts.
     case privateReaders(among: [UserID])
+    /// The profiles of the users in a list, without `about`.
+    case people([UserID])
+    /// Those of these blocks that exist.
+    case blocks(among: [UserBlock])
+    case pushRecipients(among: [UserID], at: WallTime)
 }
 
 extension MembershipQuery: ByteCodable {
@@ -86,6 +91,16 @@ extension MembershipQuery: ByteCodable {
         case .privateReaders(let users):
             writer.write(UInt8(16))
             writer.write(list: users)
+        case .people(let users):
+            writer.write(UInt8(17))
+            writer.write(list: users)
+        case .blocks(let blocks):
+            writer.write(UInt8(18))
+            writer.write(list: blocks)
+        case .pushRecipients(let users, let time):
+            writer.write(UInt8(19))
+            writer.write(list: users)
+            writer.write(time)
         }
     }
 
@@ -113,6 +128,9 @@ extension MembershipQuery: ByteCodable {
         case 14: self = .settings(of: try reader.read(), try reader.read())
         case 15: self = .visible(try reader.readList(), to: try reader.read())
         case 16: self = .privateReaders(among: try reader.readList())
+        case 17: self = .people(try reader.readList())
+        case 18: self = .blocks(among: try reader.readList())
+        case 19: self = .pushRecipients(among: try reader.readList(), at: try reader.read())
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

@@ -7,8 +7,8 @@ public enum AppliedChange: Hashable, Sendable {
     /// The entry at `seq` was added to a chat. `readers` are the members as of that entry, in
     /// order. `removed` can read nothing from this entry on.
     case appended(chat: ChatID, seq: SequenceNumber, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values.
-    case marked(Mark)
+    /// A user's positions moved forward to these values, which leave so much unread.
+    case marked(Mark, left: UnreadCounts)
 }
 
 extension MessageMachine {
@@ -25,11 +25,13 @@ extension MessageMachine {
             return .appended(
                 chat: chat, entry: state.entries.entry(at: seq), readers: here,
                 removed: removedHere)
-        case .marked(let mark):
+        case .marked(let mark, let left):
             let audience = find(mark.chat)?.audience ?? []
             let others = audience.filter { $0 != mark.user && isHere($0) }
-            guard !others.isEmpty else { return isHere(mark.user) ? .marked(mark) : nil }
-            return .marked(mark, others: others, membersCount: UInt16(audience.count))
+            guard !others.isEmpty else {
+                return isHere(mark.user) ? .marked(mark, left: left) : nil
+            }
+            return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
         }
     }
 

@@ -102,6 +102,18 @@ extension ChatEntry: ByteCodable {
         }
     }
 
+    static func time(in content: UnsafeRawBufferPointer) -> WallTime {
+        WallTime(milliseconds: Int64(littleEndian: content.loadUnaligned(as: Int64.self)))
+    }
+
+    /// Nil unless the content is that of a message.
+    static func text(in content: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
+        // The id is followed by a flag that a body exists, and the counted text.
+        guard content[16] == Kind.message.rawValue else { return nil }
+        let count = UInt32(littleEndian: content.loadUnaligned(fromByteOffset: 35, as: UInt32.self))
+        return UnsafeRawBufferPointer(rebasing: content[39..<39 + Int(count)])
+    }
+
     /// The number of bytes that `encode(into:)` writes, or a few more.
     var encodedBytesEstimate: Int {
         var bytes = 64 + users.count * 8

@@ -31,7 +31,12 @@ extension ChatState {
         changedAt = try reader.read()
         window = DuplicateWindow(forgottenBelow: try reader.read(Int64.self))
         let entriesCount = try reader.read(UInt32.self)
-        for _ in 0..<entriesCount { try appendStored(try ChatEntry(contentFrom: &reader), reader) }
+        var mentioning: [SequenceNumber] = []
+        for _ in 0..<entriesCount {
+            let entry = try ChatEntry(contentFrom: &reader)
+            try appendStored(entry, reader)
+            if entry.body?.hasMentions == true { mentioning.append(head) }
+        }
         let storedDigest = try reader.read(UInt64.self)
         try reader.expect(storedDigest == entries.digest, "digest of \(chat)")
         changes = try reader.readList()
@@ -44,6 +49,11 @@ extension ChatState {
             members.append(member)
         }
         membersDidChange()
+        let read = members.lazy.map(\.read).min() ?? head
+        for seq in mentioning where seq > read {
+            let entry = entries.entry(at: seq)
+            if let body = entry.body { noteMentions(in: body, by: entry.from, at: seq) }
+        }
     }
 
     private mutating func appendStored(

@@ -3,7 +3,7 @@ import Settings
 
 extension ChatState {
     /// The reply to a message names its recipients only in chats with up to this many members.
-    static let recipientsMembersMaximum = 32
+    static let recipientsMembersMaximum = 100
 
     /// Adds a member's message. Checks the membership first, then the client id, then the content.
     mutating func post(
@@ -40,11 +40,14 @@ extension ChatState {
                 seq: .zero, ord: 0, time: time, from: post.sender, kind: .message,
                 clientID: post.clientID, body: post.body, digest: 0))
         changedAt = position.index
+        if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
+            noteMentions(in: post.body, by: post.sender, at: head)
+        }
         window.remember(key, at: head, by: timeToRemember(post.clientID, at: position, rules))
         window.forget(at: position.time)
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
         if let mark = noteOwnMessage(of: member, at: head, position.index) ?? seen {
-            effects.append(.marked(mark))
+            effects.append(.marked(mark, left: unread(of: member)))
         }
         return MessageOutcome(
             posted: Posted(
@@ -96,6 +99,7 @@ extension ChatState {
         of body: MessageBody, by member: Int, under rules: MessageRules
     ) -> MessageRefusal? {
         if body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) { return .tooLong }
+        if body.mentionsAll, kind == .group, members[member].role == .member { return .notAllowed }
         if let replyTo = body.replyTo, replyTo < lowestReadable(by: member) || replyTo > head {
             return .invalidField("reply_to")
         }
@@ -123,7 +127,7 @@ extension MessageBody {
     /// Compares bytes: whether two strings are equal depends on the version of Unicode.
     func isSame(as other: MessageBody) -> Bool {
         text == other.text && replyTo == other.replyTo && mentions == other.mentions
-            && attachments.count == other.attachments.count
+            && mentionsAll == other.mentionsAll && attachments.count == other.attachments.count
             && zip(attachments, other.attachments).allSatisfy { $0.utf8.elementsEqual($1.utf8) }
     }
 }

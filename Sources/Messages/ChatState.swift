@@ -68,4 +68,17 @@ struct ChatState: Sendable {
             chat: chat, user: members[member].user, delivered: after > before ? after : nil,
             read: risenRead)
     }
+
+    func unread(of member: Int) -> UnreadCounts {
+        UnreadCounts(
+            messages: UInt32(clamping: members[member].unread(headOrd: entries.ord)),
+            mentions: UInt8(members[member].mentions.count))
+    }
+
+    mutating func noteMentions(in body: MessageBody, by sender: UserID, at seq: SequenceNumber) {
+        let mentioned =
+            body.mentionsAll
+            ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
+        for member in mentioned { members[member].noteMention(by: sender, at: seq) }
+    }
 }

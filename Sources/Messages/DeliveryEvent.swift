@@ -8,7 +8,8 @@ public enum DeliveryEvent: Hashable, Sendable {
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values. `others` are the other members who get a
     /// receipt, of `membersCount` in all.
-    case marked(Mark, others: [UserID] = [], membersCount: UInt16 = 0)
+    case marked(
+        Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
 }
 
 extension DeliveryEvent: ByteCodable {
@@ -25,9 +26,10 @@ extension DeliveryEvent: ByteCodable {
             writer.write(entry)
             writer.write(list: readers)
             writer.write(optional: removed)
-        case .marked(let mark, let others, let membersCount):
+        case .marked(let mark, let left, let others, let membersCount):
             writer.write(Tag.marked)
             writer.write(mark)
+            writer.write(left)
             writer.write(list: others)
             writer.write(membersCount)
         }
@@ -41,7 +43,8 @@ extension DeliveryEvent: ByteCodable {
                 removed: try reader.readOptional())
         case Tag.marked:
             self = .marked(
-                try reader.read(), others: try reader.readList(), membersCount: try reader.read())
+                try reader.read(), left: try reader.read(), others: try reader.readList(),
+                membersCount: try reader.read())
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
     }
@@ -51,7 +54,7 @@ extension DeliveryEvent: ByteCodable {
         switch self {
         case .appended(_, let entry, let readers, _):
             entry.encodedBytesEstimate + readers.count * 8 + 32
-        case .marked(_, let others, _): 64 + others.count * 8
+        case .marked(_, _, let others, _): 64 + others.count * 8
         }
     }
 }

@@ -48,7 +48,7 @@ public enum EntryDigest {
     private static func hash(of body: MessageBody) -> UInt64 {
         let text = XXH64.hash(body.text)
         // Most messages have only a text. Its hash is used as it is, and nothing is copied.
-        if body.replyTo == nil, body.mentions.isEmpty, body.attachments.isEmpty { return text }
+        if body.isPlain { return text }
         var writer = ByteWriter(reserving: 16 + body.mentions.count * 8)
         writer.writeBigEndian(body.replyTo?.rawValue ?? 0)
         writer.writeBigEndian(UInt32(body.mentions.count))
@@ -59,6 +59,7 @@ public enum EntryDigest {
             writer.writeBigEndian(UInt32(name.count))
             writer.writeRaw(name)
         }
+        if body.mentionsAll { writer.write(UInt8(1)) }
         return writer.withUnsafeBytes { XXH64.hash($0, seed: text) }
     }
 }

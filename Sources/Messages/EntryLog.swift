@@ -88,6 +88,22 @@ struct EntryLog: Sendable {
 
     var last: ChatEntry? { count == 0 ? nil : entry(at: head) }
 
+    func digest(at seq: SequenceNumber) -> UInt64 {
+        let (chunk, offset) = find(seq)
+        return chunks[chunk].places[offset].digest
+    }
+
+    /// Lends the bytes of an entry, as `ChatEntry.encodeContent` writes them.
+    func withContent<Result>(at seq: SequenceNumber, _ body: (UnsafeRawBufferPointer) -> Result)
+        -> Result
+    {
+        let (chunk, offset) = find(seq)
+        let range = range(of: offset, in: chunk)
+        return chunks[chunk].content.withUnsafeBytes {
+            body(UnsafeRawBufferPointer(rebasing: $0[range]))
+        }
+    }
+
     func ord(at seq: SequenceNumber) -> UInt64 {
         let (chunk, offset) = find(seq)
         return seq.rawValue - UInt64(chunks[chunk].places[offset].others)

@@ -5,6 +5,8 @@ struct MemberState: Sendable {
     /// The maximum length of `own`. One more message moves `read` forward.
     static let ownMessagesMaximum = 64
 
+    static let mentionsMaximum = 64
+
     let user: UserID
     var role: ChatRole
     /// False in a direct chat if the other one has blocked this user.
@@ -17,6 +19,9 @@ struct MemberState: Sendable {
     private(set) var delivered: SequenceNumber
     /// The positions of own messages after `read`, ascending.
     private(set) var own: [SequenceNumber] = []
+    /// The newest messages of others after `read` that mention the user, ascending. They follow
+    /// from the entries, so snapshots do not contain them.
+    private(set) var mentions: [SequenceNumber] = []
     /// The index in the group's log at which `read` last changed.
     var changedAt: LogIndex
 
@@ -49,8 +54,15 @@ struct MemberState: Sendable {
         read = seq
         readOrd = ord
         own.removeFirst(own.firstIndex { $0 > seq } ?? own.count)
+        if !mentions.isEmpty { mentions.removeAll { $0 <= seq } }
         if seq > delivered { delivered = seq }
         return true
+    }
+
+    mutating func noteMention(by sender: UserID, at seq: SequenceNumber) {
+        guard sender != user, seq > mentions.last ?? read else { return }
+        if mentions.count == Self.mentionsMaximum { mentions.removeFirst() }
+        mentions.append(seq)
     }
 
     /// Adds an own message. If there are too many, returns where `read` must move: to the oldest of

@@ -11,11 +11,19 @@ public enum MessageAnswer: Hashable, Sendable {
     case counts(chats: UInt64, entries: UInt64, remembered: UInt64)
     case refused(MessageRefusal)
     /// As of log index `index`, the newest first. If it is not done, there are more below.
-    case list(index: LogIndex, [ChatHead], isDone: Bool)
+    case list(index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals = UnreadTotals())
     /// In order of their chats. If it is not done, there are more above.
     case updates([ChatUpdate], isDone: Bool)
     /// Ascending.
     case recipients([UserID])
+    case start(SequenceNumber, digestBefore: UInt64)
+    case found(SearchPage)
+    /// In the order of the query.
+    case totals([UnreadTotals])
+    case backlog([ChatSpan])
+    /// In the order of the query. The last ones may be missing.
+    case entries([FoundEntry])
+    case unread([UnreadMessage])
 }
 
 /// A chat as one user's chat list shows it.
@@ -29,6 +37,8 @@ public struct ChatHead: Hashable, Sendable {
     public var unread: UInt64
     public var last: ChatEntry?
     public var membersVersion: UInt64
+    /// Only in the answer `list`.
+    public var details: RowDetails?
 
     public init(
         chat: ChatID, kind: ChatKind, title: String, head: SequenceNumber, ord: UInt64,
@@ -102,11 +112,15 @@ extension MessageAnswer: ByteCodable {
         case .positions(let positions):
             writer.write(UInt8(6))
             writer.write(list: positions)
-        case .list(let index, let heads, let isDone):
+        case .list(let index, let heads, let isDone, let totals):
             writer.write(UInt8(7))
             writer.write(index)
-            writer.write(list: heads)
+            writer.writeList(heads) { writer, head in
+                writer.write(head)
+                writer.write(optional: head.details)
+            }
             writer.write(isDone)
+            writer.write(totals)
         case .updates(let updates, let isDone):
             writer.write(UInt8(8))
             writer.write(list: updates)
@@ -114,6 +128,25 @@ extension MessageAnswer: ByteCodable {
         case .recipients(let users):
             writer.write(UInt8(9))
             writer.write(list: users)
+        case .start(let seq, let digest):
+            writer.write(UInt8(10))
+            writer.write(seq)
+            writer.write(digest)
+        case .found(let page):
+            writer.write(UInt8(11))
+            writer.write(page)
+        case .totals(let totals):
+            writer.write(UInt8(12))
+            writer.write(list: totals)
+        case .backlog(let spans):
+            writer.write(UInt8(13))
+            writer.write(list: spans)
+        case .entries(let entries):
+            writer.write(UInt8(14))
+            writer.write(list: entries)
+        case .unread(let messages):
+            writer.write(UInt8(15))
+            writer.write(list: messages)
         }
     }
 
@@ -131,9 +164,20 @@ extension MessageAnswer: ByteCodable {
         case 6: self = .positions(try reader.readList())
         case 7:
             self = .list(
-                index: try reader.read(), try reader.readList(), isDone: try reader.readBool())
+                index: try reader.read(),
+                try reader.readList { (reader) throws(DecodeFailure) in
+                    var head: ChatHead = try reader.read()
+                    head.details = try reader.readOptional()
+                    return head
+                }, isDone: try reader.readBool(), totals: try reader.read())
         case 8: self = .updates(try reader.readList(), isDone: try reader.readBool())
         case 9: self = .recipients(try reader.readList())
+        case 10: self = .start(try reader.read(), digestBefore: try reader.read())
+        case 11: self = .found(try reader.read())
+        case 12: self = .totals(try reader.readList())
+        case 13: self = .backlog(try reader.readList())
+        case 14: self = .entries(try reader.readList())
+        case 15: self = .unread(try reader.readList())
         case let tag: throw reader.unknown("message answer", tag: tag)
         }
     }

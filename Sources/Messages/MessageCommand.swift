@@ -8,6 +8,8 @@ public enum MessageCommand: Hashable, Sendable {
     case change(MembershipChange)
     /// Moves positions of several users forward.
     case mark([Mark])
+    /// A reader of a hook is done with these entries. The first such command adds the reader.
+    case moveHook(reader: Bytes, past: [ChatSpan])
 }
 
 extension MessageCommand {
@@ -17,6 +19,7 @@ extension MessageCommand {
         case .post(let post): post.chat
         case .change(let change): change.chat
         case .mark(let marks): marks.first?.chat
+        case .moveHook: nil
         }
     }
 }
@@ -34,6 +37,10 @@ extension MessageCommand: ByteCodable {
         case .mark(let marks):
             writer.write(UInt8(2))
             writer.write(list: marks)
+        case .moveHook(let name, let spans):
+            writer.write(UInt8(4))
+            writer.writeCounted(name)
+            writer.write(list: spans)
         }
     }
 
@@ -46,6 +53,7 @@ extension MessageCommand: ByteCodable {
             var post: Post = try reader.read()
             post.follows = try ClientMessageID(from: &reader)
             self = .post(post)
+        case 4: self = .moveHook(reader: try reader.readCounted(), past: try reader.readList())
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

@@ -14,10 +14,20 @@ extension MessageMachine {
     public func answer(_ query: MessageQuery) -> MessageAnswer {
         guard isHere(query) else { return .refused(.notHere) }
         switch query {
-        case .page(let chat, let user, let anchor, let limit):
+        case .page, .search, .entries: return reading(for: query)?.answer ?? .refused(.notFound)
+        case .row(let chat, let user):
             guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
-            return .page(
-                entries: state.page(for: member, anchor: anchor, limit: limit), head: state.head)
+            return .list(index: applied.index, [state.row(for: member)], isDone: true)
+        case .start(let chat, let user):
+            guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
+            let before = SequenceNumber(state.lowestReadable(by: member).rawValue - 1)
+            return .start(
+                before.next, digestBefore: before == .zero ? 0 : state.entries.digest(at: before))
+        case .totals(let users): return .totals(users.map { totals(of: $0) { _, _ in } })
+        case .backlog(let reader, let last, let except):
+            return backlog(of: reader, after: last, except: except)
+        case .unread(let spans):
+            return .unread(spans.flatMap { find($0.chat)?.unreadMessages(in: $0) ?? [] })
         case .heads(let user, let chats, let since):
             return .heads(index: applied.index, heads(of: user, chats, since: since))
         case .members(let chat, let user):
@@ -30,8 +40,10 @@ extension MessageMachine {
             guard let state = find(chat) else { return .refused(.notFound) }
             return .description(state.description)
         case .counts: return countsAnswer
-        case .list(let user, let since, let before, let limit):
-            return list(of: user, since: since, before: before, limit: limit)
+        case .list(let user, let since, let before, let limit, let uncounted):
+            return list(
+                of: CountedChats(user: user, except: uncounted), since: since, before: before,
+                limit: limit)
         case .updates(let user, let since, let after):
             return updates(for: user, since: since, after: after)
         case .recipients(let chat, let user, let users):
@@ -78,5 +90,19 @@ extension MessageMachine {
     func find(_ chat: ChatID, of user: UserID) -> (ChatState, member: Int)? {
         guard let state = find(chat), let member = state.memberIndex(of: user) else { return nil }
         return (state, member)
+    }
+
+    /// Like `find`, but lends the chat: a copy costs more than most reads.
+    func withChat<Result>(
+        _ chat: ChatID, of user: UserID, _ body: (borrowing ChatState, _ member: Int) -> Result?
+    ) -> Result? {
+        let partition = Int(PartitionID.of(chat: chat).rawValue)
+        guard let slot = partitions[partition].slot(of: chat) else { return nil }
+        return partitions[partition].chats.withUnsafeBufferPointer { chats in
+            guard let state = chats.baseAddress?.advanced(by: slot),
+                let member = state.pointee.memberIndex(of: user)
+            else { return nil }
+            return body(state.pointee, member)
+        }
     }
 }

@@ -6,28 +6,41 @@ extension MessageMachine {
     /// fit one frame between nodes.
     static let listBytesMaximum = 8 << 20
 
-    /// The chats of `user` here that changed after log index `since`, from `before` down, the
+    /// The chats of a user here that changed after log index `since`, from `before` down, the
     /// newest first. A page has at least one chat if there is one to show.
     func list(
-        of user: UserID, since: LogIndex, before: ListPlace?, limit: UInt16
+        of chats: CountedChats, since: LogIndex, before: ListPlace?, limit: UInt16
     ) -> MessageAnswer {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
-        // The newest ones found so far, ascending.
-        var newest: [ListPlace] = []
-        var count = 0
-        for chat in userChats[user] {
-            guard let place = place(of: chat, for: user, since: since),
-                before.map({ place < $0 }) ?? true
-            else { continue }
-            count += 1
-            if newest.count == limit {
-                guard newest[0] < place else { continue }
-                newest.removeFirst()
-            }
-            newest.insert(place, at: newest.firstIndex { place < $0 } ?? newest.count)
+        var places: [ListPlace] = []
+        let totals = totals(of: chats) { state, member in
+            guard max(state.changedAt, state.members[member].changedAt) > since else { return }
+            let place = ListPlace(
+                time: state.entries.latestTime ?? WallTime(milliseconds: 0), chat: state.chat)
+            if before.map({ place < $0 }) ?? true { places.append(place) }
         }
-        let heads = heads(of: user, at: newest.reversed())
-        return .list(index: applied.index, heads, isDone: heads.count == count)
+        places.sort(by: >)
+        let heads = heads(of: chats.user, at: places.prefix(limit))
+        return .list(
+            index: applied.index, heads, isDone: heads.count == places.count, totals: totals)
+    }
+
+    /// Adds up what a user has not read here, and shows `visit` each chat on the way.
+    func totals(of chats: CountedChats, visit: (borrowing ChatState, _ member: Int) -> Void)
+        -> UnreadTotals
+    {
+        var totals = UnreadTotals()
+        var except = chats.except[...]
+        for chat in userChats[chats.user] {
+            let unread: UInt32? = withChat(chat, of: chats.user) { state, member in
+                visit(state, member)
+                return state.unread(of: member).messages
+            }
+            while let first = except.first, first < chat { except.removeFirst() }
+            guard let unread, unread > 0, except.first != chat else { continue }
+            totals = totals + UnreadTotals(messages: UInt64(unread), chats: 1)
+        }
+        return totals
     }
 
     /// The most chats in one answer to `updates`.
@@ -47,39 +60,20 @@ extension MessageMachine {
 
     /// Nil if nothing has changed there for the user.
     private func update(of chat: ChatID, for user: UserID, since: LogIndex) -> ChatUpdate? {
-        let partition = Int(PartitionID.of(chat: chat).rawValue)
-        guard let slot = partitions[partition].slot(of: chat),
-            let member = partitions[partition].chats[slot].memberIndex(of: user)
-        else { return nil }
-        // Read in place: a copy of the chat would cost more than all of this.
-        let hasRead = partitions[partition].chats[slot].members[member].changedAt > since
-        guard hasRead || partitions[partition].chats[slot].changedAt > since else { return nil }
-        return .changed(
-            chat, head: partitions[partition].chats[slot].head,
-            read: hasRead ? partitions[partition].chats[slot].members[member].read : nil)
-    }
-
-    /// Nil if nothing has changed there for the user.
-    private func place(of chat: ChatID, for user: UserID, since: LogIndex) -> ListPlace? {
-        let partition = Int(PartitionID.of(chat: chat).rawValue)
-        guard let slot = partitions[partition].slot(of: chat) else { return nil }
-        // Read in place: a copy of the chat would cost more than all of this.
-        if partitions[partition].chats[slot].changedAt <= since {
-            guard let member = partitions[partition].chats[slot].memberIndex(of: user),
-                partitions[partition].chats[slot].members[member].changedAt > since
-            else { return nil }
+        withChat(chat, of: user) { state, member in
+            let hasRead = state.members[member].changedAt > since
+            if !hasRead, state.changedAt <= since { return nil }
+            return .changed(
+                chat, head: state.head, read: hasRead ? state.members[member].read : nil)
         }
-        return ListPlace(
-            time: partitions[partition].chats[slot].entries.latestTime
-                ?? WallTime(milliseconds: 0), chat: chat)
     }
 
-    private func heads(of user: UserID, at places: [ListPlace]) -> [ChatHead] {
+    private func heads(of user: UserID, at places: ArraySlice<ListPlace>) -> [ChatHead] {
         var heads: [ChatHead] = []
+        heads.reserveCapacity(places.count)
         var bytes = 0
         for place in places {
-            guard let (state, member) = find(place.chat, of: user) else { continue }
-            let head = state.head(for: member)
+            guard let head = withChat(place.chat, of: user, { $0.row(for: $1) }) else { continue }
             bytes += 128 + head.title.utf8.count + (head.last?.encodedBytesEstimate ?? 0)
             if bytes > Self.listBytesMaximum, !heads.isEmpty { break }
             heads.append(head)

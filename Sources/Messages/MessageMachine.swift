@@ -21,6 +21,7 @@ public struct MessageMachine: ReplicatedMachine {
     var partitions: [MessagePartition]
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
+    private(set) var hooks = HookPositions()
     /// Of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
     private var totals = Totals()
@@ -36,6 +37,7 @@ public struct MessageMachine: ReplicatedMachine {
         self.group = group
         applied = snapshot.applied
         partitions = snapshot.partitions
+        hooks = snapshot.hooks
         for partition in partitions {
             totals.chats += partition.chats.count
             for chat in partition.chats {
@@ -57,7 +59,13 @@ public struct MessageMachine: ReplicatedMachine {
         applied = AppliedPosition(
             index: max(applied.index, position.index), time: position.time)
         rules.limits = position.rules.limits
-        return outcome(of: command, into: &effects)
+        guard !hooks.isEmpty else { return outcome(of: command, into: &effects) }
+        let earlier = effects.count
+        let outcome = outcome(of: command, into: &effects)
+        for case .appended(let chat, let seq, _, _) in effects[earlier...] {
+            hooks.noteEntry(seq, of: chat)
+        }
+        return outcome
     }
 
     public mutating func follow(_ rules: MachineRules) {
@@ -76,7 +84,7 @@ public struct MessageMachine: ReplicatedMachine {
     public var digest: UInt64 { currentSnapshot.digest }
 
     private var currentSnapshot: MessageSnapshot {
-        var snapshot = MessageSnapshot(applied: applied, partitions: partitions)
+        var snapshot = MessageSnapshot(applied: applied, partitions: partitions, hooks: hooks)
         #if PLANTED_FAULTS
             if plantedFault == .duplicateWindowLostInSnapshot {
                 snapshot.forgottenBelow = DuplicateWindow.minute(of: applied.time) + 2
@@ -116,6 +124,10 @@ public struct MessageMachine: ReplicatedMachine {
             for mark in marks where carryOut(mark, into: &effects) { hasMember = true }
             if hasMember { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
+        case .moveHook(let reader, let spans):
+            let known = spans.compactMap { span in find(span.chat).map { (span, $0.head) } }
+            hooks.move(reader, past: known)
+            return MessageOutcome(.marked)
         }
     }
 
@@ -196,7 +208,10 @@ public struct MessageMachine: ReplicatedMachine {
         else { return false }
         let moved = partitions[partition].chats[slot].raise(
             member, delivered: mark.delivered, read: mark.read, at: applied.index)
-        if let moved { effects.append(.marked(moved)) }
+        if let moved {
+            effects.append(
+                .marked(moved, left: partitions[partition].chats[slot].unread(of: member)))
+        }
         return true
     }
 

@@ -13,13 +13,24 @@ public enum MessageQuery: Hashable, Sendable {
     /// Totals, for operators.
     case counts
     /// The newest chats of `user` in this group that changed after log index `since`, from `before`
-    /// down.
-    case list(user: UserID, since: LogIndex, before: ListPlace?, limit: UInt16)
+    /// down. The totals leave out `uncounted`, which ascend.
+    case list(
+        user: UserID, since: LogIndex, before: ListPlace?, limit: UInt16, uncounted: [ChatID] = [])
     /// What a device of `user` has missed in this group after log index `since`: the chats above
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
     /// The members who get a signal of `user`: those among these users, or all.
     case recipients(chat: ChatID, user: UserID, among: [UserID]?)
+    /// One chat, answered like `list`.
+    case row(chat: ChatID, user: UserID)
+    /// Where the part of the chat begins that `user` may read.
+    case start(chat: ChatID, user: UserID)
+    case search(Search)
+    case totals([CountedChats])
+    /// What a reader of a hook has not done yet, beginning with the chats after this one.
+    case backlog(reader: Bytes, after: ChatID, except: [ChatID])
+    case entries([ChatSpan])
+    case unread([ChatSpan])
 }
 
 extension MessageQuery {
@@ -27,9 +38,11 @@ extension MessageQuery {
     public var chat: ChatID? {
         switch self {
         case .page(let chat, _, _, _), .members(let chat, _), .positions(let chat, _),
-            .describe(let chat), .recipients(let chat, _, _):
+            .describe(let chat), .recipients(let chat, _, _), .row(let chat, _),
+            .start(let chat, _):
             chat
-        case .heads, .counts, .list, .updates: nil
+        case .search(let search): search.chat
+        case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread: nil
         }
     }
 }
@@ -69,12 +82,13 @@ extension MessageQuery: ByteCodable {
             writer.write(UInt8(5))
             writer.write(chat)
             writer.write(user)
-        case .list(let user, let since, let before, let limit):
+        case .list(let user, let since, let before, let limit, let uncounted):
             writer.write(UInt8(6))
             writer.write(user)
             writer.write(since)
             writer.write(optional: before)
             writer.write(limit)
+            writer.write(list: uncounted)
         case .updates(let user, let since, let after):
             writer.write(UInt8(7))
             writer.write(user)
@@ -85,6 +99,31 @@ extension MessageQuery: ByteCodable {
             writer.write(chat)
             writer.write(user)
             writer.writeOptional(users) { $0.write(list: $1) }
+        case .row(let chat, let user):
+            writer.write(UInt8(9))
+            writer.write(chat)
+            writer.write(user)
+        case .start(let chat, let user):
+            writer.write(UInt8(10))
+            writer.write(chat)
+            writer.write(user)
+        case .search(let search):
+            writer.write(UInt8(11))
+            writer.write(search)
+        case .totals(let users):
+            writer.write(UInt8(12))
+            writer.write(list: users)
+        case .backlog(let name, let chat, let except):
+            writer.write(UInt8(13))
+            writer.writeCounted(name)
+            writer.write(chat)
+            writer.write(list: except)
+        case .entries(let spans):
+            writer.write(UInt8(14))
+            writer.write(list: spans)
+        case .unread(let spans):
+            writer.write(UInt8(15))
+            writer.write(list: spans)
         }
     }
 
@@ -105,7 +144,7 @@ extension MessageQuery: ByteCodable {
             self = .list(
                 user: try reader.read(), since: try reader.read(),
                 before: try reader.readOptional(),
-                limit: try reader.read())
+                limit: try reader.read(), uncounted: try reader.readList())
         case 7:
             self = .updates(
                 user: try reader.read(), since: try reader.read(), after: try reader.read())
@@ -115,6 +154,16 @@ extension MessageQuery: ByteCodable {
                 among: try reader.readOptional { (reader) throws(DecodeFailure) in
                     try reader.readList()
                 })
+        case 9: self = .row(chat: try reader.read(), user: try reader.read())
+        case 10: self = .start(chat: try reader.read(), user: try reader.read())
+        case 11: self = .search(try reader.read())
+        case 12: self = .totals(try reader.readList())
+        case 13:
+            self = .backlog(
+                reader: try reader.readCounted(), after: try reader.read(),
+                except: try reader.readList())
+        case 14: self = .entries(try reader.readList())
+        case 15: self = .unread(try reader.readList())
         case let tag: throw reader.unknown("message query", tag: tag)
         }
     }

@@ -15,7 +15,7 @@ public struct Posted: Hashable, Sendable {
     public var time: WallTime
     /// The client id was used before, and this is the first answer.
     public var isDuplicate: Bool
-    /// The other members at `seq`, in order; empty for duplicates and in chats with over 32
+    /// The other members at `seq`, in order; empty for duplicates and in chats with over 100
     /// members.
     public var recipients: [UserID]
 

@@ -7,4 +7,13 @@ struct MessageRules: Sendable {
     #if PLANTED_FAULTS
         var plantedFault: PlantedMessageFault?
     #endif
+
+    /// Always false in normal builds.
+    func ignoresMentions(in body: MessageBody) -> Bool {
+        #if PLANTED_FAULTS
+            plantedFault == .mentionOfAllUncounted && body.mentionsAll
+        #else
+            false
+        #endif
+    }
 }

@@ -3,9 +3,12 @@ internal import Base
 /// The state of a message group at one log index, as references to its partitions.
 struct MessageSnapshot: MachineSnapshot {
     static let formatVersion: UInt8 = 1
+    /// Has the positions of hooks before the partitions. Without hooks it is not used.
+    static let hooksVersion: UInt8 = 2
 
     let applied: AppliedPosition
     let partitions: [MessagePartition]
+    let hooks: HookPositions
     /// Replaces the value of each chat's window, for a planted fault.
     var forgottenBelow: Int64?
 
@@ -38,12 +41,14 @@ struct MessageSnapshot: MachineSnapshot {
     }
 
     private func encodeHeader(into writer: inout ByteWriter) {
-        writer.write(Self.formatVersion)
+        writer.write(hooks.isEmpty ? Self.formatVersion : Self.hooksVersion)
         writer.write(applied.index)
         writer.write(applied.time)
+        if !hooks.isEmpty { writer.write(hooks) }
     }
 
-    init(applied: AppliedPosition, partitions: [MessagePartition]) {
+    init(applied: AppliedPosition, partitions: [MessagePartition], hooks: HookPositions) {
+        self.hooks = hooks
         self.applied = applied
         self.partitions = partitions
     }
@@ -51,8 +56,11 @@ struct MessageSnapshot: MachineSnapshot {
     init(decoding bytes: Bytes) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         let version = try reader.read(UInt8.self)
-        try reader.expect(version == Self.formatVersion, "snapshot format \(version)")
+        try reader.expect(
+            version == Self.formatVersion || version == Self.hooksVersion,
+            "snapshot format \(version)")
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
+        hooks = version == Self.hooksVersion ? try reader.read() : HookPositions()
         var partitions: [MessagePartition] = []
         for number in 0..<Limits.partitionsCount {
             partitions.append(try MessagePartition(from: &reader, id: PartitionID(number)))

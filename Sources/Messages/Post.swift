@@ -31,6 +31,8 @@ public struct MessageBody: Hashable, Sendable {
     public var replyTo: SequenceNumber?
     public var mentions: [UserID]
     public var attachments: [String]
+    /// Since format 2.
+    public var mentionsAll = false
 
     public init(
         text: Bytes, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
@@ -41,6 +43,11 @@ public struct MessageBody: Hashable, Sendable {
         self.mentions = mentions
         self.attachments = attachments
     }
+
+    var hasMentions: Bool { mentionsAll || !mentions.isEmpty }
+
+    /// Whether it has nothing but a text.
+    public var isPlain: Bool { replyTo == nil && !hasMentions && attachments.isEmpty }
 }
 
 extension Post: ByteCodable {
@@ -60,11 +67,14 @@ extension Post: ByteCodable {
 }
 
 extension MessageBody: ByteCodable {
+    /// In the count of attachments, so that all other messages keep the bytes of format 1.
+    private static let mentionsAllBit: UInt32 = 1 << 31
+
     public func encode(into writer: inout ByteWriter) {
         writer.writeCounted(text)
         writer.write(optional: replyTo)
         writer.write(list: mentions)
-        writer.write(UInt32(attachments.count))
+        writer.write(UInt32(attachments.count) | (mentionsAll ? Self.mentionsAllBit : 0))
         for attachment in attachments { writer.writeCounted(attachment) }
     }
 
@@ -73,7 +83,10 @@ extension MessageBody: ByteCodable {
         replyTo = try reader.readOptional()
         mentions = try reader.readList()
         let count = try reader.read(UInt32.self)
+        mentionsAll = count & Self.mentionsAllBit != 0
         attachments = []
-        for _ in 0..<count { attachments.append(try reader.readCountedText()) }
+        for _ in 0..<count & ~Self.mentionsAllBit {
+            attachments.append(try reader.readCountedText())
+        }
     }
 }

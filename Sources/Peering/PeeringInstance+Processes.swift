@@ -1,4 +1,5 @@
 public import Base
+import Settings
 
 /// One process for each node: two machines may use the same id, or copies of one data directory.
 /// The first process keeps its place as long as it lives.
@@ -71,7 +72,10 @@ extension PeeringInstance {
 
     /// Whether another process of `node` is connected and takes part.
     func hasOtherProcess(_ node: NodeID, than incarnation: Incarnation) -> Bool {
-        links.contains { link in
+        #if PLANTED_FAULTS
+            if settings.plantedFault == .secondProcessAdmitted { return false }
+        #endif
+        return links.contains { link in
             link.peer == node && link.confirmedProcess.map { $0 != incarnation } == true
         }
     }

@@ -17,6 +17,8 @@ public enum ReplicaDirective: Sendable {
     /// What the receiver says of parts.
     case sendPartResult(SnapshotPartResult, to: RaftMember)
     case reply(Requester, RequestResult)
+    /// A worker answers a query. Its bytes are the reply.
+    case read(any HistoryReading, for: Requester)
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.

@@ -96,9 +96,16 @@ extension ReplicaInstance {
         }
     }
 
+    func answer(_ query: QueuedRequest) -> ReplicaDirective {
+        if let reading = machine.reading(for: query.payload) {
+            return .read(reading, for: query.requester)
+        }
+        return .reply(query.requester, .done(machine.answer(query.payload)))
+    }
+
     mutating func answerReads(into directives: inout [ReplicaDirective]) {
         for query in reads.takeAnswerable(at: applied) {
-            directives.append(.reply(query.requester, .done(machine.answer(query.payload))))
+            directives.append(answer(query))
         }
     }
 

@@ -179,7 +179,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         // takes the answers: the next leader has answered nothing before it.
         if let index = raft.leaseReadIndex(at: now), index <= applied {
             for query in queuedQueries {
-                directives.append(.reply(query.requester, .done(machine.answer(query.payload))))
+                directives.append(answer(query))
             }
             queuedQueries.removeAll(keepingCapacity: true)
             return

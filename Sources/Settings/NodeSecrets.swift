@@ -14,6 +14,8 @@ public struct NodeSecrets: Sendable {
     public var coordinationSuper: Bytes?
     /// The users that can log in to the coordination service by SASL.
     public var coordinationUsers: [CoordinationUser] = []
+    /// What signs the requests to each hook, by its name.
+    public var hooks: SortedMap<String, Bytes> = SortedMap()
 
     public init(cluster: Bytes, tokens: Bytes, admin: Bytes) {
         self.cluster = cluster

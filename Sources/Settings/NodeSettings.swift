@@ -10,6 +10,7 @@ public struct NodeSettings: Sendable {
     public var peering = PeeringSettings()
     public var router = RouterSettings()
     public var delivery = DeliverySettings()
+    public var hooks: [HookSettings] = []
     /// The first limits of a new cluster. Later its settings count, whatever the file says.
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.

@@ -11,5 +11,7 @@
         case joinNotListed
         /// After log time was set back, ids that were forgotten before are accepted a second time.
         case idsLostWhenTimeIsSetBack
+        /// A mention of all members is not counted.
+        case mentionOfAllUncounted
     }
 #endif

@@ -56,5 +56,13 @@
         case revocationsReadTooLate
         /// After an interruption, nobody asks what has changed for the users themselves.
         case ownChangesForgotten
+        /// What a second process of a node has told is held against the first one.
+        case secondProcessRemembered
+        /// A hook's position moves although its request has failed.
+        case hookMovesBeforeAnswer
+        /// A resumed session does not get the pushes that were lost with its connection.
+        case resumedWithoutPushes
+        /// Members get notifications of chats that they have muted.
+        case mutedChatNotified
     }
 #endif

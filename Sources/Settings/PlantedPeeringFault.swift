@@ -5,5 +5,7 @@
         case noWayAround
         /// A dial without an answer goes on until the kernel gives up.
         case dialNeverEnds
+        /// A second process of a node takes the place of the first one, which still lives.
+        case secondProcessAdmitted
     }
 #endif

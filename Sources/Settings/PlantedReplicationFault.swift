@@ -11,5 +11,7 @@
         case limitsTakenFromFile
         /// Log time that ran ahead with wrong clocks stays there when they are right again.
         case logTimeNeverSetBack
+        /// Voters that start from old copies of their disks use the next term a second time.
+        case termUsedTwice
     }
 #endif

@@ -38,6 +38,9 @@ enum BenchProgram {
             return true
         case .members(let settings): return try run(MembersRun.measure, settings, invocation)
         case .accounts(let settings): return try run(AccountsRun.measure, settings, invocation)
+        case .lists(let settings): return try run(ReadingRuns.measureLists, settings, invocation)
+        case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)
+        case .crowd(let settings): return try run(CrowdRun.measure, settings, invocation)
         case .help(let topic):
             print(topic.text, terminator: "")
             return true

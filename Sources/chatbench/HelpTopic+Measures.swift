@@ -41,6 +41,46 @@ extension HelpTopic {
 
         """
 
+    static let listsText = """
+        usage: chatbench [--config FILE] [--json] lists [OPTIONS]
+
+        One user has many direct chats. An operation is the first page of their list, by HTTP: 50
+        rows with their people, and the unread totals of all chats. The calls go to all nodes.
+
+          --chats N            the user's chats (64)
+          --connections N      calls at a time (64)
+          --seconds S          length of the measured window (10)
+          --warm-up S          time before it (2)
+
+        """
+
+    static let searchText = """
+        usage: chatbench [--config FILE] [--json] search [OPTIONS]
+
+        One user writes messages in three languages, then searches them for a word that none has.
+        An operation is one page. whole_search_us is the longest time for all pages of a search.
+
+          --count N            messages (100000)
+          --chats N            chats among which they are divided (64)
+          --seconds S          length of the measurement (10)
+
+        """
+
+    static let crowdText = """
+        usage: chatbench [--config FILE] [--json] crowd --at NODE [OPTIONS]
+
+        Users connect to one node and send only heartbeats. Prints the node's memory for each
+        socket, and its share of a processor. For a whole cluster, start one process for each node.
+
+          --connections N      users, each with one socket (64)
+          --seconds S          length of the measurement; 30 cover one heartbeat of each user (10)
+          --meet FOLDER        a new folder in which the processes of all nodes wait for each other
+          --kill NODE          with --meet: that node's process kills it, and prints when all its
+                               users are back. At the others 16 pairs talk; they print the longest
+                               time in which one of them got no message
+
+        """
+
     static let ceilingText = """
         usage: chatbench [--json] ceiling [fan-out|sync] [OPTIONS]
 

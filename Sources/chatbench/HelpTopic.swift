@@ -6,6 +6,9 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case deliver
     case members
     case accounts
+    case lists
+    case search
+    case crowd
     case ceiling
     case failover
     case compare
@@ -18,9 +21,24 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .deliver: "deliver"
         case .members: "members"
         case .accounts: "accounts"
+        case .lists: "lists"
+        case .search: "search"
+        case .crowd: "crowd"
         case .ceiling: "ceiling"
         case .failover: "failover"
         case .compare: "compare"
+        }
+    }
+
+    /// Of the commands that take only a few.
+    var options: [String]? {
+        switch self {
+        case .members: ["--connections", "--seconds", "--warm-up"]
+        case .accounts: ["--connections", "--count"]
+        case .lists: ["--chats", "--connections", "--seconds", "--warm-up"]
+        case .search: ["--chats", "--count", "--seconds"]
+        case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]
+        case .program, .send, .latency, .deliver, .ceiling, .failover, .compare: nil
         }
     }
 
@@ -33,6 +51,9 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .deliver: Self.deliverText
         case .members: Self.membersText
         case .accounts: Self.accountsText
+        case .lists: Self.listsText
+        case .search: Self.searchText
+        case .crowd: Self.crowdText
         case .ceiling: Self.ceilingText
         case .failover: Self.failoverText
         case .compare: Self.compareText
@@ -50,6 +71,9 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           deliver    group chats with many connected members: deliveries and their cost
           members    add and remove members of group chats: changes a second
           accounts   create many accounts: the servers' memory for each
+          lists      one user's chat list, again and again: lists a second
+          search     look for a word that no message has: how long that takes
+          crowd      many idle sockets: their cost, and how they fare when a node dies
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing
           failover   kill the leader of a coordination service: how long it accepts no write
           compare    compare figures of Rookery with those of other systems

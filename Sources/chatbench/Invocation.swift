@@ -9,6 +9,9 @@ public struct Invocation: Hashable, Sendable {
         case deliver(LoadSettings)
         case members(LoadSettings)
         case accounts(LoadSettings)
+        case lists(LoadSettings)
+        case search(LoadSettings)
+        case crowd(LoadSettings)
         case ceiling(CeilingSettings)
         case failover(FailoverSettings)
         case compare(CompareSettings)
@@ -60,6 +63,9 @@ public struct Invocation: Hashable, Sendable {
             command = .deliver(settings)
         case .members: command = .members(settings)
         case .accounts: command = .accounts(settings)
+        case .lists: command = .lists(settings)
+        case .search: command = .search(settings)
+        case .crowd: command = .crowd(settings)
         case .ceiling: command = .ceiling(ceiling)
         case .failover: command = .failover(try failover.checked())
         case .compare: command = .compare(try compare.checked())
@@ -91,15 +97,21 @@ public struct Invocation: Hashable, Sendable {
         _ option: String, to value: String, for topic: HelpTopic, in settings: inout LoadSettings
     ) throws(BenchFailure) {
         let unknown = BenchFailure.usage("unknown option \"\(option)\"\n\n\(topic.text)")
+        guard topic.options?.contains(option) != false else { throw unknown }
         switch option {
+        case "--count" where topic == .search:
+            settings.messages = try number(value, of: option, in: 1...10_000_000)
+        case "--connections" where topic == .crowd:
+            settings.connections = try number(value, of: option, in: 32...60_000)
+        case "--kill" where topic == .crowd:
+            settings.victim = NodeID(UInt16(try number(value, of: option, in: 1...65_535)))
+        case "--meet" where topic == .crowd: settings.meeting = value
         case "--count" where topic == .accounts:
             settings.accounts = try number(value, of: option, in: 1...10_000_000)
         case "--connections" where topic != .latency && topic != .deliver:
             settings.connections = try number(value, of: option, in: 1...10_000)
-        case _ where topic == .accounts: throw unknown
         case "--seconds": settings.seconds = try number(value, of: option, in: 1...3_600)
         case "--warm-up": settings.warmUpSeconds = try number(value, of: option, in: 0...3_600)
-        case _ where topic == .members: throw unknown
         case "--in-flight" where topic != .latency:
             settings.inFlight = try number(value, of: option, in: 1...10_000)
         case "--log-ins" where topic != .deliver:

@@ -57,6 +57,12 @@ public struct LoadSettings: Hashable, Sendable {
     public var logInsPerSecond = 0
     /// How many accounts `chatbench accounts` creates.
     public var accounts = 1_000_000
+    /// How many messages `chatbench search` writes.
+    public var messages = 100_000
+    /// The node that `chatbench crowd` kills.
+    public var victim: NodeID?
+    /// The folder in which the processes of `chatbench crowd` meet.
+    public var meeting: String?
     public var receivers = Receivers.offline
     public var place = Place.home
     public var transport = Transport.socket

@@ -52,15 +52,19 @@ enum ChatNodeCommand {
 
     private static func start(_ arguments: ChatNodeArguments) {
         let configuration: ClusterConfiguration
-        let secrets: NodeSecrets
+        var secrets: NodeSecrets
+        let tls: OpenSSL?
         do {
             configuration = try ClusterConfiguration.load(arguments.config)
             secrets = try Secrets.load(configuration.secretDirectory)
+            let hooks = configuration.settings.node.hooks
+            secrets.hooks = try Secrets.keys(of: hooks, in: configuration.secretDirectory)
+            tls = hooks.contains(where: \.address.usesTLS) ? try OpenSSL() : nil
         } catch {
             refuse("\(error)", arguments)
         }
         guard let node = configuration.node(arguments.node),
-            let settings = shellSettings(node, of: configuration, arguments)
+            var settings = shellSettings(node, of: configuration, arguments)
         else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
@@ -68,6 +72,7 @@ enum ChatNodeCommand {
                 + " \(known)"
             refuse(what, arguments)
         }
+        settings.tls = tls
         var plan = NodePlan(
             cluster: configuration.cluster, node: node.id,
             nodes: configuration.descriptions,
@@ -124,7 +129,9 @@ enum ChatNodeCommand {
         } catch {
             refuse("\(error)", arguments)
         }
-        let budget = DescriptorBudget(limit: limit, otherNodes: configuration.nodes.count - 1)
+        let budget = DescriptorBudget(
+            limit: limit, otherNodes: configuration.nodes.count - 1,
+            hooksCount: configuration.settings.node.hooks.count)
         guard budget.clientsMaximum > 0 else {
             refuse(
                 "this process may open only \(limit) descriptors, which leaves none for clients:"

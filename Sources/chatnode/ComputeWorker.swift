@@ -2,7 +2,7 @@ import Base
 import ClusterNode
 import SystemIO
 
-/// A thread for slow work: hashing passwords, or encoding snapshots.
+/// A thread for slow work: hashing passwords, encoding snapshots, or reading old entries.
 final class ComputeWorker: ThreadBody {
     struct Task: Sendable {
         var work: WorkID
@@ -48,6 +48,8 @@ final class ComputeWorker: ThreadBody {
         case .encode(let snapshot): return .encoded(snapshot.encode())
         case .restore(let restoration): return .restored(restoration.restore())
         case .release: return .released
+        case .read(let reading): return .encoded(reading.run())
+        case .post: unreachable("hooks have workers of their own")
         }
     }
 }

@@ -12,9 +12,10 @@ public struct DescriptorBudget: Hashable, Sendable {
     /// For chat and coordination clients together.
     public let clientsMaximum: Int
 
-    public init(limit: Int, otherNodes: Int) {
+    public init(limit: Int, otherNodes: Int, hooksCount: Int = 0) {
         self.limit = limit
-        let connections = max(0, limit - Self.processMaximum)
+        // A hook has a mailbox, a socket, and a file while it looks for an address.
+        let connections = max(0, limit - Self.processMaximum - 3 * hooksCount)
         peersMaximum = 4 * otherNodes + 8
         adminsMaximum = min(128, max(8, connections / 8))
         clientsMaximum = max(0, connections - peersMaximum - adminsMaximum)

@@ -25,7 +25,9 @@ struct HashingWorkers {
     }
 
     func start() throws(SystemCallFailure) {
-        for worker in workers { _ = try WorkerThread.start(name: "hashing", worker) }
+        for worker in workers {
+            _ = try WorkerThread.start(name: "hashing", urgency: .patient, worker)
+        }
     }
 
     mutating func begin(_ task: ComputeWorker.Task) {

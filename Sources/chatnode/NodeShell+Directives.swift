@@ -1,6 +1,7 @@
 import Base
 import ClusterNode
 import Glibc
+import Settings
 import SystemIO
 
 /// Carrying out the node's directives.
@@ -30,6 +31,8 @@ extension NodeShell {
             switch request {
             case .hash, .verify: hashing.begin(task)
             case .encode, .restore, .release: encoding.tasks.post(task)
+            case .read: reading.tasks.post(task)
+            case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
             }
         case .observe(let observation): printer.print(observation)
         case .halt(let reason):

@@ -21,6 +21,8 @@ struct ShellSettings: Sendable {
     var passwordCost: Int
     var log: ObservationPrinter.Format
     var descriptors: DescriptorBudget
+    /// Nil unless a hook needs it.
+    var tls: OpenSSL?
 }
 
 /// Carries out a node's directives: the only place where a node meets sockets, files and threads.
@@ -44,6 +46,9 @@ final class NodeShell {
     var disk: DiskScheduler
     var hashing: HashingWorkers
     let encoding: ComputeWorker
+    let reading: ComputeWorker
+    /// By the names of their hooks.
+    var hooks = SortedMap<String, HookWorker>()
     private let lock: LockFile
 
     var connections = HashTable<ConnectionID, ShellConnection>()
@@ -90,6 +95,14 @@ final class NodeShell {
                 count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
                 results: messages)
             encoding = try ComputeWorker(hasher: hasher, results: messages)
+            reading = try ComputeWorker(hasher: hasher, results: messages)
+            for hook in plan.settings.hooks {
+                guard let key = plan.secrets.hooks[hook.name] else {
+                    unreachable("hook \(hook.name) has no key")
+                }
+                hooks[hook.name] = try HookWorker(
+                    key: key, library: hook.address.usesTLS ? settings.tls : nil, results: messages)
+            }
         } catch {
             throw .system(error)
         }
@@ -181,6 +194,8 @@ final class NodeShell {
         try poll.add(signals, key: Key.signals, for: .reading)
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
+        _ = try WorkerThread.start(name: "reading", reading)
+        for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         try disk.start()
         perform()
         deadline = Self.deadline(of: &node)

@@ -14,6 +14,11 @@ extension StoredFiles {
                 contents[name] = ""
                 continue
             }
+            if SegmentNames.isSpare(name) {
+                contents[name] = ""
+                spareBytes[name] = try OpenFile(folder.path(of: text), .read).byteCount
+                continue
+            }
             let read = try folder.readPartially(of: text)
             contents[name] = read.bytes
             if let failure = read.failure {

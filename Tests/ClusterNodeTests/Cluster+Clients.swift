@@ -113,6 +113,18 @@ extension Cluster {
 
 /// What users do.
 extension Cluster {
+    /// Makes a call that must succeed, given as method and target.
+    @discardableResult
+    mutating func perform(_ line: String, _ body: String = "", by person: Person, at node: Int = 0)
+        throws -> JSONValue
+    {
+        let words = line.split(separator: " ").map(String.init)
+        let response = try call(
+            APIRoute(words[0], Bytes(words[1])), Bytes(body), by: person, at: node)
+        #expect(response.status < 300, "\(line): \(response.body.text ?? "")")
+        return response.body.isEmpty ? .null : try JSONValue.parse(response.body)
+    }
+
     mutating func register(_ name: String, at node: Int = 0) throws -> Person {
         let password: Bytes = "correct horse battery"
         let account: UserAnswer = try get(

@@ -21,7 +21,8 @@ extension Cluster {
         case .closePeer(let connection):
             close(End(node: node, connection: connection), tellsBoth: false)
         case .storage(_, let storage): for step in storage { perform(step, of: node) }
-        case .work(let work, let request): tell(node, .workCompleted(work, Self.result(request)))
+        case .work(let work, let request):
+            if let result = result(request) { tell(node, .workCompleted(work, result)) }
         case .observe(let observation): nodes[node].observations.append(observation)
         case .halt(let reason): nodes[node].halt = reason
         case .restart: nodes[node].wantsRestart = true
@@ -29,13 +30,15 @@ extension Cluster {
         }
     }
 
-    private static func result(_ request: WorkRequest) -> WorkResult {
+    private mutating func result(_ request: WorkRequest) -> WorkResult? {
         switch request {
         case .hash(let password): .hashed(password)
         case .verify(let password, let hash): .verified(password == hash)
         case .encode(let snapshot): .encoded(snapshot.encode())
         case .restore(let restoration): .restored(restoration.restore())
         case .release: .released
+        case .read(let reading): .encoded(reading.run())
+        case .post(let post): hook.receive(post).map { .posted($0) }
         }
     }
 

@@ -50,6 +50,7 @@ struct Cluster {
     var sent: [ConnectionID: Bytes] = [:]
     var closed: Set<ConnectionID> = []
     var lastConnection: UInt64 = 1
+    var hook = TestHook()
 
     static let wallStart: Int64 = 1_700_000_000_000
 

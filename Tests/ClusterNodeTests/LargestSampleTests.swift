@@ -57,7 +57,7 @@ struct LargestSampleTests {
         try Self.check(LargestSamples.accountAnswers, atMost: Self.section)
         try Self.check(LargestSamples.accountReplies, atMost: 1_024)
         try Self.check(LargestSamples.messages, atMost: Limits.commandBytesMaximum)
-        try Self.check(LargestSamples.messageQueries, atMost: 9 << 10)
+        try Self.check(LargestSamples.messageQueries, atMost: Self.section)
         try Self.check(LargestSamples.messageAnswers, atMost: Self.section)
         try Self.check(LargestSamples.messageReplies, atMost: 1_024)
         try Self.check(LargestSamples.events, atMost: Self.section)

@@ -58,6 +58,14 @@ enum LargestSamples {
         through: LogIndex(.max),
         [UserUpdate](repeating: .data(key: text(64), version: .max), count: 256))
 
+    private static let chats = [ChatID](repeating: chat, count: 10_000)
+    private static let blocks = [UserBlock](
+        repeating: UserBlock(by: user, user: user), count: 25_600)
+    private static let devices = [PushDevice](
+        repeating: PushDevice(
+            device: DeviceID(.max), target: PushTarget(provider: text(64), token: text(1_024))),
+        count: 32)
+
     static let accountQueries: [MembershipQuery] = [
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
@@ -67,6 +75,8 @@ enum LargestSamples {
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
         .updates(of: user, since: LogIndex(.max)), .settings(of: user, chat),
         .visible(seen.map(\.user), to: user), .privateReaders(among: members.map(\.user)),
+        .people(recipients), .blocks(among: blocks),
+        .pushRecipients(among: recipients, at: entry.time),
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
@@ -110,10 +120,15 @@ enum LargestSamples {
             [FriendRelation](repeating: .incoming, count: 1_000),
             [Profile](repeating: profile, count: 1_000)),
         .blocked([UserID](repeating: user, count: 1_000)),
-        .profiles([Profile](repeating: profile, count: 100)),
+        .profiles([Profile](repeating: profile, count: 1_000)),
         .data([OwnValue(key: text(64), version: .max, value: bytes(16 << 10))]),
         .updates(updates), .settings(ChatSettings()), .visible(seen),
-        .privateReaders(members.map(\.user)),
+        .privateReaders(members.map(\.user)), .blocks(blocks),
+        .pushRecipients(
+            [PushRecipient](
+                repeating: PushRecipient(
+                    user: user, devices: devices, muted: chats, mentionsOnly: chats,
+                    uncounted: chats), count: PushRecipient.usersMaximum)),
     ]
 
     static let accountReplies: [MembershipReply] = [
@@ -146,6 +161,10 @@ enum LargestSamples {
         last: entry, membersVersion: .max)
     private static let place = ListPlace(time: WallTime(milliseconds: .max), chat: chat)
 
+    private static let spans = [ChatSpan](
+        repeating: ChatSpan(chat: chat, after: seq, through: seq), count: 2_048)
+    private static let found = FoundEntry(chat: chat, entry: entry)
+
     private static func post(after previous: ClientMessageID?) -> MessageCommand {
         var post = Post(
             chat: chat, sender: user, clientID: ClientMessageID(high: 0x7000, low: 1 << 63),
@@ -160,6 +179,7 @@ enum LargestSamples {
         .mark(
             [Mark](
                 repeating: Mark(chat: chat, user: user, delivered: seq, read: seq), count: 4_096)),
+        .moveHook(reader: bytes(80), past: spans),
     ]
 
     static let messageQueries: [MessageQuery] = [
@@ -167,9 +187,19 @@ enum LargestSamples {
         .heads(user: user, chats: [ChatID](repeating: chat, count: 32), since: LogIndex(.max)),
         .members(chat: chat, user: user), .describe(chat: chat), .counts,
         .positions(chat: chat, user: user),
-        .list(user: user, since: LogIndex(.max), before: place, limit: .max),
+        .list(user: user, since: LogIndex(.max), before: place, limit: .max, uncounted: chats),
         .updates(user: user, since: LogIndex(.max), after: chat),
-        .recipients(chat: chat, user: user, among: recipients),
+        .recipients(chat: chat, user: user, among: recipients), .row(chat: chat, user: user),
+        .start(chat: chat, user: user),
+        .search(
+            Search(
+                user: user, words: bytes(Search.bytesMaximum), chat: chat, before: found.place,
+                limit: .max)),
+        .totals(
+            [CountedChats](
+                repeating: CountedChats(user: user, except: chats),
+                count: PushRecipient.usersMaximum)),
+        .backlog(reader: bytes(80), after: chat, except: chats), .entries(spans), .unread(spans),
     ]
 
     static let messageAnswers: [MessageAnswer] = [
@@ -187,14 +217,21 @@ enum LargestSamples {
         .updates(
             [ChatUpdate](repeating: .changed(chat, head: seq, read: seq), count: 1_000),
             isDone: false),
-        .recipients(recipients),
+        .recipients(recipients), .start(seq, digestBefore: .max),
+        .found(SearchPage(hits: [found, found, found], reached: found.place)),
+        .totals([UnreadTotals](repeating: UnreadTotals(), count: PushRecipient.usersMaximum)),
+        .backlog(spans), .entries([found, found]),
+        .unread(
+            [UnreadMessage](
+                repeating: UnreadMessage(chat: chat, user: user, seq: seq, mention: seq),
+                count: 8_192 + members.count)),
     ]
 
     static let messageReplies: [MessageReply] = [
         .posted(
             Posted(
                 seq: seq, ord: .max, time: WallTime(milliseconds: .max), isDuplicate: true,
-                recipients: [UserID](repeating: user, count: 32))),
+                recipients: [UserID](repeating: user, count: 100))),
         .changed(seq: seq, membersVersion: .max), .marked, .refused(.invalidField("reply_to")),
     ]
 
@@ -276,6 +313,8 @@ enum LargestSamples {
         .everybody(change: .max, [UserID](repeating: user, count: 1 << 20)),
         .changed(change: .max, user, isHere: true), .acknowledged(change: .max),
         .frame(bytes(Signal.dataBytesMaximum + 1_024), to: recipients),
+        .socket(of: user, isOpen: true),
+        .probe([UserID](repeating: user, count: 8_192 + members.count)), .present(user),
     ]
 
     static let results: [RequestResult] = [

@@ -49,7 +49,9 @@ struct Phone {
             switch message {
             case .text(let text): frames.append(try ServerFrame.decode(text))
             case .close(let code, _): closeCode = code
-            case .binary, .ping, .pong: continue
+            case .ping(let payload):
+                cluster.send(WebSocketEncoder.pong(payload, mask: 1), on: socket)
+            case .binary, .pong: continue
             }
         }
     }

@@ -51,14 +51,18 @@ struct ReferenceTests {
         let examples = try Self.examples()
         let calls = zip(examples, examples.dropFirst()).filter { $0.0.contains(" /v1/") }
         #expect(calls.count > 35)
-        let (prepared, anna, refresh) = try prepare()
+        var (prepared, anna, refresh) = try prepare()
+        let welcome = try call(#"POST /v1/poll {"op":"hello"}"#, by: anna, in: &prepared)
+        let session = try #require(JSONValue.parse(welcome.body)["session"]?.string)
+        _ = try prepared.post(2, "The ferry", to: ChatID(17), by: anna, at: 0)
         let id = try #require(JSONValue.parse(prepared.draft(99, ""))["client_id"]?.string)
         for (example, answer) in calls {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
             let request = example.replacing("gQEA...aEzQ", with: refresh)
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
-                .replacing("after=3048", with: "after=1")
+                .replacing("after=3048", with: "after=1").replacing(
+                    "9357181344700275454", with: session)
             let response = try call(String(request.dropFirst(2)), by: anna, in: &cluster)
             #expect(answer.hasPrefix("< \(response.status)"), "\(example)")
             guard answer.contains("{") else { continue }

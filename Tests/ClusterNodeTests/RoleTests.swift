@@ -77,6 +77,8 @@ struct RoleTests {
             let first =
                 if path.contains("/chats/") {
                     known.digits
+                } else if path.contains("/poll/") {
+                    try polledSession(of: role, in: &copy)
                 } else if path.contains("/devices/") {
                     // Each log-in made one, in this order.
                     String(2 + (Role.allCases.firstIndex(of: role) ?? 0))
@@ -91,6 +93,8 @@ struct RoleTests {
             path = path.replacing("{key}", with: "k")
             if path.hasSuffix("?name=") { path += "rita" }
             if path.hasSuffix("?ids=") { path += rita.user.digits }
+            if path.hasSuffix("/search") { path += "?q=hello&chat=" + known.digits }
+            if endpoint.hasPrefix("GET /v1/poll") { path += "?wait_ms=0" }
             let route = APIRoute(String(parts[0]), Bytes(path))
             let body = try body(for: endpoint, by: role, in: &copy)
             return try copy.call(route, body, by: persons[role], at: 0)
@@ -108,6 +112,8 @@ struct RoleTests {
                 #"{"old":"correct horse battery","new":"battery staple correct"}"#
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
             case "PUT /v1/users/me/data/{key}": #"{"value":1}"#
+            case "POST /v1/poll": #"{"op":"hello"}"#
+            case "POST /v1/poll/{id}": #"{"frames":[]}"#
             case "POST /v1/friends": Bytes(#"{"user":"\#(rita.user.digits)"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(rita.user.digits)"]}"#)
             case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
@@ -115,6 +121,12 @@ struct RoleTests {
             case let other where !other.hasPrefix("GET"): "{}"
             default: Bytes()
             }
+        }
+
+        private func polledSession(of role: Role, in cluster: inout Cluster) throws -> String {
+            let response = try cluster.call(
+                APIRoute("POST", "/v1/poll"), #"{"op":"hello"}"#, by: persons[role], at: 0)
+            return try JSONValue.parse(response.body)["session"]?.string ?? "1"
         }
 
         /// A new one, or an invalid one for those who cannot log in.
@@ -153,7 +165,8 @@ struct RoleTests {
     @Test("a chat of others cannot be told from one that does not exist")
     func hiddenChats() throws {
         let scene = try Scene()
-        for endpoint in OperationTable.endpoints where endpoint.contains("/chats/{id}") {
+        for endpoint in OperationTable.endpoints
+        where endpoint.contains("/chats/{id}") || endpoint.hasSuffix("/search") {
             let hidden = try scene.call(endpoint, by: .outsider)
             let missing = try scene.call(endpoint, by: .outsider, in: ChatID(9_999))
             #expect(hidden == missing, "\(endpoint)")

@@ -27,6 +27,43 @@ private func problems(_ text: String) -> [String] {
     }
 }
 
+@Suite struct HookConfigurationTests {
+    private func hooks(_ urls: [String], events: String = #""notify""#) -> String {
+        let list = urls.enumerated().map {
+            #"{ name: "h\#($0)", url: "\#($1)", events: [\#(events)] },"#
+        }
+        return opening + "hooks: [\(list.joined())] }"
+    }
+
+    @Test(arguments: [
+        ("https://app.example", "app.example 443 /"),
+        ("http://[::1]:81/a/?b=%20", "::1 81 /a/?b=%20"), ("http://[::1]?b", "::1 80 /?b"),
+    ])
+    func `an address has a host, a port and a target`(url: String, parts: String) throws {
+        let address = try #require(read(hooks([url])).settings.node.hooks.first?.address)
+        #expect("\(address.host) \(address.port) \(address.target)" == parts)
+    }
+
+    @Test(arguments: [
+        "app.example", "ftp://a", "http://", "http://a:0", "http://a:b@c", "http://u@c",
+        "http://a/b c", "http://a/%zz",
+    ])
+    func `a wrong address is named with its line`(url: String) {
+        #expect(problems(hooks([url])).first?.contains(#"5: "url" in "hooks" must be"#) == true)
+    }
+
+    @Test func `there are up to eight, with different names and known events`() {
+        let urls = [String](repeating: "http://a", count: 8)
+        #expect(problems(hooks(urls)).isEmpty)
+        for wrong in [
+            hooks(urls + ["http://a"]), hooks(urls).replacing("h1", with: "h0"),
+            hooks(["http://a"], events: #""mesage""#), hooks(["http://a"], events: ""),
+        ] {
+            #expect(problems(wrong).count == 1)
+        }
+    }
+}
+
 @Suite struct ClusterConfigurationTests {
     @Test("a missing key has its default")
     func defaults() throws {

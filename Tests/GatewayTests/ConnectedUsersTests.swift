@@ -27,6 +27,9 @@ import Testing
         rig.act { $0.clientClosed(client, at: $1, into: &$2) }
         #expect(rig.told.isEmpty)
         rig.act { $0.clientClosed(other, at: $1, into: &$2) }
+        #expect(rig.told.first?.message == .socket(of: ada, isOpen: false))
+        rig.told = []
+        rig.pass(.seconds(120))
         #expect(rig.told.first?.message == .changed(change: 2, ada, isHere: false))
     }
 

@@ -86,7 +86,8 @@ import Testing
         }
         #expect(join.kind == .join)
         #expect(join.users == [bob])
-        let read = ConversationChange(chat: chat, change: .read, read: SequenceNumber(1))
+        var read = ConversationChange(chat: chat, change: .read, read: SequenceNumber(1))
+        (read.unread, read.mentions) = (0, 0)
         #expect(frames[2] == .change(push: 3, .chat(read)))
         #expect(
             frames[3] == .change(push: 4, .chat(ConversationChange(chat: chat, change: .removed))))
@@ -276,7 +277,7 @@ import Testing
             try rig.frames(on: client) == [.gap(push: 1, chat: chat, head: SequenceNumber(5))])
     }
 
-    @Test func `a closed connection gets nothing and holds no state`() throws {
+    @Test func `a closed connection gets nothing, and soon holds no state`() throws {
         var rig = Rig()
         let client = try rig.session(ada)
         rig.act { $0.clientClosed(client, at: $1, into: &$2) }
@@ -284,6 +285,7 @@ import Testing
         rig.deliver(appended(1, "x", to: [ada]))
         #expect(rig.takeSent(on: client).isEmpty)
         #expect(rig.gateway.counters.sessions == 0)
+        rig.pass(.seconds(120))
         rig.interrupt(since: 0)
         #expect(rig.asked.isEmpty)
     }

@@ -322,6 +322,10 @@ import Testing
         let client = rig.connect()
         try rig.request(.get, "/v1/chats/4", token: token, on: client)
         #expect(
+            rig.asked.first?.question == .query(.row(chat: ChatID(4), user: user), chat: ChatID(4)))
+        // As a program of format 1 does.
+        rig.answer(.page(.refused(.undecodable)))
+        #expect(
             rig.asked.map(\.question) == [
                 .query(.heads(user: user, chats: [ChatID(4)], since: .zero), chat: ChatID(4))
             ])

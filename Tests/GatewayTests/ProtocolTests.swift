@@ -37,7 +37,7 @@ import Testing
                 return path.count == pattern.count
                     && (parts.count == 1 || query.hasPrefix(parts[1]))
                     && zip(path, pattern).allSatisfy {
-                        $0 == $1 || $1 == "{key}" || ($1 == "{id}" && Int($0) != nil)
+                        $0 == $1 || $1 == "{key}" || ($1 == "{id}" && UInt64($0) != nil)
                     }
             }
             #expect(isShown, "\(endpoint)")

@@ -18,6 +18,8 @@ struct Rig {
     var works: [(request: RequestID, work: GatewayWork)] = []
     var told: [(peer: NodeID, message: ConnectedUsersMessage)] = []
     var closed: Set<ConnectionID> = []
+    /// Users who have answered a probe.
+    var present: [UserID] = []
     var observations: [GatewayObservation] = []
     /// Nodes that acknowledge at once what they are told.
     private var attentive: Set<NodeID> = []
@@ -123,6 +125,7 @@ struct Rig {
                 }
             case .ask(let request, let question): asked.append((request, question))
             case .work(let request, let work): works.append((request, work))
+            case .notePresent(let user): present.append(user)
             case .observe(let observation): observations.append(observation)
             }
         }
@@ -181,6 +184,10 @@ struct Rig {
             heads: Array(rows.prefix(wanted.limit)), isDone: rows.count <= wanted.limit)
         found.missing = missing
         answer(.list(found))
+        if case .lookUp(.people)? = asked.last?.question {
+            let request = asked.removeLast().request
+            act { $0.answered(request, .found(.profiles([])), at: $1, into: &$2) }
+        }
     }
 
     mutating func finishWork(_ result: GatewayWorkResult) {
@@ -243,10 +250,14 @@ struct Rig {
 
     /// Opens a session.
     mutating func session(
-        _ user: UserID, device: UInt64 = 5, cursor: String? = nil
+        _ user: UserID, device: UInt64 = 5, cursor: String? = nil,
+        resume: (ClientSessionID, push: Int)? = nil
     ) throws -> ConnectionID {
         let connection = try openSocket()
-        let extra = cursor.map { #","cursor":"\#($0)""# } ?? ""
+        var extra = cursor.map { #","cursor":"\#($0)""# } ?? ""
+        if let (session, push) = resume {
+            extra += #","resume":{"session":"\#(session.digits)","push":\#(push)}"#
+        }
         text(
             #"{"op":"hello","id":1,"token":"\#(Self.token(user, device: device))"\#(extra)}"#,
             on: connection)

@@ -181,7 +181,7 @@ import Testing
         rig.receive(Bytes(bad.bytes), on: client)
         try expect(bad.error, bad.code, on: client, &rig)
         #expect(rig.gateway.counters.sessions == 0)
-        #expect(rig.gateway.connected.users(on: rig.node)[user] == nil)
+        #expect(!rig.gateway.connected.isConnected(user))
     }
 
     @Test func `a second hello is a bad frame`() throws {

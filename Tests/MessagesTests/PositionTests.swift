@@ -5,13 +5,14 @@ import Testing
 @Suite("Positions of members")
 struct PositionTests {
     static func marked(
-        _ user: UInt64, delivered: UInt64? = nil, read: UInt64? = nil
+        _ user: UInt64, delivered: UInt64? = nil, read: UInt64? = nil, left: UInt32 = 0
     ) -> DeliveryEvent {
         .marked(
             Mark(
                 chat: TestGroup.chat, user: UserID(user),
                 delivered: delivered.map { SequenceNumber($0) },
-                read: read.map { SequenceNumber($0) }), others: [UserID(1)], membersCount: 2)
+                read: read.map { SequenceNumber($0) }), left: UnreadCounts(messages: left),
+            others: [UserID(1)], membersCount: 2)
     }
 
     @Test("reach up to 1,024 members, like signals to all", arguments: [1_024, 1_025])
@@ -23,7 +24,12 @@ struct PositionTests {
         let all = count == 1_024 ? users.map { UserID($0) } : []
         let mark = Mark(chat: TestGroup.chat, user: UserID(1), delivered: SequenceNumber(2))
         let others = Array(all.dropFirst())
-        #expect(group.effects == [.marked(mark, others: others, membersCount: UInt16(all.count))])
+        #expect(
+            group.effects == [
+                .marked(
+                    mark, left: UnreadCounts(messages: 1), others: others,
+                    membersCount: UInt16(all.count))
+            ])
         let some = [UserID(3), UserID(2_000), UserID(3)]
         for (among, found) in [(nil, all), (some, [UserID(3)])] {
             let query = MessageQuery.recipients(chat: mark.chat, user: mark.user, among: among)
@@ -36,9 +42,9 @@ struct PositionTests {
         var group = try TestGroup(users: [1, 2])
         for _ in 0..<5 { _ = try group.post(by: 1) }
         try group.mark(user: 2, delivered: 4)
-        #expect(group.effects == [Self.marked(2, delivered: 4)])
+        #expect(group.effects == [Self.marked(2, delivered: 4, left: 5)])
         try group.mark(user: 2, delivered: 3, read: 2)
-        #expect(group.effects == [Self.marked(2, read: 2)])
+        #expect(group.effects == [Self.marked(2, read: 2, left: 4)])
         try group.mark(user: 2, delivered: 4, read: 2)
         #expect(group.effects == [])
         try group.mark(user: 2, read: 6)
@@ -115,7 +121,7 @@ struct PositionTests {
         var group = try TestGroup(users: [1, 2])
         for _ in 0..<3 { _ = try group.post(by: 1) }
         _ = try group.post(by: 2, seen: 3)
-        #expect(group.effects.last == Self.marked(2, delivered: 3, read: 3))
+        #expect(group.effects.last == Self.marked(2, delivered: 3, read: 3, left: 1))
         #expect(try group.head(of: 2)?.read == SequenceNumber(3))
         #expect(try group.head(of: 2)?.unread == 1)
         _ = try group.post(by: 2, seen: 100)
@@ -157,7 +163,7 @@ struct PositionTests {
         #expect(try group.head(of: 2)?.read == SequenceNumber(1))
         #expect(try group.head(of: 2)?.unread == 64)
         _ = try group.post(by: 2)
-        #expect(group.effects.last == Self.marked(2, delivered: 2, read: 2))
+        #expect(group.effects.last == Self.marked(2, delivered: 2, read: 2, left: 64))
         #expect(try group.head(of: 2)?.read == SequenceNumber(2))
         #expect(try group.head(of: 2)?.unread == 64)
         #expect(try group.restored().head(of: 2)?.unread == 64)

@@ -25,11 +25,11 @@ struct PostTests {
             ])
     }
 
-    @Test("has no recipients in its reply in chats with over 32 members")
+    @Test("has no recipients in its reply in chats with over 100 members")
     func recipientsEnd() throws {
-        var small = try TestGroup(users: Array(1...32))
-        #expect(try small.post(by: 1).posted?.recipients.count == 31)
-        var large = try TestGroup(users: Array(1...33))
+        var small = try TestGroup(users: Array(1...100))
+        #expect(try small.post(by: 1).posted?.recipients.count == 99)
+        var large = try TestGroup(users: Array(1...101))
         #expect(try large.post(by: 1).posted?.recipients == [])
     }
 

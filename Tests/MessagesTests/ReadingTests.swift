@@ -145,7 +145,7 @@ struct ReadingTests {
             _ = try group.post(text, by: 1, in: ChatID(chat))
         }
         let query = MessageQuery.list(user: UserID(1), since: .zero, before: nil, limit: .max)
-        guard case .list(_, let page, isDone: false) = try group.ask(query) else {
+        guard case .list(_, let page, isDone: false, _) = try group.ask(query) else {
             Issue.record("no page")
             return
         }

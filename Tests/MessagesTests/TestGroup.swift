@@ -137,8 +137,12 @@ struct TestGroup {
         while true {
             let query = MessageQuery.list(
                 user: UserID(user), since: LogIndex(since), before: heads.last?.place, limit: limit)
-            guard case .list(_, let page, let isDone) = try ask(query) else { return [] }
-            heads += page
+            guard case .list(_, let page, let isDone, _) = try ask(query) else { return [] }
+            heads += page.map { row in
+                var head = row
+                head.details = nil
+                return head
+            }
             if isDone { return heads }
         }
     }

@@ -169,7 +169,7 @@ struct ReplicaCluster {
         case .restore(let position, let restoration):
             members[index].works.append(.restore(position, restoration))
         case .save(let material): members[index].saves.append(material)
-        case .release, .reply, .observe, .observeSnapshotFailure, .observeUnknownRules,
+        case .read, .release, .reply, .observe, .observeSnapshotFailure, .observeUnknownRules,
             .observeCorrectedTime:
             break
         }
@@ -344,6 +344,7 @@ extension ReplicaDirective {
         case .encode(.transfer, _): "encodeTransfer"
         case .restore: "restore"
         case .release: "release"
+        case .read: "read"
         case .save: "save"
         case .observe: "observe"
         case .observeSnapshotFailure: "snapshotFailure"

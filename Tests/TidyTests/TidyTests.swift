@@ -120,8 +120,9 @@ import Testing
     func scripts() {
         for entry in Project.entries("scripts") {
             let lines = Project.text("scripts/\(entry)").components(separatedBy: "\n")
-            #expect(lines.first == "#!/usr/bin/env bash", "scripts/\(entry)")
             #expect(lines.dropFirst().first?.contains("Example: ") == true, "scripts/\(entry)")
+            guard lines.first != "#!/usr/bin/env python3" else { continue }
+            #expect(lines.first == "#!/usr/bin/env bash", "scripts/\(entry)")
             #expect(lines.contains("set -euo pipefail"), "scripts/\(entry)")
         }
     }

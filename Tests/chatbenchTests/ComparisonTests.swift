@@ -24,6 +24,12 @@ struct ComparisonTests {
         peer=rookery case=8x32_logins10 ops_s=42000 longest_turn_us=9000
         peer=rookery case=members64 ops_s=3000
         peer=rookery case=accounts1000000 account_bytes=700 restart_us=5000000 crash_restart_us=9 node_restart_us=9
+        peer=rookery case=fanout100x8 ops_s=600 p99_us=50000
+        peer=ceiling case=fanout100 ops_s=1000
+        peer=rookery case=idle18000 socket_bytes=6144 idle_cpu_percent=2
+        peer=rookery case=loss12000 reconnect_us=15000000 silence_us=1000000
+        peer=rookery case=search100000 p99_us=50000 whole_search_us=1000000
+        peer=rookery case=lists200 ops_s=3000
         this line is none
         # processor: a fast one
         peer=rookery case=256x1 ops_s=34000 p50_us=7200 longest_turn_us=8000 srv_cpu_s_100k=3.20
@@ -48,7 +54,8 @@ struct ComparisonTests {
         #expect(
             table.cases(of: "rookery") == [
                 "256x1", "8x32", "256x1_online", "8x32_online", "1x256_online", "16x16_any",
-                "1x256", "1x1", "8x32_logins10", "members64", "accounts1000000",
+                "1x256", "1x1", "8x32_logins10", "members64", "accounts1000000", "fanout100x8",
+                "idle18000", "loss12000", "search100000", "lists200",
             ])
     }
 

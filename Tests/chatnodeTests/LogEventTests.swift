@@ -39,6 +39,9 @@ struct LogEventTests {
         .peering(.rejected(ConnectionID(5), .staleIncarnation)),
         .peering(.rejected(ConnectionID(5), .frame(.notOurProtocol(magic: 1)))),
         .controller(.undecodable("/rookery/ring", failure)),
+        .hook("app", group, .started), .hook("app", group, .failed(.status(500))),
+        .hook("app", group, .parked(.none("timed out"))), .hook("app", group, .recovered),
+        .hook("app", group, .skipped(event: "1-2", .status(400))),
         .controller(.readable("/rookery/ring")),
         .controller(.refused(.bootstrap(znodesCount: 12), .badVersion)),
         .controller(.flapping(peer)), .controller(.withoutQuorum(group)),
@@ -121,8 +124,8 @@ struct LogEventTests {
             .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Sources")
         let files = try #require(FileManager.default.enumerator(atPath: sources.path))
         let pattern = try Regex(
-            #""((raft|peering|replication|storage|membership|node|controller|coordination|gateway|audit)"#
-                + #"\.[a-z_]+)""#, as: (Substring, Substring, Substring).self)
+            #""((raft|peering|replication|storage|membership|node|controller|coordination|gateway"#
+                + #"|hooks|audit)\.[a-z_]+)""#, as: (Substring, Substring, Substring).self)
         var events: Set<String> = []
         for case let path as String in files where path.hasSuffix(".swift") {
             let text = try String(contentsOf: sources.appending(path: path), encoding: .utf8)
@@ -141,7 +144,7 @@ struct LogEventTests {
                 "controller.failed_change", "coordination.closed_slow_client",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
-                "membership.failed_change", "node.failed_accept",
+                "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_reading_usage", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
                 "peering.received_invalid_frame", "peering.rejected_connection",
@@ -215,6 +218,11 @@ struct LogEventTests {
         coordination.rejected_session warn
         coordination.rejected_write warn reason
         gateway.rejected_login warn address account
+        hooks.failed warn group hook reason
+        hooks.parked error group hook reason
+        hooks.recovered info group hook
+        hooks.skipped_event error group hook reason
+        hooks.started debug group hook
         membership.failed_change warn chat reason
         node.adopted_format info format
         node.adopted_ring info epoch count

@@ -63,6 +63,10 @@ public struct HashIndex: Sendable {
         }
     }
 
+    public mutating func reserve(_ count: Int) {
+        while count * 8 > slots.count * 5 { grow() }
+    }
+
     private static func slot(_ number: UInt32, _ hash: UInt32) -> UInt64 {
         invariant(number < .max, "the index has no slot for \(number)")
         return UInt64(hash) << 32 | UInt64(number + 1)

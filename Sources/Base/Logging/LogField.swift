@@ -37,6 +37,7 @@ public enum LogField: Hashable, Sendable {
     case actor(String)
     case action(String)
     case result(String)
+    case hook(String)
 
     public enum Value: Hashable, Sendable {
         case integer(Int64)
@@ -57,6 +58,7 @@ public enum LogField: Hashable, Sendable {
         case .bytes: "bytes"
         case .count: "count"
         case .reason: "reason"
+        case .hook: "hook"
         case .incarnation: "incarnation"
         case .epoch: "epoch"
         case .format: "format"
@@ -90,7 +92,8 @@ public enum LogField: Hashable, Sendable {
         case .incarnation(let incarnation): .integer(Int64(clamping: incarnation.rawValue))
         case .epoch(let epoch): .integer(Int64(clamping: epoch.rawValue))
         case .format(let format): .integer(Int64(format.rawValue))
-        case .reason(let text), .file(let text), .znode(let text), .setting(let text),
+        case .reason(let text), .hook(let text), .file(let text), .znode(let text),
+            .setting(let text),
             .address(let text), .account(let text), .channel(let text), .actor(let text),
             .action(let text), .result(let text):
             .text(text)

@@ -100,7 +100,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         for node in subscribers.keys {
             guard var subscriber = subscribers[node] else { continue }
             if turn.crowded.contains(node) {
-                subscriber.nextProgress = turn.now + settings.progressInterval
+                subscriber.nextProgress = nextProgress(after: turn.now)
             } else if let cut = nextCut(for: &subscriber, applied: applied, at: turn.now) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)
                 if let batch { batches.append((node, batch)) }
@@ -120,7 +120,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         for subscriber: inout Subscriber, applied: LogIndex, at now: Instant
     ) -> Cut? {
         var isDue = subscriber.nextProgress <= now
-        if isDue { subscriber.nextProgress = now + settings.progressInterval }
+        if isDue { subscriber.nextProgress = nextProgress(after: now) }
         if subscriber.cursor < start {
             // This node no longer has the entries that the subscriber lacks. Its clients fetch
             // them.
@@ -158,7 +158,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         subscriber.sentThrough = subscriber.cursor
         // The next turn sends what did not fit.
         subscriber.nextProgress =
-            subscriber.cursor < applied ? turn.now : turn.now + settings.progressInterval
+            subscriber.cursor < applied ? turn.now : nextProgress(after: turn.now)
         return batch
     }
 
@@ -180,6 +180,12 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             }
         }
         events.end(through: applied)
+    }
+
+    /// At multiples of the interval, like heartbeats, so that an idle node wakes once for all.
+    private func nextProgress(after now: Instant) -> Instant {
+        let interval = settings.progressInterval.nanoseconds
+        return Instant(nanoseconds: (now.nanoseconds / interval + 1) * interval)
     }
 
     private func firstPosition(after cursor: LogIndex) -> Int {

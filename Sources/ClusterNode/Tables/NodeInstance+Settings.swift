@@ -71,7 +71,7 @@ extension NodeInstance {
         limitsIgnoredInFile.map {
             Observation.limitIgnored($0.name, file: plan.settings.limits[$0], limits[$0])
                 .logLine.text
-        }
+        } + hooks.problems
     }
 
     // MARK: Operators

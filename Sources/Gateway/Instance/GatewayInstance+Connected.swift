@@ -10,7 +10,12 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         connected.linked(peer)
-        tell(peer, .everybody(change: connected.lastChange, sessions.users))
+        let users = sessions.users
+        tell(
+            peer,
+            .everybody(
+                change: connected.lastChange, users.filter(sessions.hasSocket),
+                suspended: users.filter { !sessions.hasSocket($0) }))
         end(&directives)
     }
 
@@ -31,14 +36,17 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         switch message {
-        case .everybody(let change, let users):
-            connected.replace(users, on: peer)
+        case .everybody(let change, let users, let suspended):
+            connected.replace(users, suspended: suspended, on: peer)
             for user in users { notePresence(of: user, isConnected: true) }
             tell(peer, .acknowledged(change: change))
         case .changed(let change, let user, let isHere):
+            noteSocket(of: user, on: peer, isOpen: isHere)
             connected.set(user, on: peer, isHere: isHere)
-            notePresence(of: user, isConnected: isHere)
             tell(peer, .acknowledged(change: change))
+        case .socket(let user, let isOpen): noteSocket(of: user, on: peer, isOpen: isOpen)
+        case .probe(let users): ping(users, for: peer)
+        case .present(let user): self.directives.append(.notePresent(user))
         case .frame(let text, let users): sendIfPossible(text, to: users)
         case .acknowledged(let change):
             connected.acknowledge(change, by: peer)
@@ -47,17 +55,36 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    private mutating func tell(_ peer: NodeID, _ message: ConnectedUsersMessage) {
+    private mutating func noteSocket(of user: UserID, on node: NodeID, isOpen: Bool) {
+        guard connected.isConnected(user, to: node) != isOpen else { return }
+        connected.set(user, on: node, hasSocket: isOpen)
+        notePresence(of: user, isConnected: isOpen)
+    }
+
+    /// Tells each other node about those of `users` who have a socket there.
+    mutating func tellNodes(of users: [UserID], _ message: ([UserID]) -> ConnectedUsersMessage) {
+        for peer in connected.linkedNodes {
+            let there = connected.users(on: peer)
+            let some = users.filter { there[$0] == true }
+            if !some.isEmpty { tell(peer, message(some)) }
+        }
+    }
+
+    mutating func tell(_ peer: NodeID, _ message: ConnectedUsersMessage) {
         directives.append(.tell(peer, message))
     }
 
     // MARK: - Sessions
 
     /// Adds a session, and tells the other nodes if it is the user's first one here.
-    mutating func addSession(_ connection: ConnectionID, of user: UserID) {
+    mutating func addSession(
+        _ id: ClientSessionID, of identity: Identity, on connection: ConnectionID
+    ) {
+        let user = identity.user
         let other = sessions.connections(of: user).first.flatMap { sessions[$0] }
         let change = other?.change ?? announce(user, isHere: true)
-        sessions.add(ClientSession(user, change: change), as: connection)
+        sessions.add(ClientSession(id, of: identity, change: change), as: connection)
+        announceSockets(of: user)
         if hasAllStreams && change <= connected.knownThrough || welcomesTooEarly {
             beginReceiving(connection)
         } else {
@@ -67,13 +94,25 @@ extension GatewayInstance {
 
     mutating func removeSession(_ connection: ConnectionID) {
         watches.remove(connection)
-        if let user = sessions.remove(connection) { _ = announce(user, isHere: false) }
+        guard let user = sessions.remove(connection)?.user else { return }
+        guard !sessions.isPresent(user) else { return announceSockets(of: user) }
+        probes[user] = nil
+        _ = announce(user, isHere: false)
+    }
+
+    /// Tells the other nodes if the user's sessions here have lost their last socket, or have one
+    /// again.
+    mutating func announceSockets(of user: UserID) {
+        let isOpen = sessions.hasSocket(user)
+        guard connected.isConnected(user, to: node) != isOpen else { return }
+        noteSocket(of: user, on: node, isOpen: isOpen)
+        for peer in connected.linkedNodes { tell(peer, .socket(of: user, isOpen: isOpen)) }
     }
 
     /// Returns the number of the change.
     private mutating func announce(_ user: UserID, isHere: Bool) -> UInt64 {
+        noteSocket(of: user, on: node, isOpen: isHere)
         let change = connected.changeOwn(user, on: node, isHere: isHere)
-        notePresence(of: user, isConnected: isHere)
         for peer in connected.linkedNodes {
             tell(peer, .changed(change: change, user, isHere: isHere))
         }

@@ -16,11 +16,11 @@ extension GatewayInstance {
             }
             push(entry, of: chat, to: readers)
             if let removed { push(.removed(from: chat), to: removed) }
-        case .marked(let mark, let others, let membersCount):
+        case .marked(let mark, let left, let others, let membersCount):
             receipts.add(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
             guard let read = mark.read else { return }
             if !missed.isEmpty { missed.noteMark(of: mark.user, in: mark.chat, of: delivery.group) }
-            push(.read(mark.chat, through: read), to: mark.user)
+            push(.read(mark.chat, through: read, left: left), to: mark.user)
         }
     }
 
@@ -42,28 +42,22 @@ extension GatewayInstance {
 
     /// Encodes the entry once, and only if one of the readers has a session here.
     private mutating func push(_ entry: ChatEntry, of chat: ChatID, to readers: [UserID]) {
-        var encoded: Bytes?
+        var encoded: ClientSession.Push?
         for user in readers {
             for connection in sessions.connections(of: user) {
-                let tail = encoded ?? tail(of: entry, chat: chat)
-                encoded = tail
-                if let number = takeNumberIfWritable(connection) {
-                    counters.delivered += 1
-                    sendEntry(push: number, tail: tail, to: connection)
-                } else {
-                    // The tail may be in `scratch`, so an entry that waits needs a copy.
-                    offer(
-                        .entry(chat: chat, seq: entry.seq, tail: tail.detached()), to: connection)
-                }
+                let push =
+                    encoded ?? .entry(chat: chat, seq: entry.seq, tail: tail(of: entry, chat: chat))
+                encoded = push
+                offer(push, to: connection)
             }
         }
     }
 
-    /// The encoded entry. A plain message is in `scratch`, and valid until the next one is encoded.
+    /// The encoded entry, which all receivers share.
     private mutating func tail(of entry: ChatEntry, chat: ChatID) -> Bytes {
         scratch.clear()
         if let plain = PlainEntry(entry, chat: chat), plain.writeTail(into: &scratch) {
-            return scratch.written(0..<scratch.count)
+            return scratch.written(0..<scratch.count).detached()
         }
         return EntryFrame.pushedTail(of: entry, chat: chat)
     }

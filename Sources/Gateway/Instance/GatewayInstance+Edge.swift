@@ -34,7 +34,7 @@ extension GatewayInstance {
     /// Removes all state of a connection.
     mutating func forget(_ connection: ConnectionID) {
         guard let state = connections[connection] else { return }
-        removeSession(connection)
+        if !sessions.suspended.contains(connection) { removeSession(connection) }
         if state.isOpen { counters.sessions -= 1 }
         if state.scheduled != nil { deadlines.cancel(connection) }
         connections.remove(connection)
@@ -54,7 +54,7 @@ extension GatewayInstance {
         }
         flushOutput(of: connection)
         let sent: Void? = connections[connection]?.backlog.send(bytes.count, at: now.monotonic)
-        if sent != nil { directives.append(.send(connection, bytes)) }
+        if sent != nil { emit(bytes, to: connection) }
     }
 
     /// Adds what `body` writes to the output that is sent at the end of the turn.
@@ -69,17 +69,30 @@ extension GatewayInstance {
         guard let bytes = connections.update(connection, { $0.takeOutput() }) ?? nil else {
             return
         }
-        directives.append(.send(connection, bytes))
+        emit(bytes, to: connection)
+    }
+
+    private mutating func emit(_ bytes: Bytes, to connection: ConnectionID) {
+        if PollTable.owns(connection) {
+            polls.append(bytes, to: connection)
+        } else {
+            directives.append(.send(connection, bytes))
+        }
     }
 
     static let copiedBytesMaximum = 4 << 10
 
-    /// Closes a connection after everything written to it has been sent.
+    /// Closes a connection after everything written to it has been sent, or ends a suspended
+    /// session.
     mutating func close(_ connection: ConnectionID) {
-        guard connections.contains(connection) else { return }
+        guard connections.contains(connection) else { return removeSession(connection) }
         flushOutput(of: connection)
         forget(connection)
-        directives.append(.close(connection))
+        if PollTable.owns(connection) {
+            polls.wake(connection)
+        } else {
+            directives.append(.close(connection))
+        }
     }
 
     mutating func backlogChanged(_ connection: ConnectionID, queuedBytes: Int) {
@@ -148,6 +161,8 @@ extension GatewayInstance {
         if let reviewAt = relocations.reviewAt, reviewAt <= now.monotonic {
             reviewHomes(from: relocations.reviewed)
         }
+        endSuspendedSessions()
+        polls.wakeDue(at: now.monotonic)
         sendDueGoaways()
         askForMissed()
         continuePresence()

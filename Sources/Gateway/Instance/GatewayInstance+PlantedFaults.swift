@@ -34,4 +34,12 @@ extension GatewayInstance {
             false
         #endif
     }
+
+    var resumesWithoutPushes: Bool {
+        #if PLANTED_FAULTS
+            plantedFault == .resumedWithoutPushes
+        #else
+            false
+        #endif
+    }
 }

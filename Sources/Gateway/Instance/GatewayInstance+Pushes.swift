@@ -6,15 +6,17 @@ import Settings
 extension GatewayInstance {
     /// Returns the number of a push that can be sent at once, which is the usual case; otherwise
     /// nil.
-    mutating func takeNumberIfWritable(_ connection: ConnectionID) -> UInt64? {
+    private mutating func takeNumberIfWritable(
+        _ connection: ConnectionID, for push: ClientSession.Push
+    ) -> UInt64? {
         let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
         let keepsUp = connections.update(connection) { $0.keepsUp(below: limit, at: now) }
-        return keepsUp == true ? sessions.takeNumber(connection) : nil
+        return keepsUp == true ? sessions.takeNumber(connection, for: push) : nil
     }
 
     /// Sends a push at once if the socket keeps up. Otherwise the push waits, and may collapse.
     mutating func offer(_ push: ClientSession.Push, to connection: ConnectionID) {
-        if canSendNow(connection), let number = sessions.takeNumber(connection) {
+        if let number = takeNumberIfWritable(connection, for: push) {
             return sendNow(push, number, to: connection)
         }
         guard sessions[connection]?.isReceiving == true else { return }
@@ -22,7 +24,11 @@ extension GatewayInstance {
         let limit = max(0, settings.sessionQueueBytesMaximum - unsent)
         counters.collapsed += UInt64(sessions[connection]?.enqueue(push, limit: limit) ?? 0)
         let fixed = sessions[connection]?.fixedBytes ?? 0
-        if fixed + unsent > settings.connectionQueueBytesMaximum {
+        if sessions.suspended.contains(connection) {
+            if sessions[connection]?.waitingCount ?? 0 > SentPushes.countMaximum {
+                removeSession(connection)
+            }
+        } else if fixed + unsent > settings.connectionQueueBytesMaximum {
             closeSocket(connection, .tooSlow)
         } else {
             flushPushes(to: connection)
@@ -58,7 +64,7 @@ extension GatewayInstance {
         connections[connection]?.backlog.bytes(at: now.monotonic) ?? 0
     }
 
-    private mutating func sendNow(
+    mutating func sendNow(
         _ push: ClientSession.Push, _ number: UInt64, to connection: ConnectionID
     ) {
         guard case .entry(_, _, let tail) = push else {

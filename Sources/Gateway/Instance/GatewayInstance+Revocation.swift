@@ -12,7 +12,7 @@ extension GatewayInstance {
         begin(at: now, &directives)
         for revocation in revocations where revoked.add(revocation, at: now) {
             for connection in sessions.connections(of: revocation.user) {
-                guard let identity = connections[connection]?.identity, !revoked.accepts(identity)
+                guard let identity = sessions[connection]?.identity, !revoked.accepts(identity)
                 else { continue }
                 if revocation.isDisabled {
                     closeSocket(connection, .accountDisabled)

@@ -25,12 +25,7 @@ extension GatewayInstance {
             counters.refused += 1
             self.answer(exchange, with: response, on: connection)
         case .accepted(_, let fields):
-            if let after = admission.pass(at: now.monotonic, &random) {
-                counters.limited += 1
-                var report = ErrorReport(GatewayFailure.overloaded)
-                report.afterMilliseconds = after
-                return .refused(report)
-            }
+            if let report = admitSession() { return .refused(report) }
             var response = HTTPResponse(status: 101)
             for field in fields { response.headers.append(field.name, field.value) }
             send(response.encoded(), to: connection)
@@ -42,6 +37,15 @@ extension GatewayInstance {
             receive(rest, from: connection)
         }
         return nil
+    }
+
+    /// Counts a new session. Returns an error if too many begin at once.
+    mutating func admitSession() -> ErrorReport? {
+        guard let after = admission.pass(at: now.monotonic, &random) else { return nil }
+        counters.limited += 1
+        var report = ErrorReport(GatewayFailure.overloaded)
+        report.afterMilliseconds = after
+        return report
     }
 
     mutating func pumpSocket(_ connection: ConnectionID) {
@@ -77,8 +81,10 @@ extension GatewayInstance {
                 connection, .badFrame,
                 after: ErrorReport(.malformed, "frames must be text messages"))
         case .ping(let payload): send(WebSocketEncoder.pong(payload), to: connection)
-        case .pong: break
-        case .close(let code, _): endSocket(connection, code: code, reason: "")
+        case .pong: pingAnswered(on: connection)
+        case .close(let code, _):
+            suspendSession(of: connection)
+            endSocket(connection, code: code, reason: "")
         }
     }
 
@@ -148,6 +154,7 @@ extension GatewayInstance {
         case .open: break
         }
         if socket.silentAt(settings) <= now {
+            suspendSession(of: connection)
             // Source: RFC 6455 §7.4.1 — 1001: the endpoint is going away.
             return endSocket(connection, code: 1001, reason: "no heartbeat")
         }

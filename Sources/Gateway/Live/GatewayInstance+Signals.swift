@@ -43,10 +43,6 @@ extension GatewayInstance {
         }
         let users = members.filter { $0 != signal.except }
         sendIfPossible(signal.text, to: users, except: signal.connection)
-        for peer in connected.linkedNodes {
-            let there = connected.users(on: peer)
-            let some = users.filter { there[$0] != nil }
-            if !some.isEmpty { directives.append(.tell(peer, .frame(signal.text, to: some))) }
-        }
+        tellNodes(of: users) { .frame(signal.text, to: $0) }
     }
 }

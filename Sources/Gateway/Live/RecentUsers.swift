@@ -26,7 +26,7 @@ struct RecentUsers: Sendable {
     private var ending: (users: [UserID], lostAt: Moment)?
 
     func contains(_ user: UserID) -> Bool {
-        closedAt[user] != nil || lostNodes.contains { $0.users[user] != nil }
+        closedAt[user] != nil || lostNodes.contains { $0.users[user] == true }
     }
 
     /// The user's last socket on some node has closed.
@@ -57,7 +57,7 @@ struct RecentUsers: Sendable {
     mutating func takeSettled(at now: Instant) -> [LastSeen] {
         if ending == nil, let due = lostNodeDeadline, due <= now {
             let node = lostNodes.removeFirst()
-            ending = (node.users.sortedKeys(), node.at)
+            ending = (node.users.sortedKeys().filter { node.users[$0] == true }, node.at)
         }
         var settled: [LastSeen] = []
         while settled.count < Self.turnUsersMaximum {

@@ -46,6 +46,9 @@ public enum Comparison {
                 other(ceilingName, "fanout100"),
             ]),
         Row(
+            caseName: "fanout100x8", what: "deliveries to 100, eight messages at a time",
+            others: [other(ceilingName, "fanout100")]),
+        Row(
             caseName: "fanout1000x8", what: "deliveries to 1,000, eight messages at a time",
             others: [
                 other(ceilingName, "fanout1000"), other(ceilingName, "fanout1000_by8"),

@@ -42,7 +42,21 @@ public struct Target: Sendable {
             Target(["1x256_online"], "delivery_p50_us", .stated),
             Target(["16x16_any"], "ops_s", .stated),
             Target(["16x16_any"], "srv_cpu_s_100k", .stated),
-        ] + accounts
+        ] + accounts + live
+
+    private static let live = [
+        Target(
+            ["fanout100x8"], "ops_s",
+            .timesAtLeast(0.6, Comparison.other(Comparison.ceilingName, "fanout100"))),
+        Target(["fanout100x8"], "p99_us", .atMost(50_000)),
+        Target(["idle18000"], "socket_bytes", .atMost(6_144)),
+        Target(["idle18000"], "idle_cpu_percent", .atMost(2)),
+        Target(["loss12000"], "reconnect_us", .atMost(15_000_000)),
+        Target(["loss12000"], "silence_us", .atMost(1_000_000)),
+        Target(["search100000"], "p99_us", .atMost(50_000)),
+        Target(["search100000"], "whole_search_us", .atMost(1_000_000)),
+        Target(["lists200"], "ops_s", .atLeast(3_000)),
+    ]
 
     private static let accounts = [
         Target(

@@ -1,5 +1,6 @@
 import Base
 import Configuration
+import Settings
 
 /// `clusterctl secrets create`
 struct SecretsCreateCommand: Command {
@@ -22,14 +23,16 @@ struct SecretsCreateCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let directory: String
+        var hooks: [HookSettings] = []
         if let given = self.directory {
             directory = given
         } else {
-            directory = try options.configuration().secretDirectory
+            let configuration = try options.configuration()
+            (directory, hooks) = (configuration.secretDirectory, configuration.settings.node.hooks)
         }
         let created: [String]
         do throws(SecretsFailure) {
-            created = try Secrets.create(directory)
+            created = try Secrets.create(directory, for: hooks)
         } catch {
             throw .bad("\(error)")
         }

@@ -3,12 +3,12 @@ import Settings
 
 /// One run from one seed: a cluster, its clients, faults, and checks during the run and at its end.
 ///
-///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ done
+///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
 /// During the faults only safety is checked. After them every operation must complete, every client
 /// must be able to write again, and all accepted messages must be there.
 public struct Simulation: Sendable {
-    enum Phase: Sendable { case faults, healing, writing, reading, done }
+    enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 
     let plan: SimulationPlan
     let seed: UInt64
@@ -66,6 +66,7 @@ public struct Simulation: Sendable {
             coordination.takeDeliveries(&cluster)
             nemesis.isolateNewLeader(&cluster)
             count += 1
+            if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
             if !cluster.violations.isEmpty || !workload.violations.isEmpty { break }
         }
         return result(events: count)
@@ -80,7 +81,8 @@ public struct Simulation: Sendable {
             scheduleNemesis()
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
         case .sweep: sweep()
-        case .network, .turn, .disk, .work, .start, .grow: cluster.handle(event)
+        case .network, .turn, .disk, .work, .start, .grow, .powerLoss, .secondTurn:
+            cluster.handle(event)
         }
     }
 
@@ -93,8 +95,11 @@ public struct Simulation: Sendable {
 
     private mutating func sweep() {
         sweeps += 1
-        if sweeps % 4 == 0 { cluster.sweep() }
+        if sweeps % 4 == 0, phase != .restored { cluster.sweep() }
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
+        if plan.isLive, cluster.hook.since == nil, cluster.busyHookReadersCount != nil {
+            cluster.hook.since = cluster.now
+        }
         let passed = cluster.now.nanoseconds - phaseBegan.nanoseconds
         switch phase {
         case .faults:
@@ -123,7 +128,18 @@ public struct Simulation: Sendable {
             guard isQuiet, workload.hasCaughtUp else {
                 return checkTimeLimit(passed, "to read everything")
             }
+            if plan.isLive, cluster.busyHookReadersCount != 0 {
+                return checkTimeLimit(passed, "to post all events")
+            }
             checkHistory()
+            guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
+            cluster.putBackBackups()
+            workload.beginAgain(&cluster)
+            enter(.restored)
+        case .restored:
+            if passed >= 12 * Nanoseconds.second { workload.finishOperations() }
+            guard passed >= 16 * Nanoseconds.second else { return }
+            if let violation = cluster.secondHistory { cluster.violations.append(violation) }
             enter(.done)
         case .done: return
         }
@@ -137,7 +153,7 @@ public struct Simulation: Sendable {
 
     /// Whether all requests have responses and all replicas have applied the same entries.
     private var isQuiet: Bool {
-        workload.isIdle && coordination.isIdle && cluster.hasConverged
+        workload.isIdle && coordination.isIdle && cluster.second == nil && cluster.hasConverged
     }
 
     private mutating func checkTimeLimit(_ passed: Int64, _ what: String) {
@@ -157,6 +173,7 @@ public struct Simulation: Sendable {
         cluster.checkClientTimes()
         workload.finishSessions()
         HistoryChecker.check(workload.history, into: &violations)
+        HooksGetEverything.check(cluster.hook, workload.history, into: &violations)
         cluster.violations += violations
     }
 

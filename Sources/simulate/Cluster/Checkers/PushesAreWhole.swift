@@ -34,7 +34,22 @@ public struct PushesAreWhole: Sendable {
     /// The presence of the users that the session watches.
     private(set) var presence = SortedMap<UserID, Presence.State>()
 
+    private var user = UserID(0)
+    /// Counts of unread messages. The workload takes them.
+    var counts: [CountsAreExact.Told] = []
+    /// Those of `chat` frames, until the next entry shows at which head they were made.
+    private var openCounts: [CountsAreExact.Told] = []
+    private var lastEntries = SortedMap<ChatID, SequenceNumber>()
+    /// A resumed session repeats the pushes that the client had not handled.
+    private var mayRepeat = false
+
     public init(client: Int) { self.client = client }
+
+    /// The client has a new connection, on which the session may go on.
+    mutating func reconnect() {
+        let new = PushesAreWhole(client: client)
+        (upgrade, decoder, welcomedAt, presence) = (new.upgrade, new.decoder, nil, SortedMap())
+    }
 
     /// - Parameter isRecorded: whether arrivals are needed later.
     public mutating func receive(
@@ -69,11 +84,19 @@ public struct PushesAreWhole: Sendable {
         _ violations: inout [Violation]
     ) {
         if let push = frame.push {
+            if mayRepeat, push <= lastPush { return }
+            mayRepeat = false
             if push != lastPush + 1 { report("push \(push) follows \(lastPush)", &violations) }
             lastPush = push
         }
         switch frame {
-        case .welcome: welcomedAt = now
+        case .welcome(let welcome):
+            if !welcome.isResumed {
+                var new = PushesAreWhole(client: client)
+                (new.upgrade, new.decoder) = (upgrade, decoder)
+                self = new
+            }
+            (welcomedAt, user, mayRepeat) = (now, welcome.user, welcome.isResumed)
         case .entry(_, let entry):
             if let head = heads[entry.chat], entry.seq > head.next {
                 report("\(entry.chat):\(entry.seq) follows \(head) without a gap", &violations)
@@ -83,18 +106,20 @@ public struct PushesAreWhole: Sendable {
                     History.FirstPush(
                         client: client, chat: entry.chat, seq: entry.seq, welcomedAt: welcomedAt))
             }
+            closeCounts(before: entry)
             learn(entry.seq, of: entry.chat, at: now, isRecorded)
         case .gap(_, let chat, let head):
             pushedChats.insert(chat)
             learn(head, of: chat, at: now, isRecorded)
         case .change(_, .chat(let change)):
-            guard change.change != .read else { return }
+            guard change.change != .read else { return noteCounts(in: change) }
             // A member who is added again fetches what was said meanwhile.
             heads[change.chat] = nil
             pushedChats.insert(change.chat)
         case .change(_, let change): news.append(change)
         case .ok(_, .conversations(let page)):
             news += page.changes
+            counts += page.chats.map { CountsAreExact.Told($0, to: user) }
             hasNewList = hasNewList || page.isDone
             isReset = isReset || page.isReset
             for row in page.chats { learn(row.head, of: row.chat, at: now, false) }
@@ -102,6 +127,24 @@ public struct PushesAreWhole: Sendable {
         case .presence(let users): for one in users { presence[one.user] = one.state }
         case .ok, .error, .typing, .signal, .goaway, .pong, .unknown: return
         }
+    }
+
+    private mutating func noteCounts(in change: ConversationChange) {
+        guard let read = change.read, let unread = change.unread else { return }
+        let head = lastEntries[change.chat]?.rawValue ?? 0
+        openCounts.append(
+            CountsAreExact.Told(
+                user: user, chat: change.chat, read: read, heads: head...head, unread: unread,
+                mentions: change.mentions ?? 0))
+    }
+
+    private mutating func closeCounts(before entry: EntryFrame) {
+        for var told in openCounts where told.chat == entry.chat {
+            told.heads = told.heads.lowerBound...max(told.heads.lowerBound, entry.seq.rawValue - 1)
+            counts.append(told)
+        }
+        openCounts.removeAll { $0.chat == entry.chat }
+        lastEntries[entry.chat] = entry.seq
     }
 
     private mutating func check(_ receipt: Receipt, _ violations: inout [Violation]) {

@@ -29,6 +29,7 @@ struct ClusterBlueprint: Sendable {
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
         }
+        if plan.isLive { settings.hooks = SimulatedHook.settings }
         planted?.plant(in: &settings)
         plans = Self.plans(plan, nodes: plan.nodes, settings)
         firstPlans = Self.plans(plan, nodes: plan.nodes - plan.lateNodes, settings)

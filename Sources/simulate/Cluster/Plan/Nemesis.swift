@@ -14,6 +14,7 @@ struct Nemesis: Sendable {
         case image(node: Int)
         case drift(node: Int)
         case wall(node: Int)
+        case secondProcess
     }
 
     /// Short enough that some messages are refused.
@@ -52,7 +53,12 @@ struct Nemesis: Sendable {
         count += 1
         cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
-        let node = random.below(cluster.nodes.count)
+        inject(kind, on: random.below(cluster.nodes.count), &cluster)
+    }
+
+    private mutating func inject(
+        _ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster
+    ) {
         switch kind {
         case .killOne: cluster.end(node, by: .kill)
         case .killLeader: cluster.end(someLeader(cluster) ?? node, by: .kill)
@@ -70,6 +76,9 @@ struct Nemesis: Sendable {
         case .killInRecovery:
             cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
             cluster.nodes[node].killAfterDirectives = random.below(8)
+        case .crashTwice: cluster.triggeredFaults.append(.snapshotRecord)
+        case .secondProcess: startSecondProcess(&cluster)
+        case .backUp: cluster.nodes[node].backup = cluster.nodes[node].disk
         case .gracefulRestart: cluster.notify(node, .shutdownRequested)
         case .stayAway: stayAway([node], &cluster)
         case .loseQuorum: loseQuorum(&cluster)
@@ -129,6 +138,7 @@ struct Nemesis: Sendable {
         switch activeFaults[index] {
         case .paused(let node): cluster.resume(node)
         case .links: clearLinks(&cluster)
+        case .secondProcess: cluster.endSecondProcess()
         case .slowDisk(let node):
             cluster.nodes[node].syncMean = cluster.syncMean
         case .fullDisk(let node):
@@ -150,6 +160,7 @@ struct Nemesis: Sendable {
         cluster.transcript.note(cluster.now, "all faults end")
         clearLinks(&cluster)
         cluster.triggeredFaults = []
+        cluster.hook.isReliable = true
         for node in cluster.nodes.indices {
             cluster.nodes[node].awayUntil = cluster.now
             cluster.nodes[node].killAfterDirectives = nil
@@ -211,6 +222,18 @@ struct Nemesis: Sendable {
             }
             if sparesOthers { return stayAway(victims.map { Int($0.rawValue) - 1 }, &cluster) }
         }
+    }
+
+    private mutating func startSecondProcess(_ cluster: inout SimulatedCluster) {
+        guard cluster.canStartSecondProcess else { return }
+        // Nodes dial those with higher ids, so a second process of the last one meets nobody.
+        let node = random.below(cluster.nodes.count - 1)
+        cluster.startSecondProcess(
+            of: node, on: random.chance(0.8) ? cluster.nodes[node].disk : VirtualDisk())
+        let other = random.below(cluster.nodes.count)
+        if other != node { cluster.end(other, by: .kill) }
+        cluster.quietUntil = cluster.now.advanced(by: 7 * Nanoseconds.second)
+        endLater(.secondProcess, milliseconds: 7_000...7_000, &cluster)
     }
 
     private mutating func someLeader(_ cluster: SimulatedCluster) -> Int? {

@@ -74,9 +74,16 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// Two voters of a message group stay away like that, while the coordination and membership
     /// groups keep their majorities. It needs at least five nodes.
     case loseQuorum
+    /// A node is killed while it records a snapshot, and loses power during its recovery.
+    case crashTwice
+    /// A second machine runs with the id of a node, on a copy of its disk or an empty one. Another
+    /// node may restart meanwhile.
+    case secondProcess
+    /// One node's data directory is copied. All copies are put back at the end of the run.
+    case backUp
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.
     public static let ordinary = allCases.filter {
-        ![.logStall, .stayAway, .loseQuorum].contains($0)
+        ![.logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp].contains($0)
     }
 }

@@ -68,6 +68,7 @@ import Settings
             case .idRememberedByArrival: "message ids expire by their own time"
             case .changeMadeAgain: "a membership change takes effect once"
             case .joinNotListed: "a chat list has all chats of its user"
+            case .mentionOfAllUncounted: "mentions are counted exactly"
             case .idsLostWhenTimeIsSetBack:
                 "message ids that are accepted again are known again"
             }
@@ -79,6 +80,7 @@ import Settings
             case .idRememberedByArrival: "passing_weeks"
             case .changeMadeAgain, .joinNotListed: "everything"
             case .idsLostWhenTimeIsSetBack: "clocks_ahead"
+            case .mentionOfAllUncounted: "live"
             }
         }
     }
@@ -91,6 +93,7 @@ import Settings
             case .entriesTakenDuringInstallation:
                 "a replica appends nothing while it installs a snapshot"
             case .limitsTakenFromFile: "limits come from the log"
+            case .termUsedTwice: "voters that may be restored from backups use no term twice"
             case .logTimeNeverSetBack: "log time is not far ahead of the voters' clocks"
             }
         }
@@ -101,6 +104,7 @@ import Settings
                 "everything"
             case .entriesTakenDuringInstallation: "tiny_limits"
             case .logTimeNeverSetBack: "clocks_ahead"
+            case .termUsedTwice: "copied_folders"
             }
         }
     }
@@ -120,6 +124,7 @@ import Settings
         var rule: String {
             switch self {
             case .noWayAround: "two nodes that cannot reach each other connect through a third one"
+            case .secondProcessAdmitted: "a node's first process keeps its place while it lives"
             case .dialNeverEnds: "a dial without an answer ends after a second"
             }
         }
@@ -128,6 +133,7 @@ import Settings
             switch self {
             case .noWayAround: "broken_link"
             case .dialNeverEnds: "torn_network"
+            case .secondProcessAdmitted: "copied_folders"
             }
         }
     }
@@ -169,6 +175,10 @@ import Settings
                 "a revocation is acknowledged after all nodes know of it"
             case .revocationsReadTooLate:
                 "a node knows the revoked tokens before it serves clients"
+            case .secondProcessRemembered: "a second process does not make the first look restored"
+            case .hookMovesBeforeAnswer: "a hook's position moves after the hook has accepted"
+            case .resumedWithoutPushes: "a resumed session gets the pushes that it has missed"
+            case .mutedChatNotified: "muted chats cause no notifications"
             case .ownChangesForgotten: "devices hear of each change that concerns their user"
             }
         }
@@ -178,6 +188,9 @@ import Settings
             case .leftoversRemovedTooEarly, .takesPartBeforeReady: "second_crashes"
             case .snapshotRemovedTooEarly: "power_cuts"
             case .rollbackIgnored: "restored_disks"
+            case .secondProcessRemembered: "copied_folders"
+            case .hookMovesBeforeAnswer, .mutedChatNotified: "live"
+            case .resumedWithoutPushes: "torn_network"
             case .requestNumbersStartOver: "earlier_lives"
             case .removalAnsweredBeforeShard, .outboxRecordDroppedOnLeaderChange,
                 .failedSyncIgnored:

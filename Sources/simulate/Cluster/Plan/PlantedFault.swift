@@ -72,6 +72,9 @@ public struct PlantedFault: Hashable, Sendable {
         #if PLANTED_FAULTS
             settings.log.plantedFault = PlantedStorageFault(rawValue: name)
             settings.replica.plantedFault = PlantedReplicationFault(rawValue: name)
+            if settings.replica.plantedFault == .termUsedTwice {
+                settings.replica.raft.termsSkippedMaximum = 0
+            }
             settings.router.plantedFault = PlantedRoutingFault(rawValue: name)
             settings.peering.plantedFault = PlantedPeeringFault(rawValue: name)
             settings.plantedFault = PlantedNodeFault(rawValue: name)

@@ -32,6 +32,8 @@ public struct SimulationPlan: Hashable, Sendable {
     public var memberPercent = 0
     /// Percentage of operations that concern the user alone: log-outs, blocks and own data.
     public var peoplePercent = 0
+    /// Whether the cluster has a hook, messages have mentions, and the last client never connects.
+    public var isLive = false
     public var nemeses: [NemesisKind] = NemesisKind.ordinary
     /// Whether each run uses only a random half of the nemeses.
     public var isSwarm = true
@@ -103,6 +105,7 @@ extension SimulationPlan {
             operationIntervalMilliseconds = try Self.integer(value, key, 1...600_000)
         case "memberPercent": memberPercent = Int(try Self.integer(value, key, 0...100))
         case "peoplePercent": peoplePercent = Int(try Self.integer(value, key, 0...100))
+        case "live": isLive = try Self.flag(value, key)
         case "swarm": isSwarm = try Self.flag(value, key)
         case "brokenLink": hasBrokenLink = try Self.flag(value, key)
         case "smallLimitsProbability":

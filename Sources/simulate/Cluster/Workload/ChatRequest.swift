@@ -24,6 +24,10 @@ enum ChatRequest: Sendable {
     case unblock(UserID, block: Int)
     case putValue(key: String, Int64)
     case readValues
+    /// Reads the first page of the chat list.
+    case readCounts
+    case turnOnPush(DeviceID)
+    case mute(ChatID)
 
     var route: APIRoute {
         switch self {
@@ -39,6 +43,9 @@ enum ChatRequest: Sendable {
         case .readList(let cursor, _): .chats(cursor: cursor, limit: 2)
         case .logOut: APIRoute("DELETE", "/v1/sessions/current")
         case .probe: .gateway
+        case .readCounts: .chats(cursor: nil, limit: 3)
+        case .turnOnPush(let device): APIRoute("PUT", Bytes("/v1/devices/\(device.digits)/push"))
+        case .mute(let chat): APIRoute("PUT", Bytes("/v1/chats/\(chat.digits)/settings"))
         case .block(let user, _): APIRoute("PUT", Bytes("/v1/blocks/\(user.digits)"))
         case .unblock(let user, _): APIRoute("DELETE", Bytes("/v1/blocks/\(user.digits)"))
         case .putValue(let key, _): APIRoute("PUT", Bytes("/v1/users/me/data/\(key)"))
@@ -50,7 +57,7 @@ enum ChatRequest: Sendable {
         switch self {
         case .register, .openSession, .probe: false
         case .create, .add, .remove, .post, .repost, .read, .readAll, .readList, .logOut,
-            .block, .unblock, .putValue, .readValues:
+            .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute:
             true
         }
     }
@@ -65,10 +72,13 @@ enum ChatRequest: Sendable {
         case .register: UserRequest(name: name, password: password).encoded()
         case .openSession: SessionRequest(name: name, password: password).encoded()
         case .create(let request, _): request.encoded()
+        case .turnOnPush: #"{"provider":"apns","token":"740f"}"#
+        case .mute: #"{"muted_until":9000000000000000}"#
         case .add: MemberRequest().encoded()
         case .post(let draft, _, _), .repost(let draft, _, _): draft.encoded()
         case .putValue(_, let number): ValueRequest(value: .integer(number)).encoded()
-        case .remove, .read, .readAll, .readList, .logOut, .probe, .block, .unblock, .readValues:
+        case .remove, .read, .readAll, .readList, .logOut, .probe, .block, .unblock, .readValues,
+            .readCounts:
             Bytes()
         }
     }

@@ -206,6 +206,11 @@ public struct History: Sendable {
     public var blocks: [Block] = []
     public var directs: [Direct] = []
     public var ownData: [OwnData] = []
+    var counts: [CountsAreExact.Told] = []
+    /// The user who never connects, and since when that one has push notifications.
+    var away: (user: UserID, since: WorldTime)?
+    /// The chats that this user has muted, and since when.
+    var mutes = SortedMap<ChatID, WorldTime>()
     /// When clients sent without faults for the first time.
     public var faultsOver: WorldTime?
     /// Since then.

@@ -56,6 +56,9 @@ extension Workload {
                 history.blocks[block].completed = now
                 history.blocks[block].isUncertain = attempt.isUncertain
             case .putValue: if !isGood { reportViolation(attempt, status, body) }
+            case .readCounts, .turnOnPush, .mute:
+                guard isGood else { return reportViolation(attempt, status, body) }
+                try noteLive(attempt.request, body, client, at: now)
             case .readValues:
                 guard isGood else { return reportViolation(attempt, status, body) }
                 readValues(try ValuesAnswer(decoding: body), client)
@@ -63,6 +66,17 @@ extension Workload {
         } catch {
             violations.append(
                 Violation("AnswersAreWellFormed", "\(attempt.request.route): \(error)"))
+        }
+    }
+
+    private mutating func noteLive(
+        _ request: ChatRequest, _ body: Bytes, _ client: Int, at now: WorldTime
+    ) throws(FrameFailure) {
+        guard let user = clients[client].user else { return }
+        if case .turnOnPush = request { return history.away = (user, now) }
+        if case .mute(let chat) = request { return history.mutes[chat] = now }
+        history.counts += try ConversationPage(decoding: body).chats.map {
+            CountsAreExact.Told($0, to: user)
         }
     }
 
@@ -204,6 +218,7 @@ extension Workload {
         _ page: ConversationPage, _ rows: [ConversationHead], _ client: Int
     ) {
         guard let user = clients[client].user else { return }
+        history.counts += page.chats.map { CountsAreExact.Told($0, to: user) }
         let all = rows + page.chats
         if page.isDone {
             history.finalLists.append(History.List(user: user, rows: all))

@@ -5,7 +5,11 @@ import ChatWire
 extension Workload {
     mutating func beginOperation(_ client: Int, _ cluster: inout SimulatedCluster) {
         guard clients[client].user != nil, clients[client].queuedRequests.count < 4 else { return }
+        guard client != awayClient else { return changeNotifications(client) }
         let chats = clients[client].chats.keys
+        if awayClient != nil, clients[client].queuedRequests.isEmpty {
+            clients[client].queuedRequests.append(.readCounts)
+        }
         if peoplePercent > 0, clients[client].random.below(100) < peoplePercent {
             return changeOwnAffairs(client, at: cluster.now)
         }
@@ -69,10 +73,33 @@ extension Workload {
             History.Send(
                 client: client, user: user, chat: chat, id: id, text: text, invoked: cluster.now))
         let seen = clients[client].chats[chat]
-        return (
-            MessageDraft(
-                clientID: id, text: Bytes(text), seen: seen == .zero ? nil : seen), send: send
-        )
+        var draft = draft(id, text)
+        draft.seen = seen == .zero ? nil : seen
+        return (draft, send: send)
+    }
+
+    /// The mentions follow from the id, so that each repeat has the same.
+    func draft(_ id: ClientMessageID, _ text: String) -> MessageDraft {
+        var draft = MessageDraft(clientID: id, text: Bytes(text))
+        guard awayClient != nil else { return draft }
+        var random = SeededRandom(seed: id.low)
+        draft.mentionsAll = random.chance(0.1)
+        draft.mentions = (0..<random.below(3)).map { _ in
+            UserID(UInt64(random.within(1...clients.count)))
+        }
+        return draft
+    }
+
+    /// The client that is away turns push notifications on, and mutes some of its direct chats.
+    private mutating func changeNotifications(_ client: Int) {
+        guard clients[client].isIdle, let device = clients[client].device else { return }
+        guard let user = history.away?.user else {
+            return clients[client].queuedRequests.append(.turnOnPush(device))
+        }
+        let direct = history.directs.first {
+            $0.with == user && $0.chat.rawValue.isMultiple(of: 2) && history.mutes[$0.chat] == nil
+        }
+        if let direct { clients[client].queuedRequests.append(.mute(direct.chat)) }
     }
 
     /// Mostly short texts; some are longer than a disk sector, a few longer than a push allows, and
@@ -114,7 +141,7 @@ extension Workload {
             let send = clients[client].random.below(count)
             let record = history.sends[send]
             guard record.client == client, record.acceptedAt != nil else { continue }
-            let draft = MessageDraft(clientID: record.id, text: Bytes(record.text))
+            let draft = draft(record.id, record.text)
             clients[client].queuedRequests.append(.repost(draft, to: record.chat, send: send))
             return
         }

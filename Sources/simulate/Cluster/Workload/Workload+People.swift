@@ -70,10 +70,13 @@ extension Workload {
         guard peoplePercent > 0 else { return nil }
         for (watcher, user) in history.directs.flatMap({ [($0.by, $0.with), ($0.with, $0.by)] }) {
             let blocks = history.blocks.filter { $0.by == user && $0.user == watcher }
-            guard !blocks.contains(where: \.isUncertain), let client = users.firstIndex(of: watcher)
+            guard !blocks.contains(where: \.isUncertain),
+                let client = users.firstIndex(of: watcher), client != awayClient
             else { continue }
             let isOnline = clients[client].received?.presence[user] == .online
-            guard isOnline == (blocks.last?.isBlocked ?? false) else { continue }
+            let isHidden =
+                blocks.last?.isBlocked == true || users.firstIndex(of: user) == awayClient
+            guard isOnline == isHidden else { continue }
             return "\(user) \(isOnline ? "offline" : "online") to client\(client + 1)"
         }
         return nil

@@ -7,6 +7,7 @@ extension Workload {
     /// Connects with the client's token, unless a session exists. Sends unacknowledged messages
     /// again with the same ids.
     mutating func openConnection(_ client: Int, _ cluster: inout SimulatedCluster) {
+        guard client != awayClient else { return }
         if let session = clients[client].session, !session.isStopped { return }
         guard let token = clients[client].token else { return }
         var settings = ChatClientSettings(
@@ -28,7 +29,7 @@ extension Workload {
         let waiting = clients[client].waitingSends.sorted { $0.value < $1.value }
         for (id, send) in waiting {
             let record = history.sends[send]
-            let draft = MessageDraft(clientID: id, text: Bytes(record.text))
+            let draft = draft(id, record.text)
             _ = clients[client].session?.send(
                 draft, to: record.chat, at: moment, into: &directives)
         }
@@ -82,17 +83,22 @@ extension Workload {
         switch delivery.what {
         case .connected:
             event = .connected(connection)
-            clients[client].received = PushesAreWhole(client: client)
+            if clients[client].received == nil {
+                clients[client].received = PushesAreWhole(client: client)
+            }
+            clients[client].received?.reconnect()
         case .received(let bytes):
             event = .received(connection, bytes)
             clients[client].received?.receive(
                 bytes, at: cluster.now, isRecorded: writesOnceMore, into: &violations)
             history.firstPushes += clients[client].received?.firstPushes ?? []
             clients[client].received?.firstPushes = []
+            history.counts += clients[client].received?.counts ?? []
+            clients[client].received?.counts = []
             if peoplePercent > 0 { takeNews(client) }
         case .closed, .failed:
             event = .closed(connection)
-            clients[client].received = nil
+            clients[client].received?.reconnect()
         case .accepted, .backlog: return
         }
         var directives: [ChatClientDirective] = []

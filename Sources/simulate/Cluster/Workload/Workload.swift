@@ -12,6 +12,8 @@ struct Workload: Sendable {
     private let meanInterval: Int64
     let memberPercent: Int
     let peoplePercent: Int
+    /// The client that never connects, in a plan with a hook.
+    let awayClient: Int?
     /// The faults are over, and nodes' clocks are right.
     var writesOnceMore = false
     /// No wall clock jumps in this run. Nodes tell repeats by time.
@@ -29,6 +31,7 @@ struct Workload: Sendable {
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
         memberPercent = plan.memberPercent
         peoplePercent = plan.peoplePercent
+        awayClient = plan.isLive ? plan.clients - 1 : nil
         users = Array(repeating: nil, count: plan.clients)
         clients = (0..<plan.clients).map { index in
             var random = chance.stream(.client, member: index)
@@ -50,7 +53,9 @@ struct Workload: Sendable {
             let sends = history.sends.lazy.filter { $0.chat == direct.chat }
             guard let last = sends.compactMap(\.acceptedAt).max() else { continue }
             for client in clients where client.user == direct.by || client.user == direct.with {
-                guard client.shown[direct.chat] ?? .zero < last else { continue }
+                guard client.index != awayClient, client.shown[direct.chat] ?? .zero < last else {
+                    continue
+                }
                 return "\(direct.chat):\(last) to client\(client.index + 1)"
             }
         }
@@ -76,6 +81,12 @@ struct Workload: Sendable {
                     * Nanoseconds.millisecond)
             wake(index, at: clients[index].nextOperation, &cluster)
         }
+    }
+
+    /// Clients go on with new operations.
+    mutating func beginAgain(_ cluster: inout SimulatedCluster) {
+        for index in clients.indices { clients[index].isFinishing = false }
+        begin(&cluster)
     }
 
     /// Adds what the sessions have received to the history.

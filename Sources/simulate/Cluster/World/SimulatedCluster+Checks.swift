@@ -15,7 +15,7 @@ struct CommittedConfiguration: Sendable {
 extension SimulatedCluster {
     /// Checks the replicas that a node's turn has changed.
     mutating func observe(_ node: Int) {
-        guard nodes[node].isUp else { return }
+        guard nodes[node].isUp, !isRestored else { return }
         let clock = nodes[node].clock.monotonic(at: now)
         coordination.observe(
             &nodes[node].process[0], on: node, at: now, clock, into: &violations)
@@ -128,13 +128,19 @@ extension SimulatedCluster {
     }
 
     func recoverDurableLog(of node: Int) -> SortedMap<ReplicaGroupID, RecoveredGroup>? {
+        recoverLog(of: node, from: nodes[node].disk.durableContents)
+    }
+
+    func recoverLog(of node: Int, from files: SortedMap<FileName, Bytes>) -> SortedMap<
+        ReplicaGroupID, RecoveredGroup
+    >? {
         let plan = plans[node]
         let identity = LogIdentity(
             cluster: LogIdentity.hash(ofClusterName: plan.cluster), node: plan.node,
             incarnation: Incarnation(1))
         do throws(LogStorageFailure) {
             return try WriteAheadLog.recover(
-                from: StoredFiles(nodes[node].disk.durableContents), identity: identity,
+                from: StoredFiles(files), identity: identity,
                 settings: plan.settings.log, random: SeededRandom(seed: 0)
             ).groups
         } catch {

@@ -104,10 +104,29 @@ extension SimulatedCluster {
                 at: nodes[node].lanes[index].stalledUntil)
         }
         if nodes[node].failsNextSync { return failSync(node, index) }
+        if lane == .log, triggeredFaults.contains(.snapshotRecord), syncsSnapshotRecord(node) {
+            return crashTwice(node)
+        }
         if let failure = nodes[node].finishSync(index) {
             violations.append(
                 Violation("DiskIsUsedRightly", "n\(node + 1): \(failure.description)"))
         }
         proceed(lane, node)
+    }
+
+    private func syncsSnapshotRecord(_ node: Int) -> Bool {
+        let cached = recoverLog(of: node, from: nodes[node].disk.contents) ?? SortedMap()
+        return (recoverDurableLog(of: node) ?? SortedMap()).contains { group, durable in
+            durable.snapshot != nil && cached[group]?.snapshot?.index != durable.snapshot?.index
+        }
+    }
+
+    private mutating func crashTwice(_ node: Int) {
+        triggeredFaults.removeAll { $0 == .snapshotRecord }
+        let cut = now.advanced(by: 100 * Nanoseconds.millisecond)
+        end(node, by: .kill)
+        nodes[node].logStalledUntil = cut.advanced(by: 1)
+        scheduleStart(node, after: 1)
+        events.schedule(.powerLoss(node: node), at: cut)
     }
 }

@@ -20,7 +20,8 @@ extension SimulatedCluster {
     /// tell it. Without that, no node could notice the rollback.
     func canPutBackImage(of node: Int) -> Bool {
         guard let image = nodes[node].image, nodes[node].status == .running, canLoseDisk(node),
-            let own = nodes[node].process.first, own.takesPart, triggeredFaults.isEmpty
+            let own = nodes[node].process.first, own.takesPart, triggeredFaults.isEmpty,
+            second == nil
         else { return false }
         return nodes.allSatisfy { other in
             other.index == node

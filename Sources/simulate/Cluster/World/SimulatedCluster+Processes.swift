@@ -48,6 +48,7 @@ extension SimulatedCluster {
             checkDamageReport(node, directives)
             raft.processStarted(node: node)
             nodes[node].incarnation = incarnation
+            nodes[node].startedAt = now
             coordination.expiries.processStarted(node: node)
             ring.processStarted(node: node)
             nodes[node].process = [instance]

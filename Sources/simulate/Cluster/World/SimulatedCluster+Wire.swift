@@ -10,26 +10,19 @@ enum TriggeredFault: Hashable, Sendable {
     case voter(ProcessEnd)
     /// Isolates the next new leader.
     case newLeader
+    /// Kills the next node whose log names a new snapshot before that is durable, and cuts the
+    /// power while the next process recovers.
+    case snapshotRecord
 }
 
 /// Reads the votes in the nodes' messages.
 extension SimulatedCluster {
     /// Inspects a frame that `node` has just sent.
     mutating func inspect(_ frame: Bytes, from node: Int, over connection: ConnectionID) {
-        guard frame.count > PeerFrame.headerBytes, frame[5] == PeerFrame.Kind.sections.rawValue,
-            let peer = nodes[node].process.first?.peer(over: connection)
-        else { return }
+        guard let peer = nodes[node].process.first?.peer(over: connection) else { return }
         var hasVoted = false
         do throws(DecodeFailure) {
-            var reader = ByteReader(frame.suffix(from: PeerFrame.headerBytes))
-            let count: UInt32 = try reader.read()
-            for _ in 0..<count {
-                let kind: UInt8 = try reader.read()
-                let group = ReplicaGroupID(try reader.read())
-                let body = try reader.readCounted()
-                guard kind == PeerSection.Kind.consensus.rawValue, Self.isVote(body) else {
-                    continue
-                }
+            for (group, body) in consensusSections(in: frame) where Self.isVote(body) {
                 let envelope = try ReplicaEnvelope<RaftMessage>(decoding: body)
                 raft.votes.note(
                     envelope.content, group: group, from: node, envelope.from,
@@ -41,6 +34,24 @@ extension SimulatedCluster {
             violations.append(Violation("FramesAreWellFormed", "n\(node + 1): \(error)"))
         }
         if hasVoted { endVoter(node) }
+    }
+
+    /// The Raft messages in a frame.
+    mutating func consensusSections(in frame: Bytes) -> [(group: ReplicaGroupID, body: Bytes)] {
+        guard frame.count > PeerFrame.headerBytes, frame[5] == PeerFrame.Kind.sections.rawValue
+        else { return [] }
+        var sections: [(group: ReplicaGroupID, body: Bytes)] = []
+        do throws(DecodeFailure) {
+            var reader = ByteReader(frame.suffix(from: PeerFrame.headerBytes))
+            for _ in 0..<(try reader.read(UInt32.self)) {
+                let kind: UInt8 = try reader.read()
+                let section = (ReplicaGroupID(try reader.read()), try reader.readCounted())
+                if kind == PeerSection.Kind.consensus.rawValue { sections.append(section) }
+            }
+        } catch {
+            violations.append(Violation("FramesAreWellFormed", "\(error)"))
+        }
+        return sections
     }
 
     /// The ids of the sending and the receiving replica precede the message.

@@ -48,6 +48,10 @@ public struct SimulatedCluster: Sendable {
     var leaderToIsolate: Int?
     /// Common offset of all wall clocks.
     var wallOffsetMilliseconds: Int64 = 0
+    var second: SecondProcess?
+    var hook = SimulatedHook()
+    /// Whether all nodes have got their backups, which ends the checks of Raft.
+    var isRestored = false
 
     /// Maximum number of turns without events in ten milliseconds.
     private static let idleTurnsMaximum = 2_000
@@ -79,7 +83,7 @@ public struct SimulatedCluster: Sendable {
             nodes[0].clock.setWall(offsetMilliseconds: plan.wrongClockMinutes * 60_000)
         }
         network = VirtualNetwork(
-            nodes: plans.count, clients: plan.clients + plan.coordinationClients,
+            nodes: plans.count, clients: plan.clients + plan.coordinationClients + 1,
             condition: LinkCondition(),
             random: chance.stream(.network))
         processRandom = chance.stream(.process)
@@ -110,6 +114,8 @@ public struct SimulatedCluster: Sendable {
             notify(node, .workCompleted(id, result))
         case .start(let node): start(node)
         case .grow(let node): grow(node)
+        case .powerLoss(let node): end(node, by: .powerLoss)
+        case .secondTurn: takeSecondTurn()
         case .client, .coordinationClient, .nemesis, .faultEnds, .sweep:
             unreachable("the cluster does not handle \(event)")
         }
@@ -141,6 +147,7 @@ public struct SimulatedCluster: Sendable {
         deliveries.removeAll(keepingCapacity: true)
         for delivery in batch {
             switch delivery.endpoint.place {
+            case secondPlace: deliverToSecond(delivery)
             case .client(let client):
                 if client < plan.clients {
                     clientDeliveries.append(delivery)
@@ -155,7 +162,7 @@ public struct SimulatedCluster: Sendable {
         }
     }
 
-    private func event(of delivery: Delivery, port: VirtualPort) -> NodeEvent? {
+    func event(of delivery: Delivery, port: VirtualPort) -> NodeEvent? {
         let connection = delivery.endpoint.connection
         switch (port, delivery.what) {
         case (.chat, .accepted):
@@ -270,11 +277,14 @@ public struct SimulatedCluster: Sendable {
                 port: .peer(channel), at: now, into: &events)
         case .storage(let lane, let list): enqueue(list, lane, node)
         case .work(let id, let request):
+            let result =
+                if case .post(let wanted) = request { post(wanted) } else {
+                    SimulatedWorker.result(of: request)
+                }
             let delay = processRandom.delay(around: 5 * Nanoseconds.millisecond)
             events.schedule(
                 .work(
-                    node: node, processNumber: nodes[node].processNumber, id,
-                    SimulatedWorker.result(of: request)),
+                    node: node, processNumber: nodes[node].processNumber, id, result),
                 at: now.advanced(by: delay))
         case .observe(let observation):
             transcript.note(now, "n\(node + 1) \(observation)")

@@ -26,6 +26,7 @@ struct SimulatedNode: Sendable {
     var processNumber: UInt32 = 0
     /// The incarnation of the current process.
     var incarnation = Incarnation(0)
+    var startedAt = WorldTime.start
     /// The node's instance while its process runs, otherwise empty.
     var process: [NodeInstance] = []
     var inbox: [NodeEvent] = []
@@ -51,6 +52,8 @@ struct SimulatedNode: Sendable {
     var image: SimulatedCluster.DiskImage?
     /// Whether the others may remember more of the node than its disk, which is older or new.
     var isRolledBack = false
+    /// A copy of the data directory, which is put back at the end of the run.
+    var backup: VirtualDisk?
     var failsNextSync = false
     /// What to start with after the present plan, which names another number of shards, was
     /// refused.

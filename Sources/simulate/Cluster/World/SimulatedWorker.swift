@@ -12,6 +12,8 @@ enum SimulatedWorker {
         case .encode(let snapshot): .encoded(encode(snapshot))
         case .restore(let restoration): .restored(restoration.restore())
         case .release: .released
+        case .read(let reading): .encoded(reading.run())
+        case .post: unreachable("the simulated hook answers posts")
         }
     }
 

@@ -13,6 +13,9 @@ public enum WorldEvent: Sendable {
     case start(node: Int)
     /// The node starts with a configuration that names more nodes.
     case grow(node: Int)
+    case powerLoss(node: Int)
+    /// The second process of a node takes a turn.
+    case secondTurn
     case client(Int)
     case coordinationClient(Int)
     case nemesis

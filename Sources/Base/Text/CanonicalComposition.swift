@@ -1,12 +1,10 @@
-import Base
-
 /// Unicode's normalization form C: the same text has the same bytes, whichever keyboard composed
 /// its letters.
 ///
 /// Source: UAX #15.
-enum CanonicalComposition {
+public enum CanonicalComposition {
     /// Returns `text` in form C. Bytes that are not UTF-8 stay as they are.
-    static func normalize(_ text: Bytes) -> Bytes {
+    public static func normalize(_ text: Bytes) -> Bytes {
         let isASCII = text.withUnsafeBytes { $0.allSatisfy { $0 < 0x80 } }
         guard !isASCII, let scalars = text.text?.unicodeScalars else { return text }
         var characters: [Unicode.Scalar] = []
@@ -15,6 +13,13 @@ enum CanonicalComposition {
         var result = String.UnicodeScalarView()
         result.append(contentsOf: composed(characters))
         return Bytes(String(result))
+    }
+
+    /// The letter and the marks that a character consists of.
+    public static func parts(of scalar: Unicode.Scalar) -> [Unicode.Scalar] {
+        var parts: [Unicode.Scalar] = []
+        appendDecomposed(scalar, to: &parts)
+        return parts
     }
 
     // MARK: Steps

@@ -1,0 +1,35 @@
+import Base
+
+/// The answer to `GET /v1/search`.
+public struct SearchAnswer: Hashable, Sendable {
+    /// The newest first. Long ones are written as previews.
+    public var entries: [EntryFrame]
+    /// Their senders.
+    public var people: [UserProfile] = []
+    /// For the next page; nil after the last one.
+    public var cursor: String?
+
+    public init(entries: [EntryFrame], cursor: String?) {
+        self.entries = entries
+        self.cursor = cursor
+    }
+}
+
+extension SearchAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.key("entries")
+        json.beginArray()
+        for entry in entries { json.shortened(entry) }
+        json.endArray()
+        json.members("people", people)
+        json.member("cursor", ifAny: cursor)
+        json.member("done", cursor == nil)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        self.init(
+            entries: try fields.list("entries", EntryFrame.init(from:)),
+            cursor: try fields.optionalText("cursor"))
+        people = try fields.list("people", UserProfile.init(from:))
+    }
+}

@@ -1,0 +1,61 @@
+import Settings
+
+/// Reads the list of hooks.
+enum HookListReader {
+    static func read(from root: inout ObjectReader) -> [HookSettings] {
+        guard let list = root.listIfAny("hooks") else { return [] }
+        if list.elements.count > HookSettings.countMaximum {
+            root.report(
+                list.line, "\"hooks\" may have \(HookSettings.countMaximum) elements at most")
+        }
+        var hooks: [HookSettings] = []
+        for element in list.elements {
+            guard case .object(let members) = element.content else {
+                root.report(
+                    element.line, "each of \"hooks\" must be an object, not \(element.content.kind)"
+                )
+                continue
+            }
+            var reader = ObjectReader(members, name: "hooks", line: element.line)
+            let (name, address, events) = (
+                reader.plainName("name"), address(&reader), events(&reader)
+            )
+            if let name, hooks.contains(where: { $0.name == name }) {
+                reader.report(element.line, "two hooks have the name \"\(name)\"")
+            }
+            reader.finish()
+            root.adopt(reader)
+            if let name, let address {
+                hooks.append(HookSettings(name: name, address: address, events: events))
+            }
+        }
+        return hooks
+    }
+
+    private static func address(_ reader: inout ObjectReader) -> HookAddress? {
+        guard let url = reader.text("url") else { return nil }
+        let hasValidEscapes = url.split(separator: "%", omittingEmptySubsequences: false)
+            .dropFirst().allSatisfy { $0.prefix(2).count(where: \.isHexDigit) == 2 }
+        if hasValidEscapes, let address = HookAddress(url) { return address }
+        let line = reader.member("url")?.line ?? reader.line
+        reader.report(
+            line,
+            "\"url\" in \"hooks\" must be an address like \"https://app.example/rookery\","
+                + " in ASCII and without a user name")
+        return nil
+    }
+
+    private static func events(_ reader: inout ObjectReader) -> [String] {
+        guard let list = reader.list("events") else { return [] }
+        var events: [String] = []
+        for case .text(let kind) in list.elements.map(\.content)
+        where HookSettings.kinds.contains(kind) {
+            events.append(kind)
+        }
+        if events.isEmpty || events.count < list.elements.count {
+            reader.report(
+                list.line, "\"events\" in \"hooks\" must list some of \(HookSettings.kinds)")
+        }
+        return events
+    }
+}

@@ -1,0 +1,53 @@
+import Base
+import ChatWire
+import Settings
+
+// A session outlives its connection for a while, and collects its pushes for the next one.
+extension GatewayInstance {
+    private static let suspensionTimeout: Duration = .seconds(120)
+    /// Of one user. One more ends the oldest.
+    private static let suspendedMaximum = 8
+
+    /// The client has closed the connection, or lost it. Call this before the connection is
+    /// forgotten.
+    mutating func suspendSession(of connection: ConnectionID) {
+        guard connections[connection]?.isOpen == true, let user = sessions[connection]?.user,
+            sockets[connection]?.relocation != .announced,
+            sessions.suspended.count < settings.connectionsMaximum
+        else { return }
+        let others = sessions.connections(of: user).filter(sessions.suspended.contains)
+        if others.count >= Self.suspendedMaximum { removeSession(others[0]) }
+        sessions.suspended.set(
+            connection, atNanoseconds: (now.monotonic + Self.suspensionTimeout).nanoseconds)
+        watches.remove(connection)
+        announceSockets(of: user)
+    }
+
+    mutating func endSuspendedSessions() {
+        while let connection = sessions.suspended.popDue(atNanoseconds: now.monotonic.nanoseconds) {
+            removeSession(connection)
+        }
+    }
+
+    /// Moves a session of the same device to this connection, and repeats its pushes after `push`.
+    /// Returns false if there is no such session, or some of these pushes are forgotten.
+    mutating func resume(
+        _ id: ClientSessionID, after push: UInt64, on connection: ConnectionID, cursor: Bytes?
+    ) -> Bool {
+        guard let identity = connections[connection]?.identity,
+            let old = sessions.connections(of: identity.user).first(where: {
+                sessions[$0]?.id == id && sessions[$0]?.identity == identity
+            }),
+            let lost = sessions[old]?.sent.pushes(after: push), let session = sessions.remove(old)
+        else { return false }
+        sessions.add(session, as: connection)
+        closeSocket(old, .sessionReplaced)
+        announceSockets(of: identity.user)
+        sendWelcome(to: connection, cursor: cursor ?? SyncCursor().encoded(), as: .resumed)
+        for (number, push) in zip((push + 1)..., lost) where !resumesWithoutPushes {
+            sendNow(push, number, to: connection)
+        }
+        open(connection)
+        return true
+    }
+}

@@ -1,0 +1,96 @@
+import Base
+import ChatWire
+import Credentials
+import Settings
+
+// Long polling: HTTP requests carry the frames of a session.
+extension GatewayInstance {
+    /// Of one user on this node. They cost the client no socket.
+    private static let polledSessionsMaximum = 64
+
+    mutating func beginPolling(_ hello: Hello, with token: AccessToken, for context: RequestContext)
+        -> OperationResult?
+    {
+        guard !refusesAll else { return .refused(ErrorReport(GatewayFailure.notReady)) }
+        let own = sessions.connections(of: token.user).count { polls.sessions[$0] != nil }
+        guard own < Self.polledSessionsMaximum, connections.count < settings.connectionsMaximum
+        else {
+            counters.limited += 1
+            return .refused(ErrorReport(GatewayFailure.overloaded))
+        }
+        if let report = admitSession() { return .refused(report) }
+        let connection = polls.add(greetedBy: context)
+        var socket = SocketSession(on: node, settings, at: now.monotonic)
+        socket.isPolled = true
+        connections.insert(ClientConnection(settings), as: connection)
+        sockets.insert(socket, as: connection)
+        clients[connection] = clients[context.connection]
+        counters.connections = connections.count
+        greet(connection, hello, with: token)
+        return nil
+    }
+
+    mutating func serve(_ request: PollRequest, for context: RequestContext) -> OperationResult? {
+        let found = sessions.connections(of: request.identity.user).first {
+            PollTable.owns($0) && connections[$0]?.identity == request.identity
+                && sessions[$0]?.id == request.session
+        }
+        guard let connection = found else { return .refused(whereabouts(of: request.session)) }
+        sockets[connection]?.lastReceivedAt = now.monotonic
+        pingAnswered(on: connection)
+        switch request.action {
+        case .receive(let ack, let wait):
+            guard polls.sessions[connection]?.acknowledge(ack) == true else {
+                return .refused(.invalidField("ack", "must be that of an earlier answer"))
+            }
+            if let session = polls.sessions[connection], let older = session.waiting {
+                polls.replaced.append((older, session.emptyAnswer))
+            }
+            polls.sessions[connection]?.waiting = context
+            polls.sessions[connection]?.isDue = false
+            polls.deadlines.set(connection, atNanoseconds: (now.monotonic + wait).nanoseconds)
+            if wait == .zero { polls.wake(connection) } else { polls.woken.append(connection) }
+            return nil
+        case .post(let frames):
+            counters.frames += UInt64(frames.count)
+            for frame in frames where connections.contains(connection) {
+                takeText(frame, from: connection)
+            }
+            return .body(status: 202, Bytes())
+        case .end:
+            close(connection)
+            return .noContent
+        }
+    }
+
+    /// Answers the requests for which this turn has brought something. Returns false if there were
+    /// none.
+    mutating func answerPolls() -> Bool {
+        guard !polls.woken.isEmpty else { return false }
+        var answers = polls.replaced
+        let woken = polls.woken
+        (polls.replaced, polls.woken) = ([], [])
+        for connection in woken {
+            let state = connections[connection]
+            if let answer = polls.sessions[connection]?.takeAnswer(of: state) {
+                polls.deadlines.cancel(connection)
+                answers.append(answer)
+            }
+            if state == nil { polls.sessions[connection] = nil }
+            guard let bytes = polls.sessions[connection]?.backlogBytes else { continue }
+            backlogChanged(connection, queuedBytes: bytes)
+            reschedule(connection)
+        }
+        for (request, result) in answers { finish(request, result) }
+        return true
+    }
+
+    private func whereabouts(of session: ClientSessionID) -> ErrorReport {
+        guard connected.isLinked(session.node), let url = urls[session.node] else {
+            return ErrorReport(.notFound, "the session has ended: begin a new one")
+        }
+        var report = ErrorReport(.wrongNode, "the session is on another node")
+        report.url = url
+        return report
+    }
+}

@@ -1,0 +1,92 @@
+import Base
+import ChatWire
+import Credentials
+
+extension OperationTable {
+    static let pollOperations: [any Operation.Type] = [
+        BeginPolling.self, ReceiveFrames.self, PostFrames.self, EndPolling.self,
+    ]
+}
+
+/// What a client wants of its polled session.
+struct PollRequest: Sendable {
+    enum Action: Sendable {
+        case receive(ack: UInt64, wait: Duration)
+        case post([Bytes])
+        case end
+    }
+
+    let session: ClientSessionID
+    let identity: Identity
+    let action: Action
+
+    fileprivate init(_ request: OperationRequest, _ action: Action) throws(ErrorReport) {
+        identity = Identity(try request.pollingToken())
+        session = try request.id()
+        self.action = action
+    }
+}
+
+struct BeginPolling: Operation {
+    static let endpoint = Endpoint("POST /v1/poll", .user)
+    private let step: Step
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let hello = try request.body(PollHello.self).hello
+        guard hello.resume != .malformed else {
+            throw .invalidField("resume", "needs session and push")
+        }
+        guard hello.device == nil || hello.device == request.identity.device else {
+            throw .invalidField("device", "must be that of the token")
+        }
+        step = .beginPolling(hello, try request.pollingToken())
+    }
+
+    func start() -> Step { step }
+}
+
+struct ReceiveFrames: Operation {
+    static let endpoint = Endpoint("GET /v1/poll/{id}", .user)
+    /// Proxies often end a request after 30 seconds.
+    private static let waitMillisecondsMaximum: UInt64 = 25_000
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let wait = min(try request.query.number("wait_ms") ?? .max, Self.waitMillisecondsMaximum)
+        self.request = try PollRequest(
+            request, .receive(ack: try request.query.number("ack") ?? 0, wait: .milliseconds(wait)))
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+struct PostFrames: Operation {
+    static let endpoint = Endpoint("POST /v1/poll/{id}", .user)
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.request = try PollRequest(request, .post(try request.body(PolledFrames.self).frames))
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+struct EndPolling: Operation {
+    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user)
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.request = try PollRequest(request, .end)
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+extension OperationRequest {
+    fileprivate func pollingToken() throws(ErrorReport) -> AccessToken {
+        guard let token else {
+            throw ErrorReport(.notAllowed, "long polling cannot be used within a session")
+        }
+        return token
+    }
+}

@@ -1,0 +1,125 @@
+import Base
+import ChatWire
+import HTTPWire
+
+/// The client's end of a WebSocket that exists only in the gateway. It keeps the frames until
+/// requests have fetched and acknowledged them.
+///
+/// So a polled session is a session like any other, with the same limits: what is not acknowledged
+/// is the backlog of its socket.
+struct PollSession: Sendable {
+    /// A session ends after this time without a request.
+    static let timeout: Duration = .seconds(60)
+
+    /// The request that waits: first the one with `hello`, then a `GET`.
+    var waiting: RequestContext?
+    /// Whether it is answered without frames, too. The next request then counts as a pong.
+    var isDue = false
+    private var isWelcomed = false
+    private var decoder = WebSocketDecoder(
+        role: .client, limits: WebSocketLimits(messageBytesMaximum: 1 << 30))
+    private var frames: [Bytes] = []
+    /// How many frames came before these.
+    private var acknowledged: UInt64 = 0
+    private(set) var backlogBytes = 0
+
+    init(greetedBy request: RequestContext) { waiting = request }
+
+    mutating func append(_ bytes: Bytes) {
+        decoder.append(bytes)
+        do throws(WebSocketFailure) {
+            while let message = try decoder.next() {
+                guard case .text(let frame) = message else {
+                    isDue = true
+                    continue
+                }
+                frames.append(frame.detached())
+                backlogBytes += frame.count
+            }
+        } catch {
+            unreachable("the gateway's own frames do not decode: \(error)")
+        }
+    }
+
+    /// Returns false for a number that no answer can have had.
+    mutating func acknowledge(_ ack: UInt64) -> Bool {
+        guard ack <= acknowledged + UInt64(frames.count) else { return false }
+        guard ack > acknowledged else { return true }
+        removeFirst(Int(ack - acknowledged))
+        acknowledged = ack
+        return true
+    }
+
+    var emptyAnswer: OperationResult {
+        .body(status: 200, PolledFrames(ack: acknowledged, frames: []).encoded())
+    }
+
+    /// The waiting request with its answer, if it is time for that.
+    ///
+    /// - Parameter connection: nil once it is closed.
+    mutating func takeAnswer(of connection: ClientConnection?) -> (RequestContext, OperationResult)?
+    {
+        guard isWelcomed ? isDue || !frames.isEmpty : connection?.isOpen != false,
+            let request = waiting.take()
+        else { return nil }
+        isDue = false
+        if isWelcomed {
+            let answer = PolledFrames(ack: acknowledged + UInt64(frames.count), frames: frames)
+            return (request, .body(status: 200, answer.encoded()))
+        }
+        // A stopping node may have sent `goaway` before it.
+        guard connection != nil, let welcome = frames.first,
+            welcome.prefix(unicodeScalars: 15).equals(#"{"op":"welcome""#)
+        else {
+            return (request, .refused(ErrorReport(GatewayFailure.notReady)))
+        }
+        isWelcomed = true
+        removeFirst(1)
+        return (request, .body(status: 201, welcome))
+    }
+
+    private mutating func removeFirst(_ count: Int) {
+        for frame in frames[..<count] { backlogBytes -= frame.count }
+        frames.removeFirst(count)
+    }
+}
+
+/// The polled sessions, by the ids of their connections.
+struct PollTable: Sendable {
+    private static let firstConnection: UInt64 = 1 << 63
+
+    var sessions = HashTable<ConnectionID, PollSession>()
+    /// When waiting requests are answered in any case.
+    var deadlines = DeadlineQueue<ConnectionID>()
+    /// Those to look at when the turn ends.
+    var woken: [ConnectionID] = []
+    /// Requests whose place a newer one has taken in this turn.
+    var replaced: [(RequestContext, OperationResult)] = []
+    private var lastConnection = firstConnection
+
+    /// Whether no socket stands behind this id.
+    static func owns(_ connection: ConnectionID) -> Bool { connection.rawValue >= firstConnection }
+
+    var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
+
+    mutating func add(greetedBy request: RequestContext) -> ConnectionID {
+        lastConnection += 1
+        sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
+        return ConnectionID(lastConnection)
+    }
+
+    mutating func append(_ bytes: Bytes, to connection: ConnectionID) {
+        sessions[connection]?.append(bytes)
+        woken.append(connection)
+    }
+
+    /// The waiting request is answered in this turn.
+    mutating func wake(_ connection: ConnectionID) {
+        sessions[connection]?.isDue = true
+        woken.append(connection)
+    }
+
+    mutating func wakeDue(at now: Instant) {
+        while let connection = deadlines.popDue(atNanoseconds: now.nanoseconds) { wake(connection) }
+    }
+}

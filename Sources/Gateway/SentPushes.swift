@@ -1,0 +1,46 @@
+import Base
+
+/// The last pushes of a session that the client has not acknowledged. A connection that resumes the
+/// session gets them again.
+struct SentPushes: Sendable {
+    static let countMaximum = 512
+    private static let bytesMaximum = 256 << 10
+
+    /// The number of the newest push.
+    private(set) var last: UInt64 = 0
+    /// Those before `front` are forgotten. They are removed in batches.
+    private var pushes: [ClientSession.Push?] = []
+    private var front = 0
+    private var bytes = 0
+
+    private var count: Int { pushes.count - front }
+
+    /// Returns the number of the push.
+    mutating func add(_ push: ClientSession.Push) -> UInt64 {
+        pushes.append(push)
+        bytes += ClientSession.size(of: push)
+        while count > Self.countMaximum || bytes > Self.bytesMaximum { forgetOldest() }
+        last &+= 1
+        return last
+    }
+
+    mutating func acknowledge(through number: UInt64) {
+        while count > last - min(number, last) { forgetOldest() }
+        // An idle session takes no memory.
+        if count == 0 { (pushes, front) = ([], 0) }
+    }
+
+    /// Nil if some are forgotten, or the number was never given.
+    func pushes(after number: UInt64) -> [ClientSession.Push]? {
+        guard number <= last, last - number <= count else { return nil }
+        return pushes.suffix(Int(last - number)).compactMap(\.self)
+    }
+
+    private mutating func forgetOldest() {
+        bytes -= pushes[front].take().map(ClientSession.size) ?? 0
+        front += 1
+        guard front == Self.countMaximum / 2 else { return }
+        pushes.removeFirst(front)
+        front = 0
+    }
+}

@@ -1,0 +1,80 @@
+public import Base
+
+/// A device with push notifications.
+public struct PushDevice: Hashable, Sendable, ByteCodable {
+    public var device: DeviceID
+    public var target: PushTarget
+
+    public init(device: DeviceID, target: PushTarget) {
+        self.device = device
+        self.target = target
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        device = try reader.read()
+        target = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(device)
+        writer.write(target)
+    }
+}
+
+/// How a user wants to be notified. All lists of chats ascend.
+public struct PushRecipient: Hashable, Sendable, ByteCodable {
+    public var user: UserID
+    public var devices: [PushDevice]
+    public var muted: [ChatID]
+    public var mentionsOnly: [ChatID]
+    /// Chats that unread totals leave out.
+    public var uncounted: [ChatID]
+
+    public init(
+        user: UserID, devices: [PushDevice], muted: [ChatID], mentionsOnly: [ChatID],
+        uncounted: [ChatID]
+    ) {
+        self.user = user
+        self.devices = devices
+        self.muted = muted
+        self.mentionsOnly = mentionsOnly
+        self.uncounted = uncounted
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        user = try reader.read()
+        devices = try reader.readList()
+        muted = try reader.readList()
+        mentionsOnly = try reader.readList()
+        uncounted = try reader.readList()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user)
+        writer.write(list: devices)
+        writer.write(list: muted)
+        writer.write(list: mentionsOnly)
+        writer.write(list: uncounted)
+    }
+
+    /// The most users in one query.
+    public static let usersMaximum = 32
+}
+
+extension MembershipMachine {
+    /// Nil if the user has no device with push notifications.
+    func pushRecipient(_ user: UserID, at now: WallTime) -> PushRecipient? {
+        guard let index = index(of: user), !users[index].isDisabled else { return nil }
+        let devices = users[index].devices.all.compactMap { device in
+            device.push.map { PushDevice(device: device.id, target: $0) }
+        }
+        guard !devices.isEmpty else { return nil }
+        func chats(_ isWanted: (ChatSettings) -> Bool) -> [ChatID] {
+            users[index].settings.filter { isWanted($0.value) }.map(\.key)
+        }
+        return PushRecipient(
+            user: user, devices: devices, muted: chats { $0.mutedUntil > now },
+            mentionsOnly: chats(\.notifiesMentionsOnly), uncounted: chats { !$0.isCounted(at: now) }
+        )
+    }
+}

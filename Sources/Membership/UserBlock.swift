@@ -1,0 +1,33 @@
+public import Base
+
+/// One user blocks another one.
+public struct UserBlock: Hashable, Sendable, ByteCodable {
+    public var by: UserID
+    public var user: UserID
+
+    public init(by: UserID, user: UserID) {
+        self.by = by
+        self.user = user
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        by = try reader.read()
+        user = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(by)
+        writer.write(user)
+    }
+}
+
+extension MembershipMachine {
+    public func removeBlockers(of sender: UserID, from recipients: inout [UserID]) {
+        recipients.removeAll { has(UserBlock(by: $0, user: sender)) }
+    }
+
+    func has(_ block: UserBlock) -> Bool {
+        guard let index = index(of: block.by) else { return false }
+        return users[index].friends.hasBlocked(block.user)
+    }
+}

@@ -1,0 +1,56 @@
+internal import Base
+
+/// The parts of a `UserState` that many accounts never use. They take neither memory nor time at a
+/// start until then.
+struct UserExtras: Sendable {
+    static let unused = [UserExtras()]
+    static let unusedBytes = UserExtras().encoded()
+
+    var about = ""
+    var status: UserStatus?
+    var revoked: UserState.Revoked?
+    var friends = FriendList()
+    var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
+    var data = OwnData()
+    var updates = UserUpdates()
+}
+
+extension UserExtras: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.writeCounted(about)
+        writer.write(optional: status)
+        writer.writeOptional(revoked) { writer, revoked in
+            writer.write(revoked.index)
+            writer.write(revoked.at)
+            writer.write(revoked.lastIssued)
+        }
+        writer.write(friends)
+        writer.write(UInt32(settings.count))
+        for (chat, settings) in settings {
+            writer.write(chat)
+            writer.write(settings)
+        }
+        writer.write(data)
+        writer.write(updates)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        about = try reader.readCountedText()
+        status = try reader.readOptional()
+        revoked = try reader.readOptional { (reader) throws(DecodeFailure) in
+            UserState.Revoked(
+                index: try reader.read(), at: try reader.read(), lastIssued: try reader.read())
+        }
+        friends = try reader.read()
+        let settingsCount = try reader.read(UInt32.self)
+        for _ in 0..<settingsCount {
+            let chat: ChatID = try reader.read()
+            try reader.expect(
+                settings.last.map { $0.key < chat } ?? true, "settings of \(chat)")
+            settings[chat] = try reader.read()
+        }
+        data = try reader.read()
+        updates = try reader.read()
+    }
+
+}

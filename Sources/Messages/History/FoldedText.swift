@@ -1,0 +1,97 @@
+internal import Base
+
+/// A text as search compares it: its words without case and accents, each between single spaces.
+///
+/// A symbol, and a character of a script that does not separate words, counts as a word. So any
+/// part of such a text can be found. Only queries use this: Unicode's tables differ between
+/// toolchains.
+struct FoldedText {
+    private static let space = UInt8(ascii: " ")
+
+    /// Longer than the text, and used again for the next one.
+    private var buffer: [UInt8] = []
+    private var count = 0
+
+    var bytes: ArraySlice<UInt8> { buffer[..<count] }
+
+    mutating func replace(with text: UnsafeRawBufferPointer) {
+        // No character becomes more than five times as long.
+        if buffer.count < 5 * text.count + 2 {
+            buffer = Array(repeating: Self.space, count: 10 * text.count + 2)
+        }
+        count = buffer.withUnsafeMutableBufferPointer { output in
+            var end = 1
+            func append(_ byte: UInt8) {
+                guard end < output.count, byte != Self.space || output[end - 1] != Self.space else {
+                    return
+                }
+                output[end] = byte
+                end += 1
+            }
+            if text.allSatisfy({ $0 < 0x80 }) {
+                for byte in text { append(Self.folded(ascii: byte)) }
+            } else {
+                for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+                    Self.fold(scalar, append)
+                }
+            }
+            append(Self.space)
+            return end
+        }
+    }
+
+    private static func folded(ascii byte: UInt8) -> UInt8 {
+        switch byte {
+        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"): byte
+        case UInt8(ascii: "A")...UInt8(ascii: "Z"): byte | 0x20
+        default: space
+        }
+    }
+
+    private static func fold(_ scalar: Unicode.Scalar, _ append: (UInt8) -> Void) {
+        switch scalar.value {
+        case ..<0x80: append(folded(ascii: UInt8(scalar.value)))
+        case ..<tableEnd: table[Int(scalar.value)].forEach(append)
+        // The wide forms of ASCII.
+        case 0xFF01...0xFF5E: append(folded(ascii: UInt8(scalar.value - 0xFEE0)))
+        // Chinese characters, Korean syllables and emoji have neither case nor accents.
+        case 0x3400...0x9FFF, 0xAC00...0xD7A3, 0x1F300...0x3FFFF:
+            append(space)
+            scalar.utf8.forEach(append)
+            append(space)
+        default: replacement(of: scalar).forEach(append)
+        }
+    }
+
+    /// Alphabets and Japanese syllables lie below it.
+    private static let tableEnd: UInt32 = 0x3100
+    private static let table: [[UInt8]] = (0..<tableEnd).compactMap(Unicode.Scalar.init).map(
+        replacement)
+
+    private static func replacement(of scalar: Unicode.Scalar) -> [UInt8] {
+        // By way of upper case, so that both forms of sigma meet, and "ß" meets "ss".
+        let plain =
+            scalar.properties.isCased
+            ? String(scalar).lowercased().uppercased().lowercased() : String(scalar)
+        return plain.unicodeScalars.flatMap(CanonicalComposition.parts).flatMap {
+            spelling(of: $0).utf8
+        }
+    }
+
+    private static func spelling(of part: Unicode.Scalar) -> String {
+        switch (part.properties.generalCategory, part.value) {
+        // Accents, the vowel points of Hebrew and Arabic, and what has no shape.
+        case (.nonspacingMark, ..<0x700), (.nonspacingMark, 0xFE00...0xFE0F), (.format, _): ""
+        // Strokes are no marks in Unicode.
+        case (_, 0xF8): "o"
+        case (_, 0x111): "d"
+        case (_, 0x142): "l"
+        // Thai, Lao, Tibetan, Burmese, Khmer, Japanese; Chinese characters that replace others.
+        case (.otherSymbol, _), (_, 0xE00...0x109F), (_, 0x1780...0x17FF), (_, 0x3040...0x9FFF),
+            (_, 0xFF66...0xFF9F):
+            " " + String(part) + " "
+        case (.decimalNumber, _), (.nonspacingMark, _), (.spacingMark, _): String(part)
+        default: part.properties.isAlphabetic ? String(part) : " "
+        }
+    }
+}

@@ -1,0 +1,122 @@
+public import Base
+
+/// Asks for the messages that a user may read and that contain some words, the newest first.
+public struct Search: Hashable, Sendable, ByteCodable {
+    public var user: UserID
+    /// UTF-8.
+    public var words: Bytes
+    /// Nil for all chats.
+    public var chat: ChatID?
+    /// Nil for the first page.
+    public var before: EntryPlace?
+    public var limit: UInt16
+
+    public init(user: UserID, words: Bytes, chat: ChatID?, before: EntryPlace?, limit: UInt16) {
+        self.user = user
+        self.words = words
+        self.chat = chat
+        self.before = before
+        self.limit = limit
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        user = try reader.read()
+        words = try reader.readCounted()
+        chat = try reader.readOptional()
+        before = try reader.readOptional()
+        limit = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user)
+        writer.writeCounted(words)
+        writer.write(optional: chat)
+        writer.write(optional: before)
+        writer.write(limit)
+    }
+
+    public static let bytesMaximum = 256
+    public static let wordsMaximum = 8
+}
+
+/// Orders the entries of all chats by their times.
+public struct EntryPlace: Hashable, Comparable, Sendable, ByteCodable {
+    public var time: WallTime
+    public var chat: ChatID
+    public var seq: SequenceNumber
+
+    public init(time: WallTime, chat: ChatID, seq: SequenceNumber) {
+        self.time = time
+        self.chat = chat
+        self.seq = seq
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        time = try reader.read()
+        chat = try reader.read()
+        seq = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(time)
+        writer.write(chat)
+        writer.write(seq)
+    }
+
+    public static func < (left: Self, right: Self) -> Bool {
+        (left.time, left.chat, left.seq) < (right.time, right.chat, right.seq)
+    }
+}
+
+/// An entry with its chat.
+public struct FoundEntry: Hashable, Sendable, ByteCodable {
+    public var chat: ChatID
+    public var entry: ChatEntry
+
+    public init(chat: ChatID, entry: ChatEntry) {
+        self.chat = chat
+        self.entry = entry
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        chat = try reader.read()
+        entry = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(entry)
+    }
+
+    public var place: EntryPlace { EntryPlace(time: entry.time, chat: chat, seq: entry.seq) }
+}
+
+/// The answer to a `Search`.
+public struct SearchPage: Hashable, Sendable, ByteCodable {
+    /// The newest first.
+    public var hits: [FoundEntry]
+    /// The oldest entry that was looked at; nil if none is left.
+    public var reached: EntryPlace?
+
+    public init(hits: [FoundEntry], reached: EntryPlace?) {
+        self.hits = hits
+        self.reached = reached
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        hits = try reader.readList()
+        reached = try reader.readOptional()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(list: hits)
+        writer.write(optional: reached)
+    }
+
+    /// The hits of two groups, as far down as both have looked.
+    public func merged(with other: SearchPage) -> SearchPage {
+        let end = [reached, other.reached].compactMap(\.self).max()
+        let both = (hits + other.hits).filter { hit in end.map { $0 <= hit.place } ?? true }
+        return SearchPage(hits: both.sorted { $1.place < $0.place }, reached: end)
+    }
+}

@@ -1,0 +1,58 @@
+public import Base
+
+/// Consecutive entries of one chat.
+public struct ChatSpan: Hashable, Sendable, ByteCodable {
+    public var chat: ChatID
+    /// Exclusive.
+    public var after: SequenceNumber
+    /// Inclusive.
+    public var through: SequenceNumber
+
+    public init(chat: ChatID, after: SequenceNumber, through: SequenceNumber) {
+        self.chat = chat
+        self.after = after
+        self.through = through
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        chat = try reader.read()
+        after = try reader.read()
+        through = try reader.read()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(after)
+        writer.write(through)
+    }
+}
+
+/// For a member who has not read a span: the newest message of another user, also after the span.
+public struct UnreadMessage: Hashable, Sendable, ByteCodable {
+    public var chat: ChatID
+    public var user: UserID
+    public var seq: SequenceNumber
+    /// The newest such message that mentions the member, if one in the span does.
+    public var mention: SequenceNumber?
+
+    public init(chat: ChatID, user: UserID, seq: SequenceNumber, mention: SequenceNumber?) {
+        self.chat = chat
+        self.user = user
+        self.seq = seq
+        self.mention = mention
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        chat = try reader.read()
+        user = try reader.read()
+        seq = try reader.read()
+        mention = try reader.readOptional()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(user)
+        writer.write(seq)
+        writer.write(optional: mention)
+    }
+}

@@ -1,0 +1,32 @@
+public import Base
+
+/// What a row of a chat list has since format 2.
+public struct RowDetails: Hashable, Sendable, ByteCodable {
+    /// See `UnreadCounts`.
+    public var mentions: UInt8
+    public var role: ChatRole
+    public var membersCount: UInt32
+    /// Up to four other members, if the chat has no title.
+    public var others: [UserID]
+
+    public init(mentions: UInt8, role: ChatRole, membersCount: UInt32, others: [UserID]) {
+        self.mentions = mentions
+        self.role = role
+        self.membersCount = membersCount
+        self.others = others
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        mentions = try reader.read()
+        role = try reader.read()
+        membersCount = try reader.read()
+        others = try reader.readList()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(mentions)
+        writer.write(role)
+        writer.write(membersCount)
+        writer.write(list: others)
+    }
+}

@@ -1,0 +1,55 @@
+/// An address of the operator's to which the cluster posts events.
+public struct HookSettings: Hashable, Sendable {
+    public static let countMaximum = 8
+    /// Push notifications. All other kinds of events are kinds of entries.
+    public static let notify = "notify"
+    public static let kinds = ["message", "join", "leave", "role", notify]
+
+    /// The hook's positions and its secret are kept under it, so the address may change.
+    public var name: String
+    public var address: HookAddress
+    /// Some of `kinds`.
+    public var events: [String]
+
+    public init(name: String, address: HookAddress, events: [String]) {
+        self.name = name
+        self.address = address
+        self.events = events
+    }
+}
+
+/// The parts of an `http` or `https` address.
+public struct HookAddress: Hashable, Sendable {
+    public let usesTLS: Bool
+    /// The host and the port as they were written.
+    public let authority: String
+    /// A name, or a number without brackets.
+    public let host: String
+    public let port: UInt16
+    /// The path with the query.
+    public let target: String
+
+    /// Nil for other schemes, for credentials, and for characters that need an escape.
+    public init?(_ url: String) {
+        let usesTLS = url.hasPrefix("https://")
+        guard usesTLS || url.hasPrefix("http://"),
+            url.utf8.allSatisfy({ (0x21...0x7E).contains($0) && $0 != UInt8(ascii: "#") })
+        else { return nil }
+        let rest = url.dropFirst(usesTLS ? 8 : 7)
+        let authority = String(rest.prefix { $0 != "/" && $0 != "?" })
+        let path = rest.dropFirst(authority.count)
+        target = path.hasPrefix("/") ? String(path) : "/" + path
+        let colon = authority.hasSuffix("]") ? nil : authority.lastIndex(of: ":")
+        let name = authority[..<(colon ?? authority.endIndex)]
+        let isBracketed = name.hasPrefix("[") && name.hasSuffix("]")
+        let host = String(isBracketed ? name.dropFirst().dropLast() : name)
+        let digits = colon.map { authority[$0...].dropFirst() } ?? (usesTLS ? "443" : "80")
+        guard let port = UInt16(digits), port > 0, !host.isEmpty, !host.contains("@"),
+            isBracketed || !host.contains(":")
+        else { return nil }
+        self.usesTLS = usesTLS
+        self.authority = authority
+        self.host = host
+        self.port = port
+    }
+}

@@ -1,0 +1,69 @@
+import Base
+import ClusterNode
+import Messages
+import Placement
+import Settings
+
+/// The operator's server that gets all events. While faults last, it refuses some requests and
+/// leaves others without an answer.
+struct SimulatedHook: Sendable {
+    struct Event: Sendable {
+        let chat: ChatID
+        let seq: SequenceNumber
+        /// Of a notification.
+        let user: UserID?
+    }
+
+    static let settings = [HookAddress("http://hook")].compactMap { address in
+        address.map { HookSettings(name: "app", address: $0, events: HookSettings.kinds) }
+    }
+
+    var isReliable = false
+    /// Since then all groups keep positions for it.
+    var since: WorldTime?
+    private(set) var accepted: [Event] = []
+
+    mutating func receive(_ body: Bytes, random: inout SeededRandom) throws(JSONFailure)
+        -> HookAnswer
+    {
+        let outcome = isReliable ? nil : random.below(20)
+        if outcome == 0 { return .none("connection refused") }
+        if outcome == 1 { return .status(500) }
+        for event in try JSONValue.parse(body)["events"]?.array ?? [] {
+            accepted.append(
+                Event(
+                    chat: ChatID(event["entry"]?["chat"]?.bytes?.decimalNumber ?? 0),
+                    seq: SequenceNumber(UInt64(event["entry"]?["seq"]?.integer ?? 0)),
+                    user: event["user"]?.bytes?.decimalNumber.map(UserID.init(rawValue:))))
+        }
+        return outcome == 2 ? .none("timed out") : .status(204)
+    }
+}
+
+extension SimulatedCluster {
+    mutating func post(_ post: HookPost) -> WorkResult {
+        transcript.mix(XXH64.hash(post.body), 0x400C)
+        do throws(JSONFailure) {
+            return .posted(try hook.receive(post.body, random: &processRandom))
+        } catch {
+            violations.append(Violation("AnswersAreWellFormed", "to a hook: \(error)"))
+            return .posted(.status(400))
+        }
+    }
+
+    /// In how many readers of the hook events wait; nil if a group has no leader or no positions.
+    var busyHookReadersCount: Int? {
+        var count = 0
+        for group in plans[0].groups where group.kind == .messages {
+            let leader = nodes.first { leads($0.index, group.id) }?.process.first
+            for reader: Bytes in ["app/entries", "app/notifications"] {
+                let query = MessageQuery.backlog(reader: reader, after: ChatID(0), except: [])
+                guard let answer = leader?.localAnswer(to: query.encoded(), in: group.id),
+                    answer != MessageAnswer.refused(.notFound).encoded()
+                else { return nil }
+                if answer != MessageAnswer.backlog([]).encoded() { count += 1 }
+            }
+        }
+        return count
+    }
+}

@@ -1,0 +1,190 @@
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import Foundation
+import HTTPWire
+import Settings
+import Testing
+
+@Suite("Hooks")
+struct HookTests {
+    /// Anna writes to Ben, whose device 2 has push notifications.
+    private struct Scene {
+        var cluster: Cluster
+        let anna: Person
+        let ben: Person
+        let chat: ChatID
+        private var count: UInt64 = 0
+
+        init(nodes: Int = 1, shards: Int = 1, hooks: [String] = ["app"], _ events: String...) throws
+        {
+            let address = try #require(HookAddress("http://app"))
+            cluster = try Cluster(nodes, shards: shards) { settings in
+                settings.hooks = hooks.map {
+                    HookSettings(name: $0, address: address, events: events)
+                }
+                settings.replica.snapshotLogEntries = 8
+            }
+            (anna, ben) = (try cluster.register("anna"), try cluster.register("ben"))
+            cluster.pass(.seconds(1))
+            chat = try cluster.createDirect(anna, ben, at: 0)
+            try cluster.perform(
+                "PUT /v1/devices/2/push", #"{"provider":"apns","token":"740f"}"#, by: ben)
+        }
+
+        mutating func write(_ texts: String..., to other: ChatID? = nil, mentions: [UserID] = [])
+            throws
+        {
+            for text in texts {
+                count += 1
+                var draft = try MessageDraft(decoding: cluster.draft(count, text))
+                draft.mentions = mentions
+                let _: SendReceipt = try cluster.get(
+                    .postMessage(other ?? chat), draft.encoded(), by: anna, at: 0)
+            }
+        }
+
+        mutating func change(_ part: String, _ body: String) throws {
+            try cluster.perform("PUT /v1/chats/\(chat.digits)/\(part)", body, by: ben)
+        }
+
+        /// All that the hook has accepted by then.
+        mutating func texts(after seconds: Int) -> [String] {
+            cluster.pass(.seconds(seconds))
+            return cluster.hook.texts
+        }
+
+        mutating func problems() throws -> String {
+            try NodeStatus.decodeList(cluster.ask(.nodes, at: 0).body).flatMap(\.problems).joined()
+        }
+    }
+
+    @Test func `events have the members that the manual shows, and a signature`() throws {
+        var scene = try Scene("message", "notify")
+        try scene.write("hello")
+        #expect(scene.texts(after: 3) == ["hello", "hello"])
+        let page = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "../../Sources/ClusterNode/ClusterNode.docc/Hooks.md")
+        let example = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "```")
+            .first { $0.contains(#"{"events""#) }
+        let shown = try JSONValue.parse(
+            Bytes(String(try #require(example).drop { $0 != "{" }).replacing(", ...", with: "")))
+        let keys = { (event: JSONValue) in event.object?.members.map(\.key) }
+        #expect(shown["events"]?.array?.map(keys) == scene.cluster.hook.accepted.map(keys))
+        #expect(scene.cluster.hook.accepted.map { $0["event"] } == ["1-2", "1-2-2"])
+        let post = try #require(scene.cluster.hook.posts.first)
+        let code = HMAC(key: "key").code(for: Bytes("17." + (post.body.text ?? "")))
+        #expect(
+            post.signature(with: "key", at: WallTime(milliseconds: 17_999)) == "17."
+                + HexDigits.encode(code))
+    }
+
+    @Test func `events wait through failures, snapshots and the end of all nodes`() throws {
+        var scene = try Scene(nodes: 3, "message")
+        scene.cluster.hook.answer = { _ in .none("connection refused") }
+        let texts = (1...30).map(String.init)
+        for text in texts { try scene.write(text) }
+        for node in 0..<3 { scene.cluster.kill(node) }
+        scene.cluster.hook = TestHook()
+        for node in 1..<3 { try scene.cluster.start(node) }
+        #expect(scene.texts(after: 15) == texts)
+    }
+
+    @Test func `a dead hook is parked and reported, and harms no other`() throws {
+        var scene = try Scene(hooks: ["dead", "hangs", "good"], "message")
+        scene.cluster.hook.answer = {
+            ["dead": .none("refused"), "good": .status(204)][$0.hook.name]
+        }
+        try scene.write("one", "two")
+        #expect(scene.texts(after: 1) == ["one", "two"])
+        scene.cluster.pass(.seconds(590))
+        #expect(try scene.problems().isEmpty)
+        scene.cluster.pass(.seconds(300))
+        #expect(try scene.problems().contains("hook dead is parked"))
+        #expect(scene.cluster.hook.posts.count { $0.hook.name == "dead" } == 11)
+        scene.cluster.hook = TestHook()
+        #expect(scene.texts(after: 300) == ["one", "two"])
+        #expect(try scene.problems().isEmpty)
+    }
+
+    @Test func `an event that is refused holds up only its chat, for an hour`() throws {
+        var scene = try Scene("message")
+        let other = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+        scene.cluster.hook.answer = {
+            .status($0.body.text?.contains("poison") == true ? 500 : 204)
+        }
+        try scene.write("before", "poison", "after")
+        try scene.write("other", to: other)
+        #expect(scene.texts(after: 10).sorted() == ["before", "other"])
+        for seconds in [3_500, 600] {
+            try scene.write("alive", to: other)
+            #expect(scene.texts(after: 1).last == "alive")
+            #expect(!scene.cluster.hook.texts.contains("after"))
+            scene.cluster.pass(.seconds(seconds))
+        }
+        try scene.write("alive", to: other)
+        #expect(scene.texts(after: 300).contains("after"))
+        #expect(try scene.problems().contains("refused event 1-3"))
+    }
+
+    @Test func `a request has up to 256 KiB, or one event`() throws {
+        var scene = try Scene("message")
+        let (small, large) = (
+            String(repeating: "x", count: 100_000), String(repeating: "界", count: 100_000)
+        )
+        scene.cluster.hook.answer = { _ in .none("refused") }
+        try scene.write(small, small, small, large)
+        scene.cluster.hook = TestHook()
+        #expect(scene.texts(after: 5).count == 4)
+        #expect(scene.cluster.hook.posts.map { $0.body.count / 100_000 } == [2, 1, 3])
+    }
+
+    @Test func `several messages become one notification, with the total of all groups`() throws {
+        var scene = try Scene(nodes: 3, shards: 4, "notify")
+        try scene.write("one", "two", "three")
+        for _ in 0..<5 {
+            try scene.write(
+                "other", to: try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0))
+        }
+        #expect(scene.texts(after: 1).isEmpty)
+        #expect(scene.texts(after: 9).filter { $0 != "other" } == ["three"])
+        #expect(
+            scene.cluster.hook.accepted.map { $0["unread_total"] } == Array(repeating: 8, count: 6))
+    }
+
+    @Test(arguments: [0, 5])
+    func `reading cancels a notification, also between attempts`(seconds: Int) throws {
+        var scene = try Scene("notify")
+        scene.cluster.hook.answer = { _ in .status(503) }
+        try scene.write("one")
+        scene.cluster.pass(.seconds(seconds) + .milliseconds(500))
+        #expect(scene.cluster.hook.posts.isEmpty == (seconds == 0))
+        try scene.change("marks", #"{"read":2}"#)
+        scene.cluster.hook = TestHook()
+        #expect(scene.texts(after: 30).isEmpty)
+    }
+
+    @Test func `personal settings decide`() throws {
+        var scene = try Scene("notify")
+        try scene.change(
+            "settings", #"{"muted_until":\#(Cluster.wallStart + 20_000),"notify":"mentions"}"#)
+        try scene.write("muted", mentions: [scene.ben.user])
+        #expect(scene.texts(after: 20).isEmpty)
+        try scene.write("@ben", mentions: [scene.ben.user])
+        try scene.write("chatter")
+        #expect(scene.texts(after: 9) == ["@ben"])
+    }
+
+    @Test(arguments: 0..<3)
+    func `a device that answers a ping is not notified, a silent one is`(node: Int) throws {
+        var scene = try Scene(nodes: 3, "notify")
+        var phone = try Phone(scene.ben, at: node, in: &scene.cluster)
+        try scene.write("seen")
+        scene.cluster.pass(.milliseconds(2_500))
+        try phone.read(&scene.cluster)
+        #expect(scene.texts(after: 5).isEmpty)
+        try scene.write("missed")
+        #expect(scene.texts(after: 4) == ["missed"])
+    }
+}

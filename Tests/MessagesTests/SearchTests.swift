@@ -1,0 +1,106 @@
+import Base
+import Messages
+import Testing
+
+@Suite("Search")
+struct SearchTests {
+    /// All pages.
+    private func pages(
+        _ words: String, by user: UInt64 = 1, limit: UInt16 = 30, in group: TestGroup
+    ) throws -> [[FoundEntry]] {
+        var search = Search(
+            user: UserID(user), words: Bytes(words), chat: nil, before: nil, limit: limit)
+        var pages: [[FoundEntry]] = []
+        while case .found(let page) = try group.ask(.search(search)) {
+            pages.append(page.hits)
+            search.before = page.reached
+            if page.reached == nil { break }
+        }
+        return pages
+    }
+
+    @Test(arguments: [
+        ("The FERRY leaves.", "leaves ferry", true), ("The ferry leaves", "ferry stays", false),
+        ("ferryman", "ferry", false),
+        ("at 9:10, sharp", "9:10", true), ("10 to 9", "9:10", false), ("a a a b", "a-a-b", true),
+        ("Fähre", "FAHRE", true), ("Fa\u{308}hre", "fähre", true), ("Straße", "STRASSE", true),
+        ("Łódź", "lodz", true), ("İstanbul", "istanbul", true),
+        ("ΟΔΌΣ", "οδος", true), ("«Паром»", "паром", true), ("пароход", "пар", false),
+        ("مَرْحَبًا بك", "مرحبا", true),
+        ("שָׁלוֹם", "שלום", true),
+
+        ("नमस्ते दुनिया", "दुनिया", true),
+        ("दिन", "दान", false), ("我们坐渡轮去", "渡轮", true), ("轮渡", "渡轮", false),
+        ("明日フェリーに乗る", "フェリー", true),
+        ("用iPhone拍", "ＩＰＨＯＮＥ", true), ("학교에 갑니다", "학교", true), ("เรือออกตอนเช้า", "ออก", true),
+        ("yes👍🏽", "👍", true), ("I ❤️ it", "❤", true),
+    ])
+    func `compares words of any script without case and accents`(
+        text: String, words: String, isFound: Bool
+    ) throws {
+        var group = try TestGroup(users: [1])
+        _ = try group.post(Bytes(text), by: 1)
+        #expect(try pages(words, in: group).map(\.count) == [isFound ? 1 : 0])
+    }
+
+    @Test func `takes 1 to 8 words of 256 bytes`() throws {
+        let group = try TestGroup(users: [1])
+        for words in ["a b c d e f g h", String(repeating: "a", count: 256)] {
+            #expect(try pages(words, in: group).count == 1)
+            #expect(try pages(words + (words.count < 256 ? " i" : "a"), in: group).isEmpty)
+        }
+        #expect(try pages(" ?! ", in: group).isEmpty)
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `finds each hit of all chats once, the newest first`(seed: UInt64) throws {
+        var (group, random) = (TestGroup(), SeededRandom(seed: seed))
+        for chat in 1...9 as ClosedRange<UInt64> {
+            _ = try group.create(ChatID(chat), users: chat < 9 ? [1, 2] : [2])
+        }
+        var expected: [EntryPlace] = []
+        for _ in 0..<400 {
+            group.now += Int64(random.below(2))
+            let (chat, isHit) = (ChatID(UInt64(1 + random.below(9))), random.chance(0.3))
+            let posted = try #require(
+                try group.post(isHit ? "a ferry" : "a bus", by: 2, in: chat).posted)
+            if isHit, chat != ChatID(9) {
+                expected.append(EntryPlace(time: posted.time, chat: chat, seq: posted.seq))
+            }
+        }
+        #expect(
+            try pages("ferry", limit: 7, in: group).joined().map(\.place) == expected.sorted(by: >))
+    }
+
+    @Test func `finds nothing from before a join that hides it, or after a removal`() throws {
+        var group = try TestGroup(users: [1], history: .joined)
+        _ = try group.post("ferry", by: 1)
+        _ = try group.change(2, .join([ChatMember(user: UserID(2), role: .member)]))
+        _ = try group.post("ferry", by: 1)
+        #expect(try pages("ferry", by: 2, in: group).joined().map(\.entry.seq.rawValue) == [4])
+        _ = try group.change(3, .leave(UserID(2)))
+        #expect(try pages("ferry", by: 2, in: group) == [[]])
+    }
+
+    @Test func `ends a page after 512 KiB, also without hits`() throws {
+        var group = try TestGroup(users: [1])
+        _ = try group.post("ferry", by: 1)
+        for _ in 0..<12 { _ = try group.post(Bytes(String(repeating: "a ", count: 50_000)), by: 1) }
+        #expect(try pages("ferry", in: group).map(\.count) == [0, 0, 1])
+    }
+
+    @Test func `old entries are read from a view that later commands leave alone`() throws {
+        var group = try TestGroup(users: [1])
+        for _ in 0..<300 { _ = try group.post(by: 1) }
+        let queries = [PageAnchor.newest, .after(SequenceNumber(101)), .after(SequenceNumber(100))]
+            .map {
+                MessageQuery.page(chat: TestGroup.chat, user: UserID(1), anchor: $0, limit: 15)
+                    .encoded()
+            }
+        let (readings, answer) = (
+            queries.map(group.machine.reading), group.machine.answer(queries[2])
+        )
+        _ = try group.post(by: 1)
+        #expect(readings.map { $0?.run() } == [nil, nil, answer])
+    }
+}
