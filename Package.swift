@@ -127,7 +127,8 @@ let modules: [Module] = [
     Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
-            "ClusterNode", "Configuration", "Gateway", "Peering", "LogStorage", "SystemIO",
+            "ClusterNode", "Configuration", "Gateway", "Peering", "HTTPWire", "LogStorage",
+            "SystemIO",
             "CSystem", "Base", "Settings",
         ],
         embeds: webClientFiles,
