@@ -48,6 +48,7 @@ class People(Check):
             tab.page.locator(".details").get_by_role("button", name="Jon").click()
             tab.button(action).click()
             tab.expect_text(outcome)
+        expect(tab.dialog).to_have_count(0)
         tab.field.press_sequentially("@all and @Oye")
         expect(tab.page.get_by_role("option")).to_contain_text("Mara Oyelaran")
         tab.type("\nlook\n")

@@ -4,6 +4,7 @@ import { describeBrowser } from "./page/devices.js";
 import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
 import { applyAppearance } from "./page/preferences.js";
+import { fullAddress } from "./page/routes.js";
 
 const CLIENT_OPTIONS = { cookie: true, app: { name: describeBrowser(), version: "1" } };
 
@@ -22,8 +23,10 @@ async function start() {
   new Messenger(client).show();
 }
 
-applyAppearance();
 start();
-navigator.serviceWorker?.register("worker.js").catch((error) => {
-  console.warn("The page will need a network to open.", error);
-});
+applyAppearance();
+if (navigator.serviceWorker?.controller?.scriptURL !== fullAddress("worker.js")) {
+  navigator.serviceWorker?.register("worker.js").catch((error) => {
+    console.warn("The page will need a network to open.", error);
+  });
+}

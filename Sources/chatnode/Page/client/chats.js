@@ -54,6 +54,10 @@ export class Chats {
     return this.#sorted;
   }
 
+  get count() {
+    return this.#rows.size;
+  }
+
   /** The row of a chat, or `undefined`. */
   get(chat) {
     return this.#rows.get(chat);

@@ -76,6 +76,8 @@ class DatabaseStore {
     const transaction = this.#database.transaction("values", mode);
     const request = work(transaction.objectStore("values"));
     return new Promise((resolve, reject) => {
+      // A read need not wait for the end of its transaction.
+      if (mode === "readonly") request.onsuccess = () => resolve(request.result);
       transaction.oncomplete = () => resolve(request?.result);
       transaction.onabort = () => reject(transaction.error);
     });

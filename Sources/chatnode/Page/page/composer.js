@@ -60,10 +60,10 @@ export class Composer {
 
   /** Makes the next message a reply to `entry`, or with `null` an ordinary one. */
   replyTo(entry) {
+    this.focus();
     this.#repliedEntry = entry;
     const cancel = iconButton("close", "Cancel the reply", { onclick: () => this.replyTo(null) });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
-    this.focus();
   }
 
   close() {
@@ -108,9 +108,9 @@ export class Composer {
     };
     const queued = this.#client.send(this.#chat, text, fields);
     this.#log.reveal();
+    this.replyTo(null);
     this.#input.value = "";
     this.#edited();
-    this.replyTo(null);
     // The browser asks before it leaves the page in the moment until the message is stored.
     const warn = (event) => event.preventDefault();
     addEventListener("beforeunload", warn);

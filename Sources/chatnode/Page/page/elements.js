@@ -55,9 +55,18 @@ export function arrange(parent, nodes) {
 
 /** Returns a function that asks for one call of `draw` before the next frame. */
 export function beforeNextFrame(draw) {
+  return scheduledOnce(requestAnimationFrame, draw);
+}
+
+/** The same for work that must also happen in hidden tabs, which have no frames. */
+export function shortly(draw) {
+  return scheduledOnce((run) => setTimeout(run, 200), draw);
+}
+
+function scheduledOnce(schedule, draw) {
   let request = null;
   return () => {
-    request ??= requestAnimationFrame(() => {
+    request ??= schedule(() => {
       request = null;
       draw();
     });

@@ -20,6 +20,7 @@ const ICON_PATHS = {
   pen: "M4 20h4L19 9l-4-4L4 16zM13 7l4 4",
   pinned: "M9 4h6l-1 6 3 3.5H7l3-3.5zM12 13.5V20",
   reply: "M10 6 4 12l6 6M4 12h9a7 7 0 0 1 7 7",
+  rook: `M4 17c0-6 4-10 9-10l7 2-5 2c0 5-4 8-11 8z${circlePath(13.5, 9.6, 1)}`,
   search: `${circlePath(11, 11, 6.5)}M16 16l4.5 4.5`,
   send: "M4.5 12 20 4.5 15 20l-3.5-6.5zM11.5 13.5 20 4.5",
   sent: "m5 13 4.5 4.5L19.5 7",

@@ -42,7 +42,7 @@ export class MessageLog {
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     this.#stopListening = listen(client, ["chats", "people", "receipts", "status"], this.#redraw);
-    this.#redraw();
+    this.#drawEnd();
   }
 
   get lastVisibleSeq() {

@@ -1,5 +1,6 @@
 import { element, fill } from "./elements.js";
 import { field, form, problem } from "./forms.js";
+import { icon } from "./icons.js";
 import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
 
 /** Shows the form until `logIn` succeeds, and resolves to the client. `error` says why it shows. */
@@ -15,7 +16,7 @@ export function showLogIn(logIn, error) {
       otherTabs.close();
     }
     const fieldOf = { name_taken: "name", wrong_credentials: "password" };
-    const heading = [element("img", { src: "icon.svg", alt: "" }), element("h1", "Rookery")];
+    const heading = [icon("rook"), element("h1", "Rookery")];
     const content = form({ submit, fieldOf }, error && problem(explain(error)), logInControls());
     fill(document.body, element("main.login", element("header", heading), content));
     content.elements.name.focus();

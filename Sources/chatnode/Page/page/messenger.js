@@ -1,7 +1,7 @@
 import { ChatView } from "./chat.js";
 import { openNewChat } from "./creation.js";
 import { closeDialogs } from "./dialogs.js";
-import { element, fill, fillIfChanged, listen, setClasses } from "./elements.js";
+import { element, fill, fillIfChanged, listen, setClasses, shortly } from "./elements.js";
 import { button } from "./forms.js";
 import { installShortcuts } from "./keys.js";
 import { chatTitle } from "./names.js";
@@ -19,6 +19,7 @@ export class Messenger {
   #line;
   #main = element("main");
   #notice = element("div.empty");
+  #drawTitleShortly = shortly(() => this.#drawTitle());
 
   constructor(client) {
     this.#client = client;
@@ -56,7 +57,8 @@ export class Messenger {
   #update() {
     const { chat, seq } = currentRoute();
     const row = this.#client.chats.get(chat);
-    setClasses(document.body, { "in-chat": chat });
+    const { isLoaded, count } = this.#client.chats;
+    setClasses(document.body, { "in-chat": chat, "without-chats": isLoaded && count === 0 });
     if (this.view?.chat !== row?.chat) {
       this.view?.close();
       const surroundings = { line: this.#line, search: this.sidebar.search };
@@ -65,6 +67,11 @@ export class Messenger {
       this.view?.focus();
     }
     if (!row) this.#drawNotice(chat);
+    this.#drawTitleShortly();
+  }
+
+  #drawTitle() {
+    const row = this.#client.chats.get(this.view?.chat);
     const unread = this.#client.chats.unreadTotal;
     const place = row ? `${chatTitle(this.#client, row)} - ` : "";
     document.title = `${unread > 0 ? `(${unread}) ` : ""}${place}Rookery`;
@@ -72,8 +79,7 @@ export class Messenger {
 
   #drawNotice(chat) {
     const { chats } = this.#client;
-    const isEmpty = chats.list().length === 0;
-    setClasses(document.body, { "without-chats": chats.isLoaded && isEmpty });
+    const isEmpty = chats.count === 0;
     const notice = (title, text, action) => [element("h2", title), element("p", text), action];
     fillIfChanged(this.#notice, [chats.isLoaded, isEmpty, chat], () => {
       if (!chats.isLoaded) return [];

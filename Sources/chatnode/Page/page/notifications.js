@@ -1,4 +1,4 @@
-import { element } from "./elements.js";
+import { element, shortly } from "./elements.js";
 import { toggle } from "./forms.js";
 import { chatTitle, describeEntry, fullName } from "./names.js";
 import { preference, setPreference } from "./preferences.js";
@@ -36,11 +36,13 @@ export async function installNotifications(client) {
     worker.showNotification(title, { body, tag: entry.chat, icon: "icon.svg" });
   });
 
-  client.on("chats", async () => {
+  client.on("chats", shortly(followUnread));
+
+  async function followUnread() {
     if (!wantsNotifications()) return;
     navigator.setAppBadge?.(client.chats.unreadTotal);
     for (const notification of await worker.getNotifications()) {
       if (client.chats.get(notification.tag)?.unread === 0) notification.close();
     }
-  });
+  }
 }

@@ -36,10 +36,10 @@ export class Scroller {
 
   get visibleRows() {
     const view = this.node.getBoundingClientRect();
-    return [...this.#rows.children].filter((row) => {
-      const { top, bottom } = row.getBoundingClientRect();
-      return bottom > view.top && top < view.bottom;
-    });
+    const rows = [...this.#rows.children];
+    const last = rows.findLastIndex((row) => row.getBoundingClientRect().top < view.bottom);
+    const above = rows.findLastIndex((row) => row.getBoundingClientRect().bottom <= view.top);
+    return rows.slice(above + 1, last + 1);
   }
 
   /** Runs `change`. The view then follows the end if `mayFollow`, or shows the same rows. */
