@@ -54,6 +54,11 @@ indexedDB.open(`rookery ${new URL(".", location).href.slice(0, -1)}`).onsuccess 
 """
 
 
+def rest(tab):
+    """Leaves a human's pause between two actions, so that each is timed by itself."""
+    tab.page.wait_for_timeout(200)
+
+
 class Speed(Check):
     def report(self, name, times, limit):
         median = statistics.median(times)
@@ -71,7 +76,8 @@ class Speed(Check):
     def reload_times(self, tab):
         """From the start of each reload to the first rows, and to all of them."""
         times = []
-        for _ in range(7):
+        for _ in range(11):
+            rest(tab)
             tab.page.reload()
             times.append(tab.page.evaluate("Promise.all([firstRows, allRows])"))
             tab.wait_until_installed()
@@ -93,6 +99,7 @@ class Speed(Check):
         tab = self.busy_tab()
         times = []
         for _ in range(10):
+            rest(tab)
             times.append(tab.page.evaluate(OPEN_CHAT, [busy_user()[1], "Message 3000"]))
             tab.go("")
             tab.expect_text("Choose a chat")
@@ -106,6 +113,7 @@ class Speed(Check):
         tab.open(chat)
 
         def press(key):
+            rest(tab)
             tab.page.evaluate(TIME_NEXT_KEY)
             tab.press(key)
             return tab.page.evaluate("keyTime")

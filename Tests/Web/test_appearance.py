@@ -111,7 +111,7 @@ class Appearance(Check):
 
     def test_reduced_motion_and_forced_colours(self):
         tab = self.log_in(self.anna, self.chat)
-        tab.write("Hello")
+        self.mara.send(self.chat, "Hello")
         expect(tab.page.locator(".entry").last).to_have_css("animation-name", "arrive")
         tab.page.emulate_media(reduced_motion="reduce", forced_colors="active")
         expect(tab.page.locator(".entry").last).to_have_css("animation-name", "none")

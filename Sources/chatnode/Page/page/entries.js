@@ -59,7 +59,8 @@ export class EntryRows {
     for (const [index, item] of items.entries()) {
       const newCount = item === firstNew ? unread : 0;
       rows[index].draw(item, { previous: items[index - 1], next: items[index + 1], newCount });
-      if (isLive && !rows[index].node.isConnected) rows[index].node.classList.add("arriving");
+      const { node } = rows[index];
+      if (isLive && !item.isOwn && !node.isConnected) node.classList.add("arriving");
     }
     this.#rows = rows;
     this.#lastSeq = this.#context.timeline.entries.at(-1)?.seq ?? 0;

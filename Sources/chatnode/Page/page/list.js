@@ -84,7 +84,9 @@ export class ChatList {
   #draw() {
     const rows = this.#rows;
     const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * ROWS_BEYOND_VIEW;
-    const above = Math.floor(this.node.scrollTop / this.#rowHeight) - ROWS_BEYOND_VIEW;
+    // Reading the position forces a layout, which an empty list does not need.
+    const scrollTop = this.#items.size > 0 ? this.node.scrollTop : 0;
+    const above = Math.floor(scrollTop / this.#rowHeight) - ROWS_BEYOND_VIEW;
     const first = Math.max(0, Math.min(above, rows.length - count));
     const shown = rows.slice(first, first + count);
     const tabStop = shown.find((row) => row.chat === this.#selected) ?? shown[0];
