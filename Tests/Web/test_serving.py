@@ -9,6 +9,7 @@ import urllib.request
 from playwright.sync_api import expect
 
 from harness.check import LAUNCH, Check, shared_browser
+from harness.proxy import PREFIX
 from harness.settings import PAGE, ROOT, SERVES_SOURCES
 from harness.users import PASSWORD
 from harness.waiting import wait_for
@@ -25,6 +26,15 @@ class Serving(Check):
         print(f"{proxy.bytes_served} bytes, {len(proxy.paths)} requests", end=" ", flush=True)
         self.assertLessEqual(proxy.bytes_served, 100_000)
         self.assertLessEqual(len(proxy.paths), 8, proxy.paths)
+
+    def test_a_new_version_replaces_the_stored_page(self):
+        tab = self.new_tab()
+        tab.wait_until("Boolean(navigator.serviceWorker.controller)")
+        self.cluster.proxies[0].pages[f"{PREFIX}/"] = "<title>Next version</title>"
+        tab.page.reload()
+        tab.wait_until("caches.match('.').then(async (page) => /Next/.test(await page.text()))")
+        tab.page.reload()
+        expect(tab.page).to_have_title("Next version")
 
     def test_the_page_works_without_a_proxy(self):
         url = self.cluster.nodes[1].url
