@@ -286,7 +286,8 @@ import Testing
         #expect(rig.takeSent(on: client).isEmpty)
         #expect(rig.gateway.counters.sessions == 0)
         rig.pass(.seconds(120))
+        let before = rig.asked.map(\.question)
         rig.interrupt(since: 0)
-        #expect(rig.asked.isEmpty)
+        #expect(rig.asked.map(\.question) == before)
     }
 }

@@ -158,6 +158,12 @@ import Testing
         let set = try #require(response.headers["Set-Cookie"])
         #expect(set.hasPrefix("rookery_refresh="))
         #expect(set.hasSuffix("; Path=/v1/sessions; Max-Age=2592000; HttpOnly; SameSite=Strict"))
+        // The new cookie works in its turn.
+        try rig.request(
+            .post, "/v1/sessions/refresh", body: "{}",
+            headers: page + [("Cookie", String(set.prefix { $0 != ";" }))], on: client)
+        rig.answer(.membership(.refreshed(serial: 2)))
+        #expect(try rig.response(on: client)?.status == response.status)
         // Pages of other sites cannot use it.
         for headers in [[("Origin", "http://evil.example"), page[1]], [page[1]], [page[0]]] {
             try rig.request(
