@@ -13,7 +13,7 @@ struct PeerLink: Sendable {
         case idle(retryAt: Instant)
         /// A host that is gone does not answer, and the kernel would go on trying for two minutes.
         case dialing(ConnectionID, deadline: Instant)
-        /// The dialer has sent its hello, or the acceptor its challenge.
+        /// The dialer has sent its hello. An acceptor's link changes only after the proof.
         case greeting(ConnectionID, Greeting)
         case open(ConnectionID, peer: Incarnation)
     }
@@ -22,7 +22,7 @@ struct PeerLink: Sendable {
         var deadline: Instant
         var ownNonce: PeerNonce
         var peer: Incarnation
-        var peerNonce = PeerNonce(high: 0, low: 0)
+
     }
 
     /// The way through another node.

@@ -10,6 +10,9 @@ import Settings
 ///       ◀── welcome ────────────────────────────
 ///     open
 extension PeeringInstance {
+    /// Far more than a hello and a proof take.
+    private static let greetingBytesMaximum = 4 << 10
+
     mutating func sendHello(
         _ index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -38,9 +41,17 @@ extension PeeringInstance {
     ) throws(PeerFrameFailure) {
         guard var newcomer = unauthenticated[connection] else { return }
         newcomer.decoder.append(bytes)
-        guard let frame = try newcomer.decoder.next() else {
-            unauthenticated[connection] = newcomer
-            return
+        newcomer.receivedBytes += bytes.count
+        let next = try newcomer.decoder.next()
+        unauthenticated[connection] = newcomer
+        guard newcomer.receivedBytes <= Self.greetingBytesMaximum else {
+            return reject(connection, .unexpected("a long greeting"), at: moment, into: &directives)
+        }
+        guard let frame = next else { return }
+        if let challenge = newcomer.challenge {
+            // A repeat: the deadline settles it.
+            guard frame.kind == .proof else { return dropped.count(.unexpected) }
+            return admit(frame, challenge, connection, at: moment, into: &directives)
         }
         let hello: PeerHello
         do throws(DecodeFailure) {
@@ -65,7 +76,6 @@ extension PeeringInstance {
             unauthenticated[connection] = newcomer
             return
         }
-        unauthenticated.removeValue(forKey: connection)
         challenge(hello, frame.sender, connection, at: moment, into: &directives)
     }
 
@@ -81,7 +91,7 @@ extension PeeringInstance {
         return nil
     }
 
-    /// A new connection takes the place of an old one: the dialer knows best that that one is gone.
+    /// Anybody can send a hello, so the link stays as it is.
     mutating func challenge(
         _ hello: PeerHello, _ incarnation: Incarnation, _ connection: ConnectionID,
         at moment: Moment, into directives: inout [PeeringDirective]
@@ -91,25 +101,21 @@ extension PeeringInstance {
                 $0.peer == hello.dialer && $0.channel == hello.channel
             })
         else { return }
-        if let old = links[index].connection {
-            directives.append(.close(old))
-            if links[index].isOpen {
-                directives.append(.lost(hello.dialer, hello.channel))
-                directives.append(.observe(.lost(hello.dialer, hello.channel)))
-            }
-        }
         let nonce = PeerNonce(high: random.next(), low: random.next())
-        links[index].decoder = PeerFrameDecoder(formats: identity.formats)
-        links[index].format = min(hello.formats.upperBound, identity.formats.upperBound)
-        links[index].state = .greeting(
-            connection,
-            PeerLink.Greeting(
-                deadline: moment.monotonic + settings.greetingTimeout, ownNonce: nonce,
-                peer: incarnation, peerNonce: hello.nonce))
-        let transcript = transcript(
-            index, dialerNonce: hello.nonce, acceptorNonce: nonce, peer: incarnation)
-        let proof = PeerProof(nonce: nonce, code: authenticator.code(.acceptor, over: transcript))
-        send(.challenge, proof.encoded(), to: incarnation, onLink: index, moment, &directives)
+        let challenge = Challenge(
+            link: index, hello: hello, process: incarnation,
+            transcript: transcript(
+                index, dialerNonce: hello.nonce, acceptorNonce: nonce, peer: incarnation),
+            format: min(hello.formats.upperBound, identity.formats.upperBound))
+        unauthenticated[connection] = UnauthenticatedConnection(
+            deadline: moment.monotonic + settings.greetingTimeout,
+            decoder: PeerFrameDecoder(formats: identity.formats), challenge: challenge)
+        let proof = PeerProof(
+            nonce: nonce, code: authenticator.code(.acceptor, over: challenge.transcript))
+        let frame = PeerFrame(
+            format: challenge.format, kind: .challenge, sender: identity.incarnation,
+            receiver: incarnation, wall: moment.wall, payload: proof.encoded())
+        directives.append(.send(connection, frame.encoded()))
     }
 
     /// A frame on a link's own connection.
@@ -134,17 +140,15 @@ extension PeeringInstance {
             } catch {
                 reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
             }
-        case (.greeting(_, let greeting), .challenge) where links[index].dials:
+        case (.greeting(_, let greeting), .challenge):
             answer(frame, greeting, index, connection, at: moment, into: &directives)
-        case (.greeting(_, let greeting), .proof) where !links[index].dials:
-            admit(frame, greeting, index, connection, at: moment, into: &directives)
-        case (.greeting(_, let greeting), .welcome) where links[index].dials:
+        case (.greeting(_, let greeting), .welcome):
             guard frame.sender == greeting.peer, greeting.peer != Incarnation(0) else {
                 dropped.count(.otherIncarnation)
                 return
             }
             open(index, connection, greeting.peer, at: moment.monotonic, into: &directives)
-        case (.greeting, .alreadyRunning) where links[index].dials:
+        case (.greeting, .alreadyRunning):
             refused(by: links[index].peer, frame, connection, at: moment, into: &directives)
         case (_, .hello), (_, .challenge), (_, .proof), (_, .welcome), (_, .sections),
             (_, .alreadyRunning), (_, .detour):
@@ -191,23 +195,38 @@ extension PeeringInstance {
         send(.proof, own.encoded(), to: frame.sender, onLink: index, moment, &directives)
     }
 
+    /// A proved connection takes the place of an old one: the dialer knows best that that is gone.
     private mutating func admit(
-        _ frame: PeerFrame, _ greeting: PeerLink.Greeting, _ index: Int,
-        _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
+        _ frame: PeerFrame, _ challenge: Challenge, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
     ) {
+        let (index, hello) = (challenge.link, challenge.hello)
         guard let proof = proof(in: frame, connection, moment, &directives) else { return }
-        guard frame.sender == greeting.peer else {
+        guard frame.sender == challenge.process else {
             return reject(connection, .staleIncarnation, at: moment, into: &directives)
         }
-        let transcript = transcript(
-            index, dialerNonce: greeting.peerNonce, acceptorNonce: greeting.ownNonce,
-            peer: greeting.peer)
-        guard authenticator.isRight(proof.code, from: .dialer, over: transcript) else {
-            let reason = PeerRejection.wrongSecret(links[index].peer)
-            return reject(connection, reason, at: moment, into: &directives)
+        guard authenticator.isRight(proof.code, from: .dialer, over: challenge.transcript) else {
+            return reject(connection, .wrongSecret(hello.dialer), at: moment, into: &directives)
         }
-        send(.welcome, Bytes(), to: greeting.peer, onLink: index, moment, &directives)
-        open(index, connection, greeting.peer, at: moment.monotonic, into: &directives)
+        // A peer may have named the node's process since the hello.
+        if let running = reportedProcess(of: hello.dialer, at: moment.monotonic),
+            running != frame.sender
+        {
+            return refuse(hello, connection, running: running, at: moment, into: &directives)
+        }
+        if let old = links[index].connection {
+            directives += [
+                .close(old), .lost(hello.dialer, hello.channel),
+                .observe(.lost(hello.dialer, hello.channel)),
+            ]
+        }
+        unauthenticated.removeValue(forKey: connection)
+        links[index].decoder = PeerFrameDecoder(formats: identity.formats)
+        links[index].format = challenge.format
+        links[index].heardAt = moment.monotonic
+        links[index].state = .open(connection, peer: frame.sender)
+        send(.welcome, Bytes(), to: frame.sender, onLink: index, moment, &directives)
+        open(index, connection, frame.sender, at: moment.monotonic, into: &directives)
     }
 
     private mutating func open(

@@ -12,7 +12,7 @@ public struct PeeringInstance: Sendable {
     let settings: PeeringSettings
     let authenticator: PeerAuthenticator
     var links: [PeerLink]
-    /// Accepted connections without a valid hello yet.
+    /// Accepted connections whose dialers have proved nothing yet.
     var unauthenticated: SortedMap<ConnectionID, UnauthenticatedConnection> = SortedMap()
     /// Processes that other peers are connected to, and until when their word counts.
     var reportedProcesses: SortedMap<NodeID, (incarnation: Incarnation, until: Instant)> =
@@ -30,11 +30,22 @@ public struct PeeringInstance: Sendable {
     /// among them.
     public internal(set) var dropped = PeerDropCounts()
 
+    struct Challenge: Sendable {
+        let link: Int
+        let hello: PeerHello
+        let process: Incarnation
+        let transcript: PeerAuthenticator.Transcript
+        let format: ClusterFormat
+    }
+
     struct UnauthenticatedConnection: Sendable {
         var deadline: Instant
         var decoder = PeerFrameDecoder()
         /// Waits until the node's present process shows that it lives, or ends.
         var waiting: (hello: PeerHello, incarnation: Incarnation)?
+        /// What the dialer has to answer with its proof.
+        var challenge: Challenge?
+        var receivedBytes = 0
     }
 
     public init(

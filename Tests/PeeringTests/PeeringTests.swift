@@ -22,6 +22,7 @@ private struct Pair {
     var unanswered: [End] = []
     /// Whether the first two nodes reach each other.
     var isBroken = false
+    var sent: [Bytes] = []
 
     struct End: Hashable {
         var node: NodeID
@@ -90,6 +91,7 @@ private struct Pair {
         switch directive {
         case .dial(let connection, let peer, _): dial(connection, from: node, to: peer)
         case .send(let connection, let bytes):
+            sent.append(bytes)
             guard let other = wires[End(node: node, connection: connection)] else { return }
             run(other.node) { $0.received(other.connection, bytes, at: $1, into: &$2) }
         case .close(let connection):
@@ -138,6 +140,21 @@ private struct Pair {
 
 @Suite("Links between nodes")
 struct PeeringTests {
+    @Test("a greeting that is replayed leaves the link alone")
+    func replayedGreeting() {
+        var pair = Pair()
+        pair.advance(.milliseconds(1))
+        let (hello, proof, other) = (pair.sent[0], pair.sent[2], ConnectionID(99))
+        pair.learnt = []
+        pair.run(NodeID(2)) {
+            $0.accepted(other, at: $1)
+            $0.received(other, hello, at: $1, into: &$2)
+            $0.received(other, proof, at: $1, into: &$2)
+        }
+        pair.advance(.seconds(2))
+        #expect(pair.learnt == ["n2 rejects: \(PeerRejection.wrongSecret(NodeID(1)))"])
+    }
+
     @Test("two nodes with one secret open both channels")
     func opens() {
         var pair = Pair()
