@@ -16,7 +16,7 @@ struct Fields {
         do throws(JSONFailure) {
             value = try JSONValue.parse(bytes)
         } catch {
-            throw .notJSON
+            throw FrameFailure(error, in: bytes)
         }
         guard case .object(let object) = value else { throw .notJSON }
         self.object = object

@@ -71,9 +71,12 @@ struct HTTPHeadReader: Sendable {
             throw .malformed("field name")
         }
         let value = HTTPGrammar.trimmed(line.suffix(from: colon + 1))
-        guard value.withUnsafeBytes({ $0.allSatisfy(HTTPGrammar.isValueByte) }),
-            let valueText = value.text
+        guard value.withUnsafeBytes({ $0.allSatisfy(HTTPGrammar.isValueByte) })
         else { throw .malformed("field value") }
-        headers.append(nameText, valueText)
+        // Source: RFC 9110 headers.append(nameText, valueText)5.5 — older software writes values in
+        // ISO 8859-1.
+        headers.append(
+            nameText, value.text ?? String(decoding: value.array.map { UInt16($0) }, as: UTF16.self)
+        )
     }
 }

@@ -44,6 +44,11 @@ public struct HTTPRequestDecoder: Sendable {
         if case .body = state { true } else { false }
     }
 
+    /// The request whose body is incomplete.
+    public var partialRequest: HTTPRequest? {
+        if case .body(let request, _) = state { request } else { nil }
+    }
+
     /// Appended bytes that have not been decoded.
     public var pendingBytes: Int { input.count }
 
@@ -147,9 +152,10 @@ public struct HTTPRequestDecoder: Sendable {
         }
         let closes = headers.list("Connection", contains: "close")
         let keepsAlive = line.isVersion11 || headers.list("Connection", contains: "keep-alive")
-        let request = HTTPRequest(
+        var request = HTTPRequest(
             method: line.method, target: line.target, headers: headers,
             keepAlive: keepsAlive && !closes)
+        request.isVersion10 = !line.isVersion11
         state = .body(request, reader)
     }
 

@@ -91,6 +91,7 @@ public struct HTTPTarget: Hashable, Sendable {
 
     private static func items(of query: Bytes) throws(HTTPFailure) -> [QueryItem] {
         var items: [QueryItem] = []
+        var names: Set<String> = []
         for raw in query.array.split(separator: UInt8(ascii: "&")) {
             let equals = raw.firstIndex(of: UInt8(ascii: "="))
             let name = try decodedQuery(raw[..<(equals ?? raw.endIndex)])
@@ -98,7 +99,7 @@ public struct HTTPTarget: Hashable, Sendable {
                 try equals.map { index throws(HTTPFailure) in
                     try decodedQuery(raw[(index + 1)...])
                 } ?? ""
-            guard !items.contains(where: { $0.name == name }) else {
+            guard names.insert(name).inserted else {
                 throw .malformed("duplicate query item")
             }
             items.append(QueryItem(name: name, value: value))

@@ -441,7 +441,9 @@ import Testing
         rig.pass(.seconds(20))
         #expect(try rig.response(on: later)?.status == 408)
         #expect(rig.closed == [late, later])
-        rig.pass(.seconds(31))
+        rig.pass(.seconds(44))
+        #expect(!rig.closed.contains(idle))
+        rig.pass(.seconds(1))
         #expect(rig.closed == [idle, late, later])
         #expect(rig.takeSent(on: idle).isEmpty)
     }

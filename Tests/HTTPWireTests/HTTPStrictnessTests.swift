@@ -69,9 +69,6 @@ struct HTTPStrictnessTests {
         Refusal("CR before the line", 400, bytes: "\rGET / HTTP/1.1\r\nHost: a\r\n\r\n"),
         Refusal("NUL in a value", 400, bytes: "GET / HTTP/1.1\r\nHost: a\r\nX: \0\r\n\r\n"),
         Refusal("DEL in a value", text: "GET / HTTP/1.1\nHost: a\nX: \u{7F}\n\n"),
-        Refusal(
-            "a value that is not UTF-8", 400,
-            bytes: Bytes(wire("GET / HTTP/1.1\nHost: a\nX: ").array + [0xFF, 13, 10, 13, 10])),
         Refusal("a folded line", text: "GET / HTTP/1.1\nHost: a\nX: b\n c\n\n"),
         Refusal("a folded first field", text: "GET / HTTP/1.1\n Host: a\n\n"),
         Refusal("a line of a tab", text: "GET / HTTP/1.1\nHost: a\n\t\n\n"),

@@ -24,6 +24,7 @@ extension GatewayInstance {
         if let fits = exchanges.update(connection, { $0.append(bytes) }) {
             guard fits else { return close(connection) }
             pumpRequests(connection)
+            limitUnfinishedRequest(of: connection)
             reschedule(connection)
         } else {
             sockets.update(connection) { $0.decoder.append(bytes) }
