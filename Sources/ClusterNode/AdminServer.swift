@@ -3,11 +3,12 @@ import Credentials
 import HTTPWire
 
 /// The operators' connections: their HTTP requests, the responses that are ready, and the reads
-/// that wait.
+/// that wait. A connection has one request at a time, so its answers keep their order.
 struct AdminServer: Sendable {
     private struct Connection: Sendable {
         var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
-        var isClosing = false
+        /// The request that has no answer yet.
+        var current: (method: HTTPMethod, keepsAlive: Bool)?
     }
 
     /// What arrived on a connection.
@@ -17,9 +18,14 @@ struct AdminServer: Sendable {
         case refused(HTTPFailure)
     }
 
+    /// Of the requests that wait behind the current one.
+    private static let waitingBytesMaximum = 4 << 20
+
     private let token: Bytes
     private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
     private var responses: [(ConnectionID, AdminAnswer)] = []
+    /// Connections that may have another request.
+    private var due: [ConnectionID] = []
     private var treeReads = PendingTreeReads()
     /// Chats that are looked for once more, the earliest first.
     private var chatReads: [(connection: ConnectionID, chat: ChatID, due: Instant)] = []
@@ -28,34 +34,47 @@ struct AdminServer: Sendable {
 
     func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
 
-    func isClosing(_ connection: ConnectionID) -> Bool {
-        connections[connection]?.isClosing ?? false
-    }
+    /// Whether requests or responses wait for the node.
+    var hasWork: Bool { !due.isEmpty || !responses.isEmpty }
 
     mutating func connected(_ connection: ConnectionID) { connections[connection] = Connection() }
     mutating func closed(_ connection: ConnectionID) {
         connections.removeValue(forKey: connection)
     }
 
-    mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> [Arrival] {
-        connections.update(connection) { state in
-            guard !state.isClosing else { return [] }
+    /// Returns false if too many bytes wait.
+    mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> Bool {
+        due.append(connection)
+        return connections.update(connection) { state in
+            guard state.decoder.pendingBytes <= Self.waitingBytesMaximum else { return false }
             state.decoder.append(bytes)
-            var arrivals: [Arrival] = []
+            return true
+        } ?? true
+    }
+
+    mutating func takeArrival() -> (ConnectionID, Arrival)? {
+        guard let connection = due.popLast() else { return nil }
+        return connections.update(connection) { state -> (ConnectionID, Arrival)? in
+            guard state.current == nil else { return nil }
             do throws(HTTPFailure) {
-                while let request = try state.decoder.next() {
-                    arrivals.append(.request(request))
-                    guard request.keepAlive else {
-                        state.isClosing = true
-                        break
-                    }
-                }
+                guard let request = try state.decoder.next() else { return nil }
+                state.current = (request.method, request.keepAlive && !request.isVersion10)
+                return (connection, .request(request))
             } catch {
-                state.isClosing = true
-                arrivals.append(.refused(error))
+                state.current = (.get, false)
+                return (connection, .refused(error))
             }
-            return arrivals
-        } ?? []
+        } ?? nil
+    }
+
+    /// Ends the current request. Returns how to write its answer; nil if the connection is closed.
+    mutating func finish(_ connection: ConnectionID) -> (method: HTTPMethod, keepsAlive: Bool)? {
+        guard let current = connections[connection]?.current else { return nil }
+        if current.keepsAlive {
+            connections[connection]?.current = nil
+            due.append(connection)
+        }
+        return current
     }
 
     var nextDeadline: Instant? {

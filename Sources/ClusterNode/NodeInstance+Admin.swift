@@ -11,11 +11,9 @@ import Settings
 
 /// Requests of operators to this node.
 extension NodeInstance {
-    mutating func handleAdmin(
-        _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment,
-        into directives: inout [NodeDirective]
-    ) {
-        for arrival in admin.received(connection, bytes) {
+    mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
+        sendAdminResponses(into: &directives)
+        if let (connection, arrival) = admin.takeArrival() {
             switch arrival {
             case .request(let request):
                 answer(connection, request, at: moment, into: &directives)
@@ -33,15 +31,19 @@ extension NodeInstance {
         let asked: AdminRequest
         do throws(AdminRequest.Refusal) {
             asked = try AdminRequest(
-                method: request.method.rawValue, target: request.target.text, body: request.body)
+                method: (request.method == .head ? .get : request.method).rawValue,
+                target: request.target.text, body: request.body)
         } catch {
             let (status, answer) = error.answer
-            return respond(connection, status, answer.encoded(), into: &directives)
+            var headers = HTTPHeaders()
+            if case .otherMethod(let method) = error { headers.append("Allow", method.rawValue) }
+            return respond(connection, status, answer.encoded(), headers, into: &directives)
         }
         guard asked.isOpen || admin.admits(request) else {
             let error = AdminError(
                 code: "unauthenticated", message: "this request needs the cluster's admin token")
-            return respond(connection, 401, error.encoded(), into: &directives)
+            return respond(
+                connection, 401, error.encoded(), ["WWW-Authenticate": "Bearer"], into: &directives)
         }
         carryOut(asked, for: connection, at: moment, into: &directives)
     }
@@ -59,7 +61,7 @@ extension NodeInstance {
                 into: &directives)
         case .metrics:
             respond(
-                connection, 200, metrics(at: moment), type: MetricsText.contentType,
+                connection, 200, metrics(at: moment), ["Content-Type": MetricsText.contentType],
                 into: &directives)
         case .status:
             let report = StatusReport(
@@ -201,7 +203,7 @@ extension NodeInstance {
     }
 
     /// Sends the responses that became ready while directives were carried out.
-    mutating func sendAdminResponses(into directives: inout [NodeDirective]) {
+    private mutating func sendAdminResponses(into directives: inout [NodeDirective]) {
         for (connection, answer) in admin.takeResponses() {
             respond(connection, answer.status, answer.body, into: &directives)
         }
@@ -275,18 +277,20 @@ extension NodeInstance {
 
     // MARK: Responding
 
-    private func respond(
+    private mutating func respond(
         _ connection: ConnectionID, _ status: Int, _ body: Bytes,
-        type: String = "application/json", into directives: inout [NodeDirective]
+        _ headers: HTTPHeaders = [:], into directives: inout [NodeDirective]
     ) {
-        let headers: HTTPHeaders = [
-            "Content-Type": type, "Cache-Control": "no-store",
-            "X-Content-Type-Options": "nosniff",
-        ]
-        directives.append(
-            .sendToClient(
-                connection, HTTPResponse(status: status, headers: headers, body: body).encoded()))
-        if admin.isClosing(connection) { directives.append(.closeClient(connection)) }
+        guard let (method, keepsAlive) = admin.finish(connection) else { return }
+        var response = HTTPResponse(status: status, headers: headers, body: body)
+        if headers["Content-Type"] == nil {
+            response.headers.append("Content-Type", "application/json")
+        }
+        response.headers.append("Cache-Control", "no-store")
+        response.headers.append("X-Content-Type-Options", "nosniff")
+        if !keepsAlive { response.headers.append("Connection", "close") }
+        directives.append(.sendToClient(connection, response.encoded(answering: method)))
+        if !keepsAlive { directives.append(.closeClient(connection)) }
     }
 
     private mutating func read(

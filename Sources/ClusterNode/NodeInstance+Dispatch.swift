@@ -36,11 +36,12 @@ extension NodeInstance {
                 carryOutCoordination(at: moment, into: &directives)
             } else if controller?.hasDirectives == true {
                 carryOutController(at: moment)
+            } else if admin.hasWork {
+                serveAdmins(at: moment, into: &directives)
             } else {
                 break
             }
         }
-        sendAdminResponses(into: &directives)
         for observation in observations { directives.append(.observe(observation)) }
         observations.removeAll(keepingCapacity: true)
         if let failure { directives.append(.halt(failure)) }

@@ -27,7 +27,7 @@ extension NodeInstance {
         case .clientClosed(let connection) where isCoordination(connection):
             coordinationClosed(connection)
         case .clientReceived(let connection, let bytes) where admin.has(connection):
-            handleAdmin(connection, bytes, at: moment, into: &directives)
+            if !admin.received(connection, bytes) { directives.append(.closeClient(connection)) }
         case .clientReceived(let connection, let bytes):
             gateway.call { $0.clientReceived(connection, bytes, at: moment, into: &$1) }
         case .clientBacklog(let connection, let bytes) where !admin.has(connection):

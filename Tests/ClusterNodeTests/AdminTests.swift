@@ -148,6 +148,29 @@ struct AdminTests {
         #expect(try cluster.ask(.issueToken(unknown), at: 1).status == 404)
     }
 
+    @Test("answers pipelined requests in order, with the fields that HTTP asks for")
+    func pipelined() throws {
+        var cluster = try Cluster()
+        _ = try cluster.register("anna")
+        let socket = cluster.connect(1, .admin)
+        let requests: [(method: HTTPMethod, path: String, field: String)] = [
+            (.get, "/admin/v1/users/9", "Authorization: Bearer operators-token"),
+            (.head, "/healthz", "A: b"), (.post, "/healthz", "A: b"),
+            (.get, "/metrics", "Connection: close"),
+        ]
+        for (method, path, field) in requests {
+            cluster.send(
+                Bytes("\(method.rawValue) \(path) HTTP/1.1\r\nHost: a\r\n\(field)\r\n\r\n"),
+                on: socket)
+        }
+        cluster.pass(.seconds(1))
+        let answers = try #require(cluster.sent[socket.connection]?.text).split(
+            separator: "HTTP/1.1 ")
+        try #require(answers.map { $0.prefix(3) } == ["404", "200", "405", "401"])
+        #expect(answers[1].hasSuffix("\r\n\r\n") && answers[2].contains("Allow: GET"))
+        #expect(answers[3].contains("WWW-Authenticate") && answers[3].contains("Connection: close"))
+    }
+
     @Test("refuses malformed requests")
     func malformedRequests() throws {
         var cluster = try Cluster(1, shards: 1)
