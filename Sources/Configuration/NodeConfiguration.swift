@@ -25,9 +25,14 @@ public struct NodeConfiguration: Hashable, Sendable {
 
     /// What apps and browsers use instead of the host and the port, such as the address of a proxy.
     public var publicURL: String?
+    /// The address that all ports but the admin port are bound to, if it is not `host`.
+    public var bindHost: String?
 
     /// The URL for apps and browsers.
     public var clientURL: String { publicURL ?? "http://\(host):\(clientPort)" }
+
+    /// Where apps are sent; empty for a node whose host stands for all its addresses.
+    var announcedURL: String { publicURL == nil && host == "0.0.0.0" ? "" : clientURL }
 
     /// The address for other nodes.
     public var peerAddress: String { "\(host):\(peerPort)" }

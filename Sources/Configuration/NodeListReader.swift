@@ -62,7 +62,7 @@ struct NodeListReader {
             adminHost: host("adminHost", &reader) ?? "127.0.0.1",
             dataDirectory: reader.textIfAny("dataDirectory").map { Path.join(folder, $0) }
                 ?? Path.join(state, "n\(id)"),
-            roles: roles(&reader), publicURL: url(&reader))
+            roles: roles(&reader), publicURL: url(&reader), bindHost: host("bindHost", &reader))
     }
 
     /// An IPv4 address. Names are not supported, so that a node can start without a resolver.

@@ -74,6 +74,9 @@ public enum ReferenceText {
               // The IPv4 address of the machine. Replicas of a group go to different hosts if there
               // are several. Default: "127.0.0.1".
               host: "127.0.0.1",
+              // The address that the next three ports are bound to, such as "0.0.0.0" in a
+              // container. Default: host.
+              bindHost: "127.0.0.1",
               // A rack, room or data centre. Replicas of a group go to different zones first.
               // Default: the empty string.
               zone: "a",

@@ -103,12 +103,13 @@ enum ChatNodeCommand {
         for other in configuration.nodes {
             peers[other.id] = SocketAddress(host: other.host, port: other.peerPort)
         }
-        guard let clients = SocketAddress(host: node.host, port: node.clientPort),
+        let host = node.bindHost ?? node.host
+        guard let clients = SocketAddress(host: host, port: node.clientPort),
             let admins = SocketAddress(host: node.adminHost, port: node.adminPort),
-            let own = peers[node.id]
+            let own = SocketAddress(host: host, port: node.peerPort)
         else { return nil }
         let coordination = node.coordinationPort.flatMap {
-            SocketAddress(host: node.host, port: $0)
+            SocketAddress(host: host, port: $0)
         }
         return ShellSettings(
             configurationFile: arguments.config,

@@ -65,6 +65,17 @@ private func problems(_ text: String) -> [String] {
 }
 
 @Suite struct ClusterConfigurationTests {
+    @Test("apps are never sent to the address that stands for all")
+    func allAddresses() throws {
+        for (hosts, url) in [
+            (#"host: "0.0.0.0""#, ""),
+            (#"host: "10.0.0.1", bindHost: "0.0.0.0""#, "http://10.0.0.1:8081"),
+        ] {
+            let configuration = try read(opening.replacing("id: 1", with: "id: 1, " + hosts) + "}")
+            #expect(configuration.descriptions.map(\.clientURL) == [url])
+        }
+    }
+
     @Test("a missing key has its default")
     func defaults() throws {
         let configuration = try read(opening + "}")
