@@ -42,14 +42,15 @@ struct AdminServer: Sendable {
         connections.removeValue(forKey: connection)
     }
 
-    /// Returns false if too many bytes wait.
+    /// Returns false, and forgets the connection, if too many bytes wait.
     mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> Bool {
+        guard connections[connection]?.decoder.pendingBytes ?? 0 <= Self.waitingBytesMaximum else {
+            closed(connection)
+            return false
+        }
+        connections[connection]?.decoder.append(bytes)
         due.append(connection)
-        return connections.update(connection) { state in
-            guard state.decoder.pendingBytes <= Self.waitingBytesMaximum else { return false }
-            state.decoder.append(bytes)
-            return true
-        } ?? true
+        return true
     }
 
     mutating func takeArrival() -> (ConnectionID, Arrival)? {
@@ -73,6 +74,8 @@ struct AdminServer: Sendable {
         if current.keepsAlive {
             connections[connection]?.current = nil
             due.append(connection)
+        } else {
+            closed(connection)
         }
         return current
     }
