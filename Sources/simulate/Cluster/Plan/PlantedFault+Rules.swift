@@ -190,7 +190,7 @@ import Settings
             case .rollbackIgnored: "restored_disks"
             case .secondProcessRemembered: "copied_folders"
             case .hookMovesBeforeAnswer, .mutedChatNotified: "live"
-            case .resumedWithoutPushes: "torn_network"
+            case .resumedWithoutPushes: "slow_streams"
             case .requestNumbersStartOver: "earlier_lives"
             case .removalAnsweredBeforeShard, .outboxRecordDroppedOnLeaderChange,
                 .failedSyncIgnored:
