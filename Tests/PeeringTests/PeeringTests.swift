@@ -434,10 +434,19 @@ struct PeeringTests {
         var pair = Pair()
         pair.advance(.milliseconds(1))
         pair.run(NodeID(2)) { $0.confirm(NodeID(1), at: $1, into: &$2) }
-        _ = try greetAgain(&pair, over: ConnectionID(9_001))
+        let connection = ConnectionID(9_001)
+        var (second, dialled) = try greetAgain(&pair, over: connection)
+        pair.sent = []
         pair.advance(.milliseconds(1_400))
-        #expect(!pair.learnt.contains("n2 lost n1 consensus"))
+        #expect(pair.sent.isEmpty)
         pair.advance(.milliseconds(200))
+        // It has its challenge now, and takes the place with its proof.
+        #expect(!pair.learnt.contains("n2 lost n1 consensus"))
+        var directives: [PeeringDirective] = []
+        second.received(dialled, try #require(pair.sent.last), at: pair.now, into: &directives)
+        for case .send(_, let proof) in directives {
+            pair.run(NodeID(2)) { $0.received(connection, proof, at: $1, into: &$2) }
+        }
         #expect(pair.learnt.contains("n2 lost n1 consensus"))
         #expect(pair.nodes[NodeID(2)]?.dropped[.secondProcess] == 0)
     }
