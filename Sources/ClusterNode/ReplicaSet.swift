@@ -34,6 +34,8 @@ package struct ReplicaSet: Sendable {
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
     /// Whether a request has come since the replicas last ended a turn.
     var isAsked = false
+    /// Whether a request was refused as too many since then.
+    var isOverloaded = false
     /// Limits the snapshots that all replicas send together.
     private var snapshotLimiter: SnapshotRateLimiter
     private var directives = DirectiveQueue<ReplicaDirective>()
