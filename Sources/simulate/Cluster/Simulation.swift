@@ -109,7 +109,7 @@ public struct Simulation: Sendable {
             coordination.finishOperations(&cluster)
             enter(.healing)
         case .healing:
-            guard isQuiet, workload.hasCaughtUp else {
+            guard isQuiet, workload.hasCaughtUp, !cluster.network.hasStall(at: cluster.now) else {
                 return checkTimeLimit(passed, "to complete all operations")
             }
             // Before anybody writes again: a later message would make up for a missing push.

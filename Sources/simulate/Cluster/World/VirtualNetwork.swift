@@ -170,6 +170,11 @@ public struct VirtualNetwork: Sendable {
         connections[number].acceptor.stalledUntil = time
     }
 
+    /// A stall runs its course, also after the other faults have ended.
+    func hasStall(at now: WorldTime) -> Bool {
+        connections.contains { $0.state == .open && $0.dialler.stalledUntil > now }
+    }
+
     /// The open connections, oldest first.
     public func openConnections() -> [Int] {
         connections.indices.filter { connections[$0].state == .open }
