@@ -22,7 +22,6 @@ struct PeerLink: Sendable {
         var deadline: Instant
         var ownNonce: PeerNonce
         var peer: Incarnation
-
     }
 
     /// The way through another node.
