@@ -113,6 +113,7 @@ extension EntryPage: JSONBody {
 
 extension ConversationPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
+        json.expect(chats.count * 512)
         json.key("chats")
         json.beginArray()
         for chat in chats { chat.write(into: &json) }

@@ -77,8 +77,7 @@ package struct ChatRequests: Sendable {
     }
 
     package var nextDeadline: Instant? {
-        guard let marks = marks.nextDeadline else { return deadlines.first?.at }
-        return deadlines.first.map { min($0.at, marks) } ?? marks
+        Instant.earliest(marks.nextDeadline, deadlines.first?.at)
     }
 
     package mutating func timeDidAdvance(to now: Instant) {
@@ -232,6 +231,7 @@ extension ChatRequests.PendingList {
     ) {
         // The answers of a group may be of different log indexes. The lowest holds for all.
         positions[group] = min(positions[group] ?? index, index)
+        heads.reserveCapacity(2 * wanted.limit)
         heads += some
     }
 

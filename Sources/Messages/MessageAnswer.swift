@@ -113,6 +113,7 @@ extension MessageAnswer: ByteCodable {
             writer.write(UInt8(6))
             writer.write(list: positions)
         case .list(let index, let heads, let isDone, let totals):
+            writer.expect(heads.count * 256)
             writer.write(UInt8(7))
             writer.write(index)
             writer.writeList(heads) { writer, head in

@@ -13,10 +13,9 @@ extension MessageMachine {
     ) -> MessageAnswer {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
         var places: [ListPlace] = []
-        let totals = totals(of: chats) { state, member in
-            guard max(state.changedAt, state.members[member].changedAt) > since else { return }
-            let place = ListPlace(
-                time: state.entries.latestTime ?? WallTime(milliseconds: 0), chat: state.chat)
+        places.reserveCapacity(userChats[chats.user].count)
+        let totals = totals(of: chats) { place, changedAt in
+            guard changedAt > since else { return }
             if before.map({ place < $0 }) ?? true { places.append(place) }
         }
         places.sort(by: >)
@@ -26,18 +25,24 @@ extension MessageMachine {
     }
 
     /// Adds up what a user has not read here, and shows `visit` each chat on the way.
-    func totals(of chats: CountedChats, visit: (borrowing ChatState, _ member: Int) -> Void)
+    func totals(of chats: CountedChats, visit: (ListPlace, _ changedAt: LogIndex) -> Void)
         -> UnreadTotals
     {
         var totals = UnreadTotals()
         var except = chats.except[...]
         for chat in userChats[chats.user] {
-            let unread: UInt32? = withChat(chat, of: chats.user) { state, member in
-                visit(state, member)
-                return state.unread(of: member).messages
+            // A call of `visit` in here would copy the chat.
+            let found: (UInt32, WallTime?, LogIndex)? = withChat(chat, of: chats.user) {
+                state, member in
+                (
+                    state.unread(of: member).messages, state.entries.latestTime,
+                    max(state.changedAt, state.members[member].changedAt)
+                )
             }
+            guard let (unread, time, changedAt) = found else { continue }
+            visit(ListPlace(time: time ?? WallTime(milliseconds: 0), chat: chat), changedAt)
             while let first = except.first, first < chat { except.removeFirst() }
-            guard let unread, unread > 0, except.first != chat else { continue }
+            guard unread > 0, except.first != chat else { continue }
             totals = totals + UnreadTotals(messages: UInt64(unread), chats: 1)
         }
         return totals

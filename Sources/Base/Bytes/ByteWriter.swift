@@ -140,6 +140,11 @@ public struct ByteWriter: Sendable {
 
     // MARK: Capacity
 
+    /// Makes room for about `count` more bytes at once, instead of in many steps.
+    public mutating func expect(_ count: Int) {
+        if storage.count - length < count { grow(by: count) }
+    }
+
     @inlinable
     mutating func append(_ byte: UInt8) { store(byte) }
 

@@ -14,6 +14,9 @@ public struct JSONWriter: Sendable {
         return writer.take()
     }
 
+    /// Makes room for about `count` more bytes.
+    public mutating func expect(_ count: Int) { writer.expect(count) }
+
     public mutating func beginObject() { open(UInt8(ascii: "{")) }
     public mutating func endObject() { close(UInt8(ascii: "}")) }
     public mutating func beginArray() { open(UInt8(ascii: "[")) }
@@ -21,13 +24,18 @@ public struct JSONWriter: Sendable {
 
     /// - Precondition: `key` is ASCII without quotes, backslashes and control characters.
     public mutating func key(_ key: StaticString) {
-        separate()
+        // Keys are most of a document, so they reserve their space once.
+        let (comma, count) = (needsComma ? 1 : 0, key.utf8CodeUnitCount)
         needsComma = false
-        writer.append(UInt8(ascii: "\""))
-        writer.append(
-            contentsOf: UnsafeBufferPointer(start: key.utf8Start, count: key.utf8CodeUnitCount))
-        // Write the quote and the colon with one store.
-        writer.write(UInt16(UInt8(ascii: "\"")) | UInt16(UInt8(ascii: ":")) << 8)
+        let start = writer.reserve(comma + count + 3)
+        writer.storage.withUnsafeMutableBytes { bytes in
+            let name = start + comma + 1
+            bytes[start] = UInt8(ascii: ",")
+            bytes[name - 1] = UInt8(ascii: "\"")
+            bytes.baseAddress?.advanced(by: name).copyMemory(from: key.utf8Start, byteCount: count)
+            bytes[name + count] = UInt8(ascii: "\"")
+            bytes[name + count + 1] = UInt8(ascii: ":")
+        }
     }
 
     public mutating func null() { word("null") }

@@ -52,3 +52,14 @@ public struct Moment: Hashable, Sendable {
         self.wall = wall
     }
 }
+
+extension Instant {
+    /// The first of some deadlines; nil if there is none.
+    @inlinable
+    public static func earliest(_ first: Instant?, _ second: Instant?, _ third: Instant? = nil)
+        -> Instant?
+    {
+        guard let any = first ?? second ?? third else { return nil }
+        return Swift.min(any, Swift.min(second ?? any, third ?? any))
+    }
+}

@@ -87,6 +87,7 @@ extension Target {
 
     private var name: String {
         switch figure {
+        case "ops_s" where caseNames[0].hasPrefix("lists"): "lists/s"
         case "ops_s": caseNames[0].hasPrefix("members") ? "changes/s" : "messages/s"
         case "account_bytes": "bytes for each account and node"
         case "restart_us": "restart"
@@ -108,6 +109,7 @@ extension Target {
 
     fileprivate func value(_ value: Double) -> String {
         guard 0..<1e15 ~= value else { return "-" }
+        if figure.hasSuffix("_percent") { return Figure.hundredths(value) }
         if figure.hasSuffix("_us") { return Figure.microseconds(UInt64(value + 0.5)) }
         return figure == "ops_s" || figure.hasSuffix("_bytes")
             ? Figure.grouped(Int(value + 0.5)) : "\(Figure.hundredths(value)) s"
@@ -116,7 +118,9 @@ extension Target {
 
 extension TargetReport.Line {
     fileprivate var markdown: String {
-        let isHTTP = ["_http", "members", "accounts"].contains { caseName.contains($0) }
+        let isHTTP = ["_http", "members", "accounts", "lists", "search"].contains {
+            caseName.contains($0)
+        }
         let cells = [
             target.text, "\(caseName), \(isHTTP ? "HTTP" : "WebSocket")",
             ours.map(target.value) ?? "-", wanted,
