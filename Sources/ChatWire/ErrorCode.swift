@@ -56,10 +56,10 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     /// The HTTP status.
     public var status: Int {
         switch self {
-        case .malformed, .unknownOperation, .invalidField: 400
+        case .malformed, .invalidField: 400
         case .unauthenticated, .tokenExpired, .wrongCredentials: 401
         case .notAllowed: 403
-        case .notFound: 404
+        case .notFound, .unknownOperation: 404
         case .nameTaken, .clientIDConflict, .alreadyMember, .notMember, .alreadyFriends,
             .limitReached, .outOfOrder, .versionConflict, .clientIDEarly, .clientIDExpired:
             409

@@ -9,6 +9,20 @@ struct AdminServer: Sendable {
         var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
         /// The request that has no answer yet.
         var current: (method: HTTPMethod, keepsAlive: Bool)?
+        /// No more bytes are expected.
+        var isEnded = false
+
+        mutating func next() -> Arrival? {
+            guard current == nil else { return nil }
+            do throws(HTTPFailure) {
+                guard let request = try decoder.next() else { return isEnded ? .end : nil }
+                current = (request.method, request.keepAlive && !request.isVersion10)
+                return .request(request)
+            } catch {
+                current = (.get, false)
+                return .refused(error)
+            }
+        }
     }
 
     /// What arrived on a connection.
@@ -16,12 +30,20 @@ struct AdminServer: Sendable {
         case request(HTTPRequest)
         /// Respond with this failure and close the connection.
         case refused(HTTPFailure)
+        /// Close the connection: no request follows.
+        case end
     }
 
     /// Of the requests that wait behind the current one.
     private static let waitingBytesMaximum = 4 << 20
 
+    /// Until the first whole request, and from each one to the next.
+    private static let firstTimeout: Duration = .seconds(10)
+    private static let idleTimeout: Duration = .seconds(75)
+
+    var date = HTTPDate()
     private let token: Bytes
+    private var timeouts = DeadlineQueue<ConnectionID>()
     private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
     private var responses: [(ConnectionID, AdminAnswer)] = []
     /// Connections that may have another request.
@@ -37,9 +59,24 @@ struct AdminServer: Sendable {
     /// Whether requests or responses wait for the node.
     var hasWork: Bool { !due.isEmpty || !responses.isEmpty }
 
-    mutating func connected(_ connection: ConnectionID) { connections[connection] = Connection() }
+    mutating func connected(_ connection: ConnectionID, at now: Instant) {
+        connections[connection] = Connection()
+        timeouts.set(connection, atNanoseconds: (now + Self.firstTimeout).nanoseconds)
+    }
+
+    /// The connection is closed when its whole requests are answered.
+    mutating func halfClosed(_ connection: ConnectionID) {
+        connections[connection]?.isEnded = true
+        due.append(connection)
+    }
+
     mutating func closed(_ connection: ConnectionID) {
         connections.removeValue(forKey: connection)
+        timeouts.cancel(connection)
+    }
+
+    mutating func timeDidAdvance(to now: Instant) {
+        while let silent = timeouts.popDue(atNanoseconds: now.nanoseconds) { halfClosed(silent) }
     }
 
     /// Returns false, and forgets the connection, if too many bytes wait.
@@ -53,19 +90,13 @@ struct AdminServer: Sendable {
         return true
     }
 
-    mutating func takeArrival() -> (ConnectionID, Arrival)? {
-        guard let connection = due.popLast() else { return nil }
-        return connections.update(connection) { state -> (ConnectionID, Arrival)? in
-            guard state.current == nil else { return nil }
-            do throws(HTTPFailure) {
-                guard let request = try state.decoder.next() else { return nil }
-                state.current = (request.method, request.keepAlive && !request.isVersion10)
-                return (connection, .request(request))
-            } catch {
-                state.current = (.get, false)
-                return (connection, .refused(error))
-            }
-        } ?? nil
+    mutating func takeArrival(at now: Instant) -> (ConnectionID, Arrival)? {
+        guard let connection = due.popLast(),
+            let arrival = connections.update(connection, { $0.next() }) ?? nil
+        else { return nil }
+        timeouts.set(connection, atNanoseconds: (now + Self.idleTimeout).nanoseconds)
+        if case .end = arrival { closed(connection) }
+        return (connection, arrival)
     }
 
     /// Ends the current request. Returns how to write its answer; nil if the connection is closed.
@@ -81,8 +112,9 @@ struct AdminServer: Sendable {
     }
 
     var nextDeadline: Instant? {
-        guard let due = chatReads.first?.due else { return treeReads.nextDeadline }
-        return min(due, treeReads.nextDeadline ?? due)
+        Instant.earliest(
+            chatReads.first?.due, treeReads.nextDeadline,
+            timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))
     }
 
     // MARK: Reads of chats

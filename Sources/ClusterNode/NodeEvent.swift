@@ -13,6 +13,8 @@ public enum NodeEvent: Sendable {
     case clientReceived(ConnectionID, Bytes)
     /// How many bytes the client's socket still has to send, whenever that changes much.
     case clientBacklog(ConnectionID, bytes: Int)
+    /// The client has ended its direction. The node closes the connection after its answers.
+    case clientHalfClosed(ConnectionID)
     case clientClosed(ConnectionID)
     /// Another node connected to this one.
     case peerAccepted(ConnectionID)

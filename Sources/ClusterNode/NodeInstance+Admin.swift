@@ -12,11 +12,13 @@ import Settings
 /// Requests of operators to this node.
 extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
+        admin.date.advance(to: moment.wall)
         sendAdminResponses(into: &directives)
-        if let (connection, arrival) = admin.takeArrival() {
+        if let (connection, arrival) = admin.takeArrival(at: moment.monotonic) {
             switch arrival {
             case .request(let request):
                 answer(connection, request, at: moment, into: &directives)
+            case .end: directives.append(.closeClient(connection))
             case .refused(let failure):
                 let error = AdminError(code: "malformed", message: "\(failure)")
                 respond(connection, failure.status, error.encoded(), into: &directives)
@@ -286,6 +288,7 @@ extension NodeInstance {
         if headers["Content-Type"] == nil {
             response.headers.append("Content-Type", "application/json")
         }
+        response.headers.append("Date", admin.date.text)
         response.headers.append("Cache-Control", "no-store")
         response.headers.append("X-Content-Type-Options", "nosniff")
         if !keepsAlive { response.headers.append("Connection", "close") }

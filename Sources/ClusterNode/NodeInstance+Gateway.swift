@@ -14,8 +14,9 @@ extension NodeInstance {
     ) {
         switch event {
         case .clientConnected(let connection, .admin):
-            admin.connected(connection)
+            admin.connected(connection, at: moment.monotonic)
         case .clientConnected(let connection, .chat(let client)):
+            tellGatewayReadiness()
             gateway.call { $0.clientConnected(connection, from: client, at: moment, into: &$1) }
         case .coordinationClientConnected(let connection, let address):
             guard coordination != nil else { return directives.append(.closeClient(connection)) }
@@ -39,11 +40,23 @@ extension NodeInstance {
             admin.closed(connection)
         case .clientClosed(let connection):
             gateway.call { $0.clientClosed(connection, at: moment, into: &$1) }
+        case .clientHalfClosed(let connection) where isCoordination(connection):
+            coordinationClosed(connection)
+            directives.append(.closeClient(connection))
+        case .clientHalfClosed(let connection) where admin.has(connection):
+            admin.halfClosed(connection)
+        case .clientHalfClosed(let connection):
+            gateway.call { $0.clientHalfClosed(connection, at: moment, into: &$1) }
         case .clientBacklog, .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived,
             .peerBacklog, .peerClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
             .storageFailed, .workCompleted, .shutdownRequested:
             break
         }
+    }
+
+    mutating func tellGatewayReadiness() {
+        let isReady = isReadyForClients
+        gateway.call { gateway, _ in gateway.isNodeReady = isReady }
     }
 
     mutating func carryOutGateway(at moment: Moment, into directives: inout [NodeDirective]) {

@@ -97,7 +97,8 @@ package struct PeerLinks: Sendable {
         case .peerClosed(let connection):
             instance.closed(connection, at: moment, into: &directives.waiting)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
-            .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured, .storageFailed,
+            .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
+            .storageFailed,
             .workCompleted, .shutdownRequested:
             break
         }

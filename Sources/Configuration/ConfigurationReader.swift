@@ -45,7 +45,9 @@ struct ConfigurationReader {
             "shards", 1...Int64(Limits.partitionsCount), unit: "groups")
         let replicas = root.integerIfAny(
             "replicas", 1...Int64(Limits.votersMaximum), unit: "replicas")
-        let nodes = nodes(state: state)
+        let tls = TLSConfiguration(from: &root, folder: folder)
+        var nodes = nodes(state: state)
+        for index in nodes.indices { nodes[index].hasTLS = tls != nil }
         var settings = ClusterSettings()
         for section in SettingTable.sections { readSection(section, into: &settings) }
         settings.node.hooks = HookListReader.read(from: &root)
@@ -54,7 +56,7 @@ struct ConfigurationReader {
             cluster: cluster, stateDirectory: state,
             secretDirectory: secrets ?? Path.join(state, "secrets"),
             nodes: nodes.sorted { $0.id < $1.id }, shardsCount: Int(shards ?? 4),
-            replicas: Int(replicas ?? 3), settings: settings)
+            replicas: Int(replicas ?? 3), settings: settings, tls: tls)
         guard root.problems.isEmpty else {
             throw ConfigurationFailure(
                 problems: root.problems.sorted { $0.line < $1.line }.map {

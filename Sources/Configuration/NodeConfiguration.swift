@@ -1,10 +1,15 @@
 public import Base
 import Placement
 
+/// The ports of a node. In a file, each has its name followed by `Port`.
+public enum NodePort: String, CaseIterable, Sendable {
+    case client, admin, coordination, peer
+}
+
 /// One node in a configuration file.
 public struct NodeConfiguration: Hashable, Sendable {
     public var id: NodeID
-    /// The IPv4 address of the machine. Nodes with the same host fail together.
+    /// The name or the address of the machine. Nodes with the same host fail together.
     public var host: String
     /// A rack, room or data centre whose nodes fail together.
     public var zone: String
@@ -27,18 +32,36 @@ public struct NodeConfiguration: Hashable, Sendable {
     public var publicURL: String?
     /// The address that all ports but the admin port are bound to, if it is not `host`.
     public var bindHost: String?
+    var hasTLS = false
 
     /// The URL for apps and browsers.
-    public var clientURL: String { publicURL ?? "http://\(host):\(clientPort)" }
+    public var clientURL: String {
+        publicURL ?? (hasTLS ? "https://" : "http://") + HostName.join(host, clientPort)
+    }
 
     /// Where apps are sent; empty for a node whose host stands for all its addresses.
-    var announcedURL: String { publicURL == nil && host == "0.0.0.0" ? "" : clientURL }
+    var announcedURL: String {
+        publicURL == nil && ["0.0.0.0", "::"].contains(host) ? "" : clientURL
+    }
 
     /// The address for other nodes.
-    public var peerAddress: String { "\(host):\(peerPort)" }
+    public var peerAddress: String { HostName.join(host, peerPort) }
+
+    /// The address for operators.
+    public var adminAddress: String { HostName.join(adminHost, adminPort) }
 
     /// The address for ZooKeeper clients.
-    public var coordinationAddress: String? { coordinationPort.map { "\(host):\($0)" } }
+    public var coordinationAddress: String? { coordinationPort.map { HostName.join(host, $0) } }
+
+    /// Where the node listens; nil for a port that is closed.
+    public func binding(of port: NodePort) -> (host: String, port: UInt16)? {
+        switch port {
+        case .client: (bindHost ?? host, clientPort)
+        case .admin: (adminHost, adminPort)
+        case .coordination: coordinationPort.map { (bindHost ?? host, $0) }
+        case .peer: (bindHost ?? host, peerPort)
+        }
+    }
 
     public func has(_ role: NodeRole) -> Bool { roles.contains(role) }
 }

@@ -65,15 +65,12 @@ struct NodeListReader {
             roles: roles(&reader), publicURL: url(&reader), bindHost: host("bindHost", &reader))
     }
 
-    /// An IPv4 address. Names are not supported, so that a node can start without a resolver.
     private func host(_ key: String, _ reader: inout ObjectReader) -> String? {
         guard let text = reader.textIfAny(key) else { return nil }
-        let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-        if parts.count == 4, parts.allSatisfy({ UInt8($0).map(String.init) == String($0) }) {
-            return text
-        }
+        if HostName.isValid(text) { return text }
         let line = reader.member(key)?.line ?? reader.line
-        reader.report(line, "\"\(key)\" in \"nodes\" must be an IPv4 address, not \"\(text)\"")
+        reader.report(
+            line, "\"\(key)\" in \"nodes\" must be a name or an IP address, not \"\(text)\"")
         return nil
     }
 
@@ -142,6 +139,6 @@ struct NodeListReader {
 
     private static func addresses(of node: NodeConfiguration) -> [String] {
         ([node.peerPort, node.clientPort] + (node.coordinationPort.map { [$0] } ?? []))
-            .map { "\(node.host):\($0)" } + ["\(node.adminHost):\(node.adminPort)"]
+            .map { HostName.join(node.host, $0) } + [node.adminAddress]
     }
 }

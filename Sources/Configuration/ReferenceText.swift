@@ -71,8 +71,8 @@ public enum ReferenceText {
             {
               // The node's number: 1 to 65535. Never reuse it for another node.
               id: 1,
-              // The IPv4 address of the machine. Replicas of a group go to different hosts if there
-              // are several. Default: "127.0.0.1".
+              // The name, IPv4 address or IPv6 address of the machine. Replicas of a group go to
+              // different hosts if there are several. Default: "127.0.0.1".
               host: "127.0.0.1",
               // The address that the next three ports are bound to, such as "0.0.0.0" in a
               // container. Default: host.
@@ -102,6 +102,16 @@ public enum ReferenceText {
               roles: ["coordination", "gateway", "storage"],
             },
           ],
+
+          // With this section every port accepts TLS beside plain text, and clients are sent to
+          // "https" addresses. The files are in PEM, and are read again when they change.
+          // tls: {
+          //   certificate: "tls/node.pem",  // this machine's, then the intermediate ones
+          //   key: "tls/node.key",          // without a passphrase
+          //   authority: "tls/ca.pem",      // who signs the nodes; default: the system's list
+          //   // The ports that refuse plain text. Nodes and clusterctl use TLS only for these.
+          //   required: ["client", "admin", "coordination", "peer"],  // default: []
+          // },
 
           // Addresses to which events are posted, up to 8. Default: []. For example:
           //   { name: "app", url: "https://app.example/rookery", events: ["message", "notify"] }

@@ -54,6 +54,6 @@ struct ClientConnection: Sendable {
     /// The next deadline that does not depend on the protocol.
     func deadline(_ settings: GatewaySettings) -> Instant? {
         let stuckAt = backlog.stuckSince.map { $0 + settings.stuckSocket }
-        return [stuckAt, wakeAt].compactMap(\.self).min()
+        return Instant.earliest(stuckAt, wakeAt)
     }
 }

@@ -44,6 +44,8 @@ extension ErrorReport {
         case .tokenRevoked:
             self.init(.unauthenticated, "the refresh token is not valid: log in")
         case .alreadyFriends: self.init(.alreadyFriends, "you are friends already")
+        case .keyConflict:
+            self.init(.clientIDConflict, "this Idempotency-Key was used for another request")
         case .versionConflict(let version):
             self.init(.versionConflict, "another version is stored")
             self.version = version

@@ -38,6 +38,8 @@ struct SocketSession: Sendable {
     var stage: Stage
     /// Whether long polling carries the frames.
     var isPolled = false
+    /// Whether every message is sent back, for tests of the framing.
+    private(set) var isEcho = false
     /// The user's home node when this node last looked.
     var home: NodeID
     var requests = RequestQueue()
@@ -69,6 +71,11 @@ struct SocketSession: Sendable {
         decoder.limits.messageBytesMaximum = Limits.clientMessageBytesMaximum
     }
 
+    mutating func openAsEcho() {
+        (stage, isEcho) = (.open, true)
+        decoder.limits = WebSocketLimits(messageBytesMaximum: 16 << 20, fragmentsMaximum: 1 << 17)
+    }
+
     /// When the client counts as disconnected, if nothing arrives for two and a half heartbeats.
     func silentAt(_ settings: GatewaySettings) -> Instant {
         lastReceivedAt + (isPolled ? PollSession.timeout : settings.heartbeat * 5 / 2)
@@ -78,8 +85,9 @@ struct SocketSession: Sendable {
         switch stage {
         case .greeting(let until): min(until, closesAt ?? until)
         case .joining(let joining):
-            earliest(silentAt(settings), closesAt, joining.since + settings.announcementTimeout)
-        case .open: earliest(silentAt(settings), closesAt, relocationDueAt)
+            Instant.earliest(
+                silentAt(settings), closesAt, joining.since + settings.announcementTimeout)
+        case .open: Instant.earliest(silentAt(settings), closesAt, relocationDueAt)
         }
     }
 
@@ -87,7 +95,4 @@ struct SocketSession: Sendable {
         if case .due(let at) = relocation { at } else { nil }
     }
 
-    private func earliest(_ instants: Instant?...) -> Instant? {
-        instants.compactMap(\.self).min()
-    }
 }

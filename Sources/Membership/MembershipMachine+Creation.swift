@@ -36,6 +36,9 @@ extension MembershipMachine {
             if let first = users[actor].creation(under: group.key),
                 let index = self.index(of: first.chat)
             {
+                guard mayRepeat(first, of: chats[index], group) else {
+                    return .refused(.keyConflict)
+                }
                 return chats[index].reply(version: first.version, isNew: first.isNew)
             }
             guard users[actor].creations.count < MembershipBounds.idempotencyKeysMaximum else {
@@ -60,6 +63,19 @@ extension MembershipMachine {
                     version: version, isNew: existing == nil))
         }
         return chats[index].reply(version: version, isNew: existing == nil)
+    }
+
+    /// Requests are not stored, so this compares with the chat. Its members count until they
+    /// change.
+    private func mayRepeat(_ first: UserState.Creation, of chat: ChatRecord, _ group: CreateGroup)
+        -> Bool
+    {
+        let hasMembers =
+            chat.version != first.version
+            || chat.hasExactly(sortedSet(group.members + [group.actor]))
+        guard first.isNew else { return hasMembers && group.reuses }
+        return hasMembers && chat.history == group.history
+            && chat.title.utf8.elementsEqual(group.title.utf8)
     }
 
     private func refusal(of group: CreateGroup) -> MembershipRefusal? {

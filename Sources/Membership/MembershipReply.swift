@@ -55,6 +55,8 @@ public enum MembershipRefusal: Hashable, Sendable {
     /// Another version is stored.
     case versionConflict(UInt64)
     case tooLarge
+    /// The idempotency key was used for another request.
+    case keyConflict
 }
 
 extension MembershipReply: ByteCodable {
@@ -146,6 +148,7 @@ extension MembershipRefusal: ByteCodable {
             writer.write(UInt8(12))
             writer.write(version)
         case .tooLarge: writer.write(UInt8(13))
+        case .keyConflict: writer.write(UInt8(14))
         }
     }
 
@@ -165,6 +168,7 @@ extension MembershipRefusal: ByteCodable {
         case 11: self = .alreadyFriends
         case 12: self = .versionConflict(try reader.read())
         case 13: self = .tooLarge
+        case 14: self = .keyConflict
         case let tag: throw reader.unknown("membership refusal", tag: tag)
         }
     }

@@ -1,11 +1,6 @@
 public import Base
 import Glibc
 
-/// A host name has no address.
-struct NameFailure: Error, Hashable, Sendable, CustomStringConvertible {
-    let description: String
-}
-
 /// A connection to a server, with or without TLS, for a thread that may wait. All calls together
 /// end at one deadline; only the system's search for a name has time limits of its own.
 ///
@@ -23,7 +18,7 @@ public final class BlockingConnection {
         to host: String, port: UInt16, trusting trust: TLSTrust?, until deadline: Instant
     ) throws -> BlockingConnection {
         var failure: any Error = NameFailure(description: "\(host) has no address")
-        let addresses = try addresses(of: host, port: port)
+        let addresses = try SocketAddress.addresses(of: host, port: port)
         for (index, address) in addresses.enumerated() {
             do {
                 let connection = BlockingConnection(
@@ -33,7 +28,7 @@ public final class BlockingConnection {
                 try connection.wait(
                     for: POLLOUT, until: now + (deadline - now) / (addresses.count - index))
                 try connection.socket.finishConnecting()
-                if let trust { try connection.secure(with: TLSSession(to: host, trusting: trust)) }
+                if let trust { connection.tls = try TLSSession(to: host, trusting: trust) }
                 return connection
             } catch let error as SystemCallFailure {
                 failure = error
@@ -49,51 +44,20 @@ public final class BlockingConnection {
 
     public func send(_ bytes: Bytes) throws {
         guard let tls else { return try write(bytes) }
-        try tls.encrypt(bytes)
-        while let encrypted = tls.takeOutgoing() { try write(encrypted) }
+        tls.send(bytes)
+        try write(try tls.takeOutgoing(using: buffer))
     }
 
-    /// The next bytes; nil at their end.
+    /// The next bytes; nil at their end. With TLS, what was sent leaves during this call at the
+    /// latest.
     public func receive() throws -> Bytes? {
         guard let tls else { return try read() }
-        while true {
-            if let bytes = try tls.takeDecrypted() { return bytes }
-            while let reply = tls.takeOutgoing() { try write(reply) }
-            guard !tls.isEnded, let encrypted = try read() else { return nil }
-            try tls.receive(encrypted)
+        while !tls.isEnded, let encrypted = try read() {
+            let plain = try tls.receive(encrypted, using: buffer)
+            try write(try tls.takeOutgoing(using: buffer))
+            if !plain.isEmpty { return plain }
         }
-    }
-
-    private static func addresses(of host: String, port: UInt16) throws(NameFailure)
-        -> [SocketAddress]
-    {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var list: UnsafeMutablePointer<addrinfo>?
-        let code = getaddrinfo(host, String(port), &hints, &list)
-        guard code == 0, let list else {
-            throw NameFailure(description: "\(host): \(String(cString: gai_strerror(code)))")
-        }
-        defer { freeaddrinfo(list) }
-        return sequence(first: list, next: { $0.pointee.ai_next }).compactMap { found in
-            SocketAddress.filled { address, length in
-                memcpy(
-                    address, found.pointee.ai_addr,
-                    Int(min(length.pointee, found.pointee.ai_addrlen)))
-                return 0
-            }
-        }
-    }
-
-    private func secure(with session: TLSSession) throws {
-        while try !session.shakeHands() {
-            while let bytes = session.takeOutgoing() { try write(bytes) }
-            guard !session.isEnded, let bytes = try read() else {
-                throw TLSFailure(description: "TLS: the server closed the connection")
-            }
-            try session.receive(bytes)
-        }
-        tls = session
+        return nil
     }
 
     private func write(_ bytes: Bytes) throws {

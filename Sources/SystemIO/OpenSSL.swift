@@ -10,9 +10,14 @@ public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
 public struct OpenSSL: Sendable {
     typealias Object = OpaquePointer?
 
-    let clientMethod: @convention(c) () -> Object
+    let method: @convention(c) () -> Object
     let newContext: @convention(c) (Object) -> Object
     let freeContext: @convention(c) (Object) -> Void
+    let controlContext: @convention(c) (Object, Int32, Int, Object) -> Int
+    let setPassphrase: @convention(c) (Object, UnsafeRawPointer) -> Void
+    let useCertificates: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
+    let useKey: @convention(c) (Object, UnsafePointer<CChar>, Int32) -> Int32
+    let checkKey: @convention(c) (Object) -> Int32
     let trustSystem: @convention(c) (Object) -> Int32
     let trustFile: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
     let new: @convention(c) (Object) -> Object
@@ -21,7 +26,10 @@ public struct OpenSSL: Sendable {
     let setVerify: @convention(c) (Object, Int32, Object) -> Void
     let expectHost: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
     let setBuffers: @convention(c) (Object, Object, Object) -> Void
-    let connect: @convention(c) (Object) -> Int32
+    let beClient: @convention(c) (Object) -> Void
+    let beServer: @convention(c) (Object) -> Void
+    let shakeHands: @convention(c) (Object) -> Int32
+    let end: @convention(c) (Object) -> Int32
     let read: @convention(c) (Object, UnsafeMutableRawPointer?, Int32) -> Int32
     let write: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
     let outcome: @convention(c) (Object, Int32) -> Int32
@@ -45,9 +53,14 @@ public struct OpenSSL: Sendable {
             }
             return unsafeBitCast(address, to: Call.self)
         }
-        clientMethod = try find("TLS_client_method")
+        method = try find("TLS_method")
         newContext = try find("SSL_CTX_new")
         freeContext = try find("SSL_CTX_free")
+        controlContext = try find("SSL_CTX_ctrl")
+        setPassphrase = try find("SSL_CTX_set_default_passwd_cb_userdata")
+        useCertificates = try find("SSL_CTX_use_certificate_chain_file")
+        useKey = try find("SSL_CTX_use_PrivateKey_file")
+        checkKey = try find("SSL_CTX_check_private_key")
         trustSystem = try find("SSL_CTX_set_default_verify_paths")
         trustFile = try find("SSL_CTX_load_verify_file")
         new = try find("SSL_new")
@@ -56,7 +69,10 @@ public struct OpenSSL: Sendable {
         setVerify = try find("SSL_set_verify")
         expectHost = try find("SSL_set1_host")
         setBuffers = try find("SSL_set_bio")
-        connect = try find("SSL_connect")
+        beClient = try find("SSL_set_connect_state")
+        beServer = try find("SSL_set_accept_state")
+        shakeHands = try find("SSL_do_handshake")
+        end = try find("SSL_shutdown")
         read = try find("SSL_read")
         write = try find("SSL_write")
         outcome = try find("SSL_get_error")
@@ -71,9 +87,12 @@ public struct OpenSSL: Sendable {
     }
 
     /// Takes this thread's errors. The first one is the cause.
-    func takeFailure() -> TLSFailure {
-        let reason = errorText(nextError()).map { String(cString: $0) }
+    func takeFailure(_ subject: String = "TLS") -> TLSFailure {
+        let code = nextError()
         while nextError() != 0 {}
-        return TLSFailure(description: "TLS: \(reason ?? "unknown error")")
+        // Source: ERR_SYSTEM_FLAG in openssl/err.h. The other bits are `errno` then.
+        let text = code >> 31 == 1 ? UnsafePointer(strerror(Int32(code & 0xFFFF))) : errorText(code)
+        return TLSFailure(
+            description: "\(subject): \(text.map { String(cString: $0) } ?? "unknown error")")
     }
 }

@@ -1,94 +1,125 @@
-import Base
+public import Base
 
-/// The authorities that a TLS client trusts. Reading them is slow, so its sessions share them.
-public final class TLSTrust {
-    fileprivate let library: OpenSSL
-    fileprivate let context: OpaquePointer
+/// One end of a TLS connection. It works on bytes and knows no socket.
+///
+/// Call `takeOutgoing` after each `send`, `receive` and `end`, or after several of them.
+public final class TLSSession {
+    /// A client's first byte (RFC 8446 §5.1).
+    public static let firstByte: UInt8 = 22
 
-    /// - Parameter file: certificates in PEM; nil for those of the system, or of `SSL_CERT_FILE`.
-    public init(_ library: OpenSSL, file: String? = nil) throws(TLSFailure) {
-        guard let context = library.newContext(library.clientMethod()) else {
-            throw library.takeFailure()
-        }
-        self.library = library
-        self.context = context
-        let result = file.map { library.trustFile(context, $0) } ?? library.trustSystem(context)
-        guard result == 1 else { throw library.takeFailure() }
-    }
-
-    deinit { library.freeContext(context) }
-}
-
-/// The client's end of a TLS connection. It works on bytes and knows no socket.
-final class TLSSession {
     // Source: the macros of openssl/ssl.h.
     private static let verifyPeer: Int32 = 1
     private static let setServerName: Int32 = 55
-    private static let setLowestVersion: Int32 = 123
-    private static let version12 = 0x303
     private static let wantsRead: Int32 = 2
     private static let hasEnded: Int32 = 6
+    /// OpenSSL's buffers never shrink, so they get one record at a time.
+    private static let recordBytes = 16 << 10
 
     private let library: OpenSSL
     private let session: OpaquePointer
     /// The session owns both.
     private let incoming: OpenSSL.Object
     private let outgoing: OpenSSL.Object
-    private let buffer = ReadBuffer()
-    /// Whether the server has said that nothing follows.
-    private(set) var isEnded = false
+    private var unsent = ByteWriter()
+    private var isEstablished = false
+    private var isEnding = false
+    /// Whether the other side has said that nothing follows.
+    public private(set) var isEnded = false
 
-    /// - Parameter host: the name or the number that the server's certificate must have.
-    init(to host: String, trusting trust: TLSTrust) throws(TLSFailure) {
-        guard let session = trust.library.new(trust.context) else {
-            throw trust.library.takeFailure()
+    private init(_ context: TLSContext) throws(TLSFailure) {
+        guard let session = context.library.new(context.object) else {
+            throw context.library.takeFailure()
         }
-        library = trust.library
+        library = context.library
         self.session = session
         incoming = library.newBuffer(library.memoryMethod())
         outgoing = library.newBuffer(library.memoryMethod())
         library.setBuffers(session, incoming, outgoing)
+        guard incoming != nil, outgoing != nil else { throw library.takeFailure() }
+    }
+
+    /// The server's end.
+    public convenience init(as identity: TLSIdentity) throws(TLSFailure) {
+        try self.init(identity.context)
+        library.beServer(session)
+    }
+
+    /// The client's end.
+    ///
+    /// - Parameter host: the name or the number that the server's certificate must have.
+    public convenience init(to host: String, trusting trust: TLSTrust) throws(TLSFailure) {
+        try self.init(trust.context)
+        library.beClient(session)
         library.setVerify(session, Self.verifyPeer, nil)
         // Source: RFC 6066 §3 — a number is no server name.
         let isNumber = SocketAddress(host: host, port: 0) != nil
-        guard incoming != nil, outgoing != nil, library.expectHost(session, host) == 1,
-            library.control(session, Self.setLowestVersion, Self.version12, nil) == 1,
+        guard library.expectHost(session, host) == 1,
             isNumber || library.control(session, Self.setServerName, 0, host) == 1
         else { throw library.takeFailure() }
     }
 
     deinit { library.free(session) }
 
-    /// Continues the handshake. Returns false while bytes of the server are missing.
-    func shakeHands() throws(TLSFailure) -> Bool { try succeeds(library.connect(session)) }
+    /// Whether plain text waits for the handshake or for `takeOutgoing`.
+    public var hasUnsent: Bool { !unsent.isEmpty }
 
-    /// - Precondition: the handshake is complete.
-    func encrypt(_ bytes: Bytes) throws(TLSFailure) {
+    public func send(_ plain: Bytes) { unsent.writeRaw(plain) }
+
+    /// Tells the other side that nothing follows what was sent.
+    public func end() { isEnding = true }
+
+    /// Takes bytes from the socket, and returns the plain text that they complete.
+    public func receive(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
+        -> Bytes
+    {
+        var plain = ByteWriter()
+        for start in stride(from: 0, to: bytes.count, by: Self.recordBytes) where !isEnded {
+            try write(bytes, from: start, to: incoming, with: library.writeBuffer)
+            while true {
+                let count = library.read(
+                    session, buffer.space.baseAddress, Int32(buffer.space.count))
+                guard try succeeds(count) else { break }
+                plain.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
+            }
+        }
+        return plain.take()
+    }
+
+    /// The bytes for the socket.
+    public func takeOutgoing(using buffer: borrowing ReadBuffer) throws(TLSFailure) -> Bytes {
+        if !isEstablished { isEstablished = try succeeds(library.shakeHands(session)) }
+        var encrypted = ByteWriter()
+        let plain = isEstablished ? unsent.take() : Bytes()
+        for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
+            if start > 0 { collect(into: &encrypted, using: buffer) }
+            try write(plain, from: start, to: session, with: library.write)
+        }
+        if isEnding, isEstablished {
+            isEnding = false
+            guard library.end(session) >= 0 else { throw library.takeFailure() }
+        }
+        collect(into: &encrypted, using: buffer)
+        return encrypted.take()
+    }
+
+    private func write(
+        _ bytes: Bytes, from start: Int, to target: OpenSSL.Object,
+        with call: (OpenSSL.Object, UnsafeRawPointer?, Int32) -> Int32
+    ) throws(TLSFailure) {
+        let count = Int32(min(Self.recordBytes, bytes.count - start))
         let result = bytes.withUnsafeBytes {
-            library.write(session, $0.baseAddress, Int32($0.count))
+            call(target, $0.baseAddress?.advanced(by: start), count)
         }
-        guard result == bytes.count else { throw library.takeFailure() }
+        guard result == count else { throw library.takeFailure() }
     }
 
-    /// What the server has said; nil while more of its bytes are missing.
-    func takeDecrypted() throws(TLSFailure) -> Bytes? {
-        let count = library.read(session, buffer.space.baseAddress, Int32(buffer.space.count))
-        return try succeeds(count) ? buffer.bytes(Int(count)) : nil
-    }
-
-    /// Takes bytes from the socket.
-    func receive(_ bytes: Bytes) throws(TLSFailure) {
-        let count = bytes.withUnsafeBytes {
-            library.writeBuffer(incoming, $0.baseAddress, Int32($0.count))
+    private func collect(into writer: inout ByteWriter, using buffer: borrowing ReadBuffer) {
+        while true {
+            let count = library.readBuffer(
+                outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
+            guard count > 0 else { return }
+            writer.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
         }
-        guard count == bytes.count else { throw library.takeFailure() }
-    }
-
-    /// The next bytes for the socket.
-    func takeOutgoing() -> Bytes? {
-        let count = library.readBuffer(
-            outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
-        return count > 0 ? buffer.bytes(Int(count)) : nil
     }
 
     private func succeeds(_ result: Int32) throws(TLSFailure) -> Bool {

@@ -65,10 +65,9 @@ struct BenchCluster {
     private static func address(
         _ host: String, _ port: UInt16
     ) throws(BenchFailure) -> SocketAddress {
-        guard let address = SocketAddress(host: host, port: port) else {
-            throw .usage("\(host) is no IP address")
+        do throws(NameFailure) { return try SocketAddress(resolving: host, port: port) } catch {
+            throw .usage("\(error)")
         }
-        return address
     }
 
     // MARK: Reading answers

@@ -13,17 +13,20 @@ struct ChatNodeArguments {
     var log: ObservationPrinter.Format
     /// The coordination group lost its majority for good, and its replica here has this term.
     var lostCoordinationTerm: Term?
+    var servesEcho = false
 
     static func parse(_ arguments: [String]) -> Outcome {
         var config: String?
         var node: NodeID?
         var log = ObservationPrinter.Format()
         var term: Term?
+        var servesEcho = false
         var rest = arguments[...]
         while let argument = rest.popFirst() {
             switch argument {
             case "--help", "-h": return .help
             case "--json": log.isJSON = true
+            case "--test-echo": servesEcho = true
             case "--log-level":
                 guard let level = rest.popFirst().flatMap({ LogLevel(name: $0) }) else {
                     return .wrong("--log-level needs debug, info, warn or error")
@@ -49,6 +52,8 @@ struct ChatNodeArguments {
         guard let config else { return .wrong("--config FILE is missing") }
         guard let node else { return .wrong("--node ID is missing") }
         return .run(
-            ChatNodeArguments(config: config, node: node, log: log, lostCoordinationTerm: term))
+            ChatNodeArguments(
+                config: config, node: node, log: log, lostCoordinationTerm: term,
+                servesEcho: servesEcho))
     }
 }

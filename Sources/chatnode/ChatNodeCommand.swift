@@ -18,6 +18,7 @@ enum ChatNodeCommand {
           --node ID          the id of this node in that file
           --json             print the log as JSON, one object a line
           --log-level LEVEL  leave out lines below debug, info, warn or error (default: info)
+          --test-echo        for WebSocket test suites: /echo sends every message back
 
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
@@ -54,24 +55,25 @@ enum ChatNodeCommand {
         let configuration: ClusterConfiguration
         var secrets: NodeSecrets
         let tls: OpenSSL?
+        let certificates: Certificates?
         do {
             configuration = try ClusterConfiguration.load(arguments.config)
             secrets = try Secrets.load(configuration.secretDirectory)
             let hooks = configuration.settings.node.hooks
             secrets.hooks = try Secrets.keys(of: hooks, in: configuration.secretDirectory)
             tls = hooks.contains(where: \.address.usesTLS) ? try OpenSSL() : nil
+            certificates = try configuration.tls.map { try Certificates($0, OpenSSL()) }
         } catch {
             refuse("\(error)", arguments)
         }
-        guard let node = configuration.node(arguments.node),
-            var settings = shellSettings(node, of: configuration, arguments)
-        else {
+        guard let node = configuration.node(arguments.node) else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
                 "\(arguments.config) has no node \(arguments.node.digits): use --node with one of"
                 + " \(known)"
             refuse(what, arguments)
         }
+        var settings = shellSettings(node, of: configuration, arguments)
         settings.tls = tls
         var plan = NodePlan(
             cluster: configuration.cluster, node: node.id,
@@ -80,10 +82,13 @@ enum ChatNodeCommand {
             partitions: configuration.partitions, secrets: secrets, pages: ChatPage.files,
             settings: configuration.settings.node)
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
+        plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
         let shell: NodeShell
         do throws(ShellFailure) {
-            shell = try NodeShell(plan: plan, settings: settings, configuration: configuration)
+            shell = try NodeShell(
+                plan: plan, settings: settings, configuration: configuration,
+                certificates: certificates)
         } catch {
             refuse("\(error)", arguments)
         }
@@ -98,23 +103,18 @@ enum ChatNodeCommand {
     private static func shellSettings(
         _ node: NodeConfiguration, of configuration: ClusterConfiguration,
         _ arguments: ChatNodeArguments
-    ) -> ShellSettings? {
-        var peers: SortedMap<NodeID, SocketAddress> = SortedMap()
-        for other in configuration.nodes {
-            peers[other.id] = SocketAddress(host: other.host, port: other.peerPort)
-        }
-        let host = node.bindHost ?? node.host
-        guard let clients = SocketAddress(host: host, port: node.clientPort),
-            let admins = SocketAddress(host: node.adminHost, port: node.adminPort),
-            let own = SocketAddress(host: host, port: node.peerPort)
-        else { return nil }
-        let coordination = node.coordinationPort.flatMap {
-            SocketAddress(host: host, port: $0)
+    ) -> ShellSettings {
+        var addresses: [(NodePort, SocketAddress)] = []
+        for port in NodePort.allCases {
+            guard let (host, number) = node.binding(of: port) else { continue }
+            do throws(NameFailure) {
+                addresses.append((port, try SocketAddress(resolving: host, port: number)))
+            } catch {
+                refuse("cannot find the address for \(port.rawValue)Port: \(error)", arguments)
+            }
         }
         return ShellSettings(
-            configurationFile: arguments.config,
-            clientAddress: clients, adminAddress: admins, coordinationAddress: coordination,
-            peerAddress: own, peers: peers,
+            configurationFile: arguments.config, addresses: addresses,
             dataDirectory: Folder(node.dataDirectory),
             passwordCost: configuration.settings.passwords.hashCost,
             log: arguments.log, descriptors: descriptorBudget(configuration, arguments))

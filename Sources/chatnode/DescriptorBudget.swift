@@ -1,3 +1,5 @@
+public import Configuration
+
 /// Divides the descriptors that the process may open, so that connections never take those that its
 /// files and the other nodes need.
 public struct DescriptorBudget: Hashable, Sendable {
@@ -9,7 +11,7 @@ public struct DescriptorBudget: Hashable, Sendable {
     /// For other nodes: two connections to each, some more while they are replaced.
     public let peersMaximum: Int
     public let adminsMaximum: Int
-    /// For chat and coordination clients together.
+    /// For chat and coordination clients together. Each leaves some for the other.
     public let clientsMaximum: Int
 
     public init(limit: Int, otherNodes: Int, hooksCount: Int = 0) {
@@ -22,25 +24,25 @@ public struct DescriptorBudget: Hashable, Sendable {
     }
 }
 
-/// The open connections of each kind.
-struct ConnectionCounts {
-    private var peers = 0
-    private var admins = 0
-    private var clients = 0
+/// The open connections of each port.
+public struct ConnectionCounts {
+    private var counts: [NodePort: Int] = [:]
 
-    mutating func change(_ kind: ShellConnection.Kind, by difference: Int) {
-        switch kind {
-        case .peer: peers += difference
-        case .admin: admins += difference
-        case .chat, .coordination: clients += difference
-        }
+    public init() {}
+
+    public mutating func change(_ port: NodePort, by difference: Int) {
+        counts[port, default: 0] += difference
     }
 
-    func hasRoom(for kind: ShellConnection.Kind, in budget: DescriptorBudget) -> Bool {
-        switch kind {
-        case .peer: peers < budget.peersMaximum
-        case .admin: admins < budget.adminsMaximum
-        case .chat, .coordination: clients < budget.clientsMaximum
+    public func hasRoom(on port: NodePort, in budget: DescriptorBudget) -> Bool {
+        let own = counts[port] ?? 0
+        switch port {
+        case .peer: return own < budget.peersMaximum
+        case .admin: return own < budget.adminsMaximum
+        case .client, .coordination:
+            let other = counts[port == .client ? .coordination : .client] ?? 0
+            let reserved = min(256, budget.clientsMaximum / 8)
+            return own + max(other, reserved) < budget.clientsMaximum
         }
     }
 }

@@ -8,7 +8,7 @@ import SystemIO
 extension NodeShell {
     /// Carries out all directives in order. Bytes for one socket are sent together.
     func perform() {
-        while !directives.isEmpty {
+        while !directives.isEmpty || !dirty.isEmpty || !dirtyPeers.isEmpty {
             let batch = directiveBuffers.take(&directives)
             for directive in batch { carryOut(directive) }
             directiveBuffers.giveBack(batch)

@@ -22,12 +22,8 @@ extension NodeShell {
         let postponed = SettingTable.changes(from: current, to: next.settings)
         configuration.settings = current
         node.change(current.node.gateway)
-        for other in next.nodes {
-            guard settings.peers[other.id] != nil,
-                let address = SocketAddress(host: other.host, port: other.peerPort)
-            else { continue }
-            settings.peers[other.id] = address
-        }
+        peers.update(next.nodes)
+        if next.tls != configuration.tls { printer.print(ShellObservation.tlsPostponed) }
         printer.print(
             ShellObservation.reloaded(
                 path: path, changed: changed, postponed: postponed.filter { !$0.isLimit }))

@@ -1,171 +1,73 @@
 import Base
 import ClusterNode
-import Gateway
-import Peering
+import Configuration
 import SystemIO
 
-/// Sockets: accepting, dialing, reading, writing, closing.
+/// Open sockets: reading, writing, closing.
 extension NodeShell {
-    func accept(_ kind: ShellConnection.Kind) {
-        guard acceptsAgainAt == nil else { return }
-        // A limit, so that many new connections do not delay the turn.
-        for _ in 0..<64 {
-            do throws(SystemCallFailure) {
-                let accepted: StreamSocket? =
-                    switch kind {
-                    case .chat: try clientListener.accept()
-                    case .admin: try adminListener.accept()
-                    case .coordination: try coordinationListener?.socket.accept()
-                    case .peer: try peerListener.accept()
-                    }
-                guard let socket = accepted else { return }
-                guard counts.hasRoom(for: kind, in: descriptors) else {
-                    printer.print(ShellObservation.connectionRefused(limit: descriptors.limit))
-                    continue
-                }
-                if kind == .peer { try socket.noticeSilence(after: Self.silenceMaximum) }
-                lastAccepted += 2
-                let id = ConnectionID(lastAccepted)
-                let address =
-                    kind == .coordination || kind == .chat ? socket.peerAddress : nil
-                try open(ShellConnection(id: id, kind: kind, socket: socket, phase: .open))
-                switch kind {
-                case .chat:
-                    let client = ClientAddress(host: address?.host ?? "?")
-                    handle(.clientConnected(id, .chat(from: client)))
-                case .admin: handle(.clientConnected(id, .admin))
-                case .coordination:
-                    let text = Bytes(address?.description ?? "?")
-                    handle(.coordinationClientConnected(id, address: text))
-                case .peer: handle(.peerAccepted(id))
-                }
-            } catch {
-                printer.print(ShellObservation.acceptFailed(error))
-                if error.isOutOfDescriptors { pauseAccepting() }
-                return
-            }
+    // MARK: Reading
+
+    /// Does all that the poll's report asks for but reading. Returns whether to read.
+    func handle(_ item: EventPoll.Ready, of connection: ShellConnection) -> Bool {
+        if connection.phase == .connecting {
+            finishDialing(connection)
+            return false
         }
-    }
-
-    private func open(_ connection: ShellConnection) throws(SystemCallFailure) {
-        let interest: EventPoll.Interest =
-            connection.isConnecting ? [.reading, .writing] : .reading
-        try poll.add(connection.socket, key: connection.id.rawValue, for: interest)
-        connections[connection.id] = connection
-        counts.change(connection.kind, by: 1)
-    }
-
-    /// Without free descriptors the listeners stay readable, and the loop would spin.
-    private func pauseAccepting() {
-        acceptsAgainAt = SystemClock.instant() + .milliseconds(100)
-        listen(for: [])
-    }
-
-    func acceptAgain() {
-        acceptsAgainAt = nil
-        listen(for: .reading)
-    }
-
-    private func listen(for interest: EventPoll.Interest) {
-        do throws(SystemCallFailure) {
-            try poll.change(clientListener, key: Key.clients, to: interest)
-            try poll.change(adminListener, key: Key.admins, to: interest)
-            if let coordinationListener {
-                try poll.change(
-                    coordinationListener.socket, key: Key.coordinationClients, to: interest)
-            }
-            try poll.change(peerListener, key: Key.peers, to: interest)
-        } catch {
-            unreachable("the listeners are in the poll: \(error)")
-        }
-    }
-
-    /// Another node that has acknowledged nothing for this long is unreachable.
-    private static var silenceMaximum: Duration { .seconds(3) }
-
-    func dial(_ id: ConnectionID, _ peer: NodeID) {
-        guard let address = settings.peers[peer] else {
-            unreachable("\(peer) has no address")
-        }
-        do throws(SystemCallFailure) {
-            let socket = try StreamSocket.connect(to: address)
-            try socket.noticeSilence(after: Self.silenceMaximum)
-            try open(ShellConnection(id: id, kind: .peer, socket: socket, phase: .connecting))
-        } catch {
-            handle(.peerDialFailed(id, wasRefused: error.isRefused))
-        }
-    }
-
-    // MARK: Readiness
-
-    func handle(_ item: EventPoll.Ready, of connection: ShellConnection) {
-        if connection.kind == .admin { readVitals() }
-        if connection.isConnecting { return finishDialing(connection) }
         if item.isWritable { flush(connection) }
-        guard item.isReadable || item.isBroken else { return }
-        if connection.isPaused, !item.isBroken { return }
-        guard !connection.isDraining else {
-            if item.isBroken { drop(connection, notifiesNode: false) }
-            return discardInput(of: connection)
-        }
-        read(connection)
+        // The poll reports a broken connection again and again, whatever it waits for.
+        if item.isBroken, !connection.wantsBytes, !connection.isQueued { drop(connection) }
+        return connection.phase != .closed && (item.isReadable || item.isBroken)
     }
 
-    private func finishDialing(_ connection: ShellConnection) {
-        do throws(SystemCallFailure) {
-            try connection.socket.finishConnecting()
-        } catch {
-            connections.removeValue(forKey: connection.id)
-            remove(connection)
-            return handle(.peerDialFailed(connection.id, wasRefused: error.isRefused))
-        }
-        connection.phase = .open
-        connection.awaitsWriting = false
-        wait(for: connection, writing: false)
-        handle(.peerDialled(connection.id))
-    }
-
-    private func read(_ connection: ShellConnection) {
-        do throws(SystemCallFailure) {
+    func read(_ connection: ShellConnection) {
+        do {
             switch try connection.socket.read(into: buffer) {
-            case .read(let count):
-                let bytes = buffer.bytes(count)
-                handle(
-                    connection.kind == .peer
-                        ? .peerReceived(connection.id, bytes)
-                        : .clientReceived(connection.id, bytes))
-            case .wouldBlock: break
-            case .ended: drop(connection, notifiesNode: true)
+            case .read(let count) where connection.phase != .lingering:
+                let bytes = try decrypt(buffer.bytes(count), from: connection)
+                if connection.phase == .open, !bytes.isEmpty {
+                    handle(
+                        connection.port == .peer
+                            ? .peerReceived(connection.id, bytes)
+                            : .clientReceived(connection.id, bytes))
+                }
+                if connection.tls?.isEnded == true { inputEnded(connection) }
+            case .read, .wouldBlock: break
+            case .ended: inputEnded(connection)
             }
         } catch {
-            // The connection broke. For the node this is the same as a regular end.
-            drop(connection, notifiesNode: true)
+            fail(connection, error)
         }
     }
 
-    /// Reads and drops what a client sends after the node closed the connection.
-    private func discardInput(of connection: ShellConnection) {
-        do throws(SystemCallFailure) {
-            while true {
-                switch try connection.socket.read(into: buffer) {
-                case .read: continue
-                case .wouldBlock: return
-                case .ended: return drop(connection, notifiesNode: false)
-                }
-            }
-        } catch {
-            drop(connection, notifiesNode: false)
+    private func inputEnded(_ connection: ShellConnection) {
+        guard connection.port != .peer, connection.phase != .lingering else {
+            return drop(connection)
         }
+        connection.isHalfClosed = true
+        if connection.phase == .open { handle(.clientHalfClosed(connection.id)) }
+        markDirty(connection)
+    }
+
+    /// For the node, a broken connection is the same as a closed one.
+    private func fail(_ connection: ShellConnection, _ error: any Error) {
+        if error is TLSFailure { reportTLS("\(error)", of: connection) }
+        drop(connection)
     }
 
     // MARK: Writing
 
     func send(_ bytes: Bytes, over id: ConnectionID) {
-        guard let connection = connections[id], !connection.isDraining else { return }
-        connection.queue.append(bytes)
-        guard !connection.isDirty, !connection.isConnecting else { return }
+        guard let connection = connections[id],
+            connection.phase == .open || connection.phase == .connecting
+        else { return }
+        connection.append(bytes)
+        markDirty(connection)
+    }
+
+    func markDirty(_ connection: ShellConnection) {
+        guard !connection.isDirty else { return }
         connection.isDirty = true
-        if connection.kind == .peer {
+        if connection.port == .peer {
             dirtyPeers.append(connection)
         } else {
             dirty.append(connection)
@@ -188,21 +90,22 @@ extension NodeShell {
         dirtyBuffers.giveBack(waiting)
     }
 
-    /// - Parameter isLast: the connection ends after this, so the end may share the last packet.
-    func flush(_ connection: ShellConnection, isLast: Bool = false) {
-        guard connections[connection.id] != nil else { return }
-        do throws(SystemCallFailure) {
-            _ = try connection.queue.flush(to: connection.socket, isLast: isLast)
+    private func flush(_ connection: ShellConnection) {
+        let isDraining = connection.phase == .draining
+        guard isDraining || connection.phase == .open else { return }
+        do {
+            if let tls = connection.tls {
+                connection.queue.append(try tls.takeOutgoing(using: buffer))
+            }
+            let count = try connection.queue.flush(
+                to: connection.socket, isLast: isDraining && !connection.awaitsHandshake)
+            if isDraining { try continueDraining(connection, hasProgress: count > 0) }
         } catch {
-            return drop(connection, notifiesNode: !connection.isDraining)
+            return fail(connection, error)
         }
-        let isWaiting = !connection.queue.isEmpty
-        if isWaiting != connection.awaitsWriting {
-            connection.awaitsWriting = isWaiting
-            wait(for: connection, writing: isWaiting)
-        }
-        let backlog = connection.queue.byteCount
-        if connection.kind != .admin, backlog != connection.reportedBacklog, !connection.isDraining
+        updateInterest(of: connection)
+        if !isDraining, connection.port != .admin,
+            connection.queue.byteCount != connection.reportedBacklog
         {
             backlogs.append(connection)
         }
@@ -216,7 +119,7 @@ extension NodeShell {
             connection.reportedBacklog = connection.queue.byteCount
             let bytes = connection.reportedBacklog
             handle(
-                connection.kind == .peer
+                connection.port == .peer
                     ? .peerBacklog(connection.id, bytes: bytes)
                     : .clientBacklog(connection.id, bytes: bytes))
         }
@@ -224,17 +127,17 @@ extension NodeShell {
 
     /// A paused client is not read until it is resumed: what it sends waits in its own buffers.
     func pause(_ id: ConnectionID, _ isPaused: Bool) {
-        guard let connection = connections[id], !connection.isDraining else { return }
+        guard let connection = connections[id] else { return }
         connection.isPaused = isPaused
-        wait(for: connection, writing: connection.awaitsWriting)
+        updateInterest(of: connection)
     }
 
-    private func wait(for connection: ShellConnection, writing: Bool) {
-        var interest: EventPoll.Interest = writing ? .writing : []
-        if !connection.isPaused || connection.isDraining { interest.insert(.reading) }
+    func updateInterest(of connection: ShellConnection) {
+        let interest = connection.wantedInterest
+        guard interest != connection.interest, connection.phase != .closed else { return }
+        connection.interest = interest
         do throws(SystemCallFailure) {
-            try poll.change(
-                connection.socket, key: connection.id.rawValue, to: interest)
+            try poll.change(connection.socket, key: connection.id.rawValue, to: interest)
         } catch {
             unreachable("\(connection.id) is in the poll: \(error)")
         }
@@ -242,64 +145,56 @@ extension NodeShell {
 
     // MARK: Closing
 
-    /// Closes a connection when everything is sent, or after 2 s.
+    /// Closes a client's connection when everything is sent, or after 30 s without progress.
     func close(_ id: ConnectionID) {
-        guard let connection = connections[id], !connection.isDraining else { return }
-        flush(connection, isLast: true)
-        guard connections[id] != nil else { return }
-        if connection.kind == .peer || connection.isConnecting {
-            return drop(connection, notifiesNode: false)
-        }
-        connection.phase = .draining(until: SystemClock.instant() + .seconds(2))
-        draining.append(id)
-        if connection.queue.isEmpty { endWriting(connection) }
+        guard let connection = connections[id] else { return }
+        if connection.phase == .connecting { drop(connection) }
+        guard connection.phase == .open else { return }
+        connection.phase = .draining
+        connection.tls?.end()
+        flush(connection)
+        if connection.port == .peer { drop(connection) }
     }
 
-    /// Ends only the sending direction, so that the other side can read everything first.
-    private func endWriting(_ connection: ShellConnection) {
-        do throws(SystemCallFailure) {
+    private func continueDraining(_ connection: ShellConnection, hasProgress: Bool)
+        throws(SystemCallFailure)
+    {
+        let isSent = connection.queue.isEmpty
+        if isSent, connection.isHalfClosed { return drop(connection) }
+        if isSent, !connection.awaitsHandshake {
+            // Ends only the sending direction, so that the other side can read everything first.
             try connection.socket.endWriting()
-        } catch {
-            drop(connection, notifiesNode: false)
+            connection.phase = .lingering
         }
+        guard hasProgress || !closing.contains(connection.id) else { return }
+        let end = SystemClock.instant() + .seconds(isSent ? 2 : 30)
+        closing.set(connection.id, atNanoseconds: end.nanoseconds)
     }
 
-    /// Closes connections whose time to drain is over. They come first in the list.
     func closeDrained(at now: Instant) {
-        guard !draining.isEmpty else { return }
-        var count = 0
-        for id in draining {
-            if let connection = connections[id] {
-                guard case .draining(let until) = connection.phase, until <= now else { break }
-                drop(connection, notifiesNode: false)
-            }
-            count += 1
+        while let id = closing.popDue(atNanoseconds: now.nanoseconds) {
+            if let connection = connections[id] { drop(connection) }
         }
-        draining.removeFirst(count)
     }
 
-    func drop(_ connection: ShellConnection, notifiesNode: Bool) {
+    /// Closes the socket at once. Tells the node if that takes it for open.
+    func drop(_ connection: ShellConnection) {
         guard connections.removeValue(forKey: connection.id) != nil else { return }
-        remove(connection)
-        guard notifiesNode else { return }
-        handle(
-            connection.kind == .peer
-                ? .peerClosed(connection.id) : .clientClosed(connection.id))
-    }
-
-    private func remove(_ connection: ShellConnection) {
-        counts.change(connection.kind, by: -1)
-        do throws(SystemCallFailure) {
-            try poll.remove(connection.socket)
-        } catch {
+        let wasOpen = connection.phase == .open
+        connection.phase = .closed
+        closing.cancel(connection.id)
+        counts.change(connection.port, by: -1)
+        do throws(SystemCallFailure) { try poll.remove(connection.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }
+        guard wasOpen else { return }
+        handle(connection.port == .peer ? .peerClosed(connection.id) : .clientClosed(connection.id))
     }
 
     /// Sends what still waits before the process ends.
     func flushAll() {
         for id in connections.sortedKeys() {
-            if let connection = connections[id], !connection.queue.isEmpty { flush(connection) }
+            if let connection = connections[id] { flush(connection) }
         }
     }
 }

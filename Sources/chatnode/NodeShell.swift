@@ -7,15 +7,10 @@ import LogStorage
 import Settings
 import SystemIO
 
-/// Where a node listens, stores its data, and finds the others.
+/// Where a node listens and stores its data.
 struct ShellSettings: Sendable {
     var configurationFile: String
-    var clientAddress: SocketAddress
-    var adminAddress: SocketAddress
-    /// For ZooKeeper clients.
-    var coordinationAddress: SocketAddress?
-    var peerAddress: SocketAddress
-    var peers: SortedMap<NodeID, SocketAddress>
+    var addresses: [(NodePort, SocketAddress)]
     var dataDirectory: Folder
     /// Of yescrypt: 1 to 11, each step twice the time.
     var passwordCost: Int
@@ -30,6 +25,9 @@ struct ShellSettings: Sendable {
 /// One thread waits for sockets and workers, passes what happened to the `NodeInstance`, and
 /// carries out its directives at the end of the turn.
 final class NodeShell {
+    /// Of one wait of the poll.
+    static let eventsMaximum = 512
+
     var node: NodeInstance
     var settings: ShellSettings
     /// Whose settings are in force; SIGHUP changes some of them.
@@ -37,10 +35,9 @@ final class NodeShell {
     var printer: ObservationPrinter
     var poll: EventPoll
     let buffer = ReadBuffer()
-    let clientListener: ListeningSocket
-    let adminListener: ListeningSocket
-    let coordinationListener: CoordinationListener?
-    let peerListener: ListeningSocket
+    let listeners: [Listener]
+    var peers: PeerAddresses
+    var certificates: Certificates?
     let signals: ProcessSignals
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
@@ -61,9 +58,11 @@ final class NodeShell {
     var dirtyBuffers = DoubleBuffer<ShellConnection>()
     /// Connections whose backlog the node learns in the next turn.
     var backlogs: [ShellConnection] = []
-    /// Connections that the node closed and whose last bytes are being sent, in the order of their
-    /// deadlines. Some are gone by now.
-    var draining: [ConnectionID] = []
+    /// When connections that the node closed are dropped.
+    var closing = DeadlineQueue<ConnectionID>()
+    /// When connections have time in their budgets again.
+    var resting = DeadlineQueue<ConnectionID>()
+    var waiting = FairQueue()
     var lastAccepted: UInt64 = 1
     /// There was no free descriptor: nothing is accepted before then.
     var acceptsAgainAt: Instant?
@@ -78,17 +77,20 @@ final class NodeShell {
     /// Opens everything and recovers the node from its data directory. Call it on the first thread,
     /// before any other is started.
     init(
-        plan: NodePlan, settings: ShellSettings, configuration: ClusterConfiguration
+        plan: NodePlan, settings: ShellSettings, configuration: ClusterConfiguration,
+        certificates: Certificates?
     ) throws(ShellFailure) {
         self.settings = settings
         self.configuration = configuration
+        self.certificates = certificates
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)
         do throws(SystemCallFailure) {
             signals = try ProcessSignals()
             try CrashSockets.endAtOnce(descriptorsLimit: settings.descriptors.limit)
-            poll = try EventPoll()
+            poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
+            peers = try PeerAddresses(of: configuration.nodes, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             let hasher = try PasswordHasher(cost: settings.passwordCost)
             hashing = try HashingWorkers(
@@ -116,14 +118,9 @@ final class NodeShell {
         node = try Self.recover(plan, files, in: settings.dataDirectory, into: &directives)
         // Last: clients should not wait on an open port during a long recovery, and peers conclude
         // from a closed one that the node is down.
-        clientListener = try Self.listen("clientPort", settings.clientAddress)
-        adminListener = try Self.listen("adminPort", settings.adminAddress)
-        do throws(SystemCallFailure) {
-            coordinationListener = try CoordinationListener(on: settings.coordinationAddress)
-        } catch {
-            throw .listener(setting: "coordinationPort", error)
+        listeners = try settings.addresses.map { (port, address) throws(ShellFailure) in
+            try Listener(port, on: address)
         }
-        peerListener = try Self.listen("peerPort", settings.peerAddress)
     }
 
     /// Creates the data directory if it is missing, and keeps every other process out of it.
@@ -135,17 +132,6 @@ final class NodeShell {
             throw .dataDirectory(error)
         }
         throw .dataDirectoryInUse(folder)
-    }
-
-    /// - Parameter setting: names the port in the configuration, for the error.
-    private static func listen(
-        _ setting: String, _ address: SocketAddress
-    ) throws(ShellFailure) -> ListeningSocket {
-        do throws(SystemCallFailure) {
-            return try ListeningSocket(on: address)
-        } catch {
-            throw .listener(setting: setting, error)
-        }
     }
 
     private static func recover(
@@ -183,19 +169,16 @@ final class NodeShell {
     private func openEverything() throws(SystemCallFailure) {
         vitals.pid = getpid()
         vitals.startedAt = SystemClock.instant()
-        try poll.add(clientListener, key: Key.clients, for: .reading)
-        try poll.add(adminListener, key: Key.admins, for: .reading)
-        if let coordinationListener {
-            try poll.add(
-                coordinationListener.socket, key: Key.coordinationClients, for: .reading)
+        for (key, listener) in zip(Key.lowest..., listeners) {
+            try poll.add(listener.socket, key: key, for: .reading)
         }
-        try poll.add(peerListener, key: Key.peers, for: .reading)
         try poll.add(messages.wakeUp, key: Key.mailbox, for: .reading)
         try poll.add(signals, key: Key.signals, for: .reading)
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
         _ = try WorkerThread.start(name: "reading", reading)
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
+        _ = try WorkerThread.start(name: "names", peers.worker)
         try disk.start()
         perform()
         deadline = Self.deadline(of: &node)
@@ -203,76 +186,52 @@ final class NodeShell {
 
     /// Poll keys of everything that is not a connection. They are above all connection ids.
     enum Key {
-        static let clients = UInt64.max
-        static let admins = UInt64.max - 1
-        static let peers = UInt64.max - 2
-        static let mailbox = UInt64.max - 3
-        static let signals = UInt64.max - 4
-        static let coordinationClients = UInt64.max - 5
-        static let lowest = coordinationClients
+        static let mailbox = UInt64.max
+        static let signals = UInt64.max - 1
+        /// The first listener's. The others follow.
+        static let lowest = UInt64.max - 16
     }
 
     private var waitingTime: Duration? {
-        guard backlogs.isEmpty, dirty.isEmpty, dirtyPeers.isEmpty, disk.reports.isEmpty else {
-            return .zero
-        }
-        var earliest = deadline
-        func consider(_ other: Instant?) {
-            guard let other else { return }
-            earliest = earliest.map { min($0, other) } ?? other
-        }
-        consider(acceptsAgainAt)
-        consider(printer.nextDeadline)
-        if let id = draining.first, case .draining(let until) = connections[id]?.phase {
-            consider(until)
-        }
+        guard backlogs.isEmpty, waiting.isEmpty, disk.reports.isEmpty else { return .zero }
+        let earliest = Instant.earliest(
+            Instant.earliest(deadline, acceptsAgainAt, printer.nextDeadline),
+            closing.earliestNanoseconds.map(Instant.init(nanoseconds:)),
+            resting.earliestNanoseconds.map(Instant.init(nanoseconds:)))
         return earliest.map { max(.zero, $0 - SystemClock.instant()) }
     }
 
-    /// Workers and peers come first: heartbeats must not wait behind many clients. Clients get 2
-    /// ms; sockets that are not read by then are still readable in the next turn.
+    /// Workers and peers come first: heartbeats must not wait behind many clients.
     private func runTurn(_ ready: [EventPoll.Ready]) throws(SystemCallFailure) {
-        measureDisk()
+        lookAtFiles()
         reportBacklogs()
-        for report in disk.takeReports() { handle(ShellMessage(report).event) }
+        for report in disk.takeReports() { handle(message: ShellMessage(report)) }
         for item in ready where item.key >= Key.lowest { try handleSpecial(item) }
-        var hasClients = false
+        var hasClients = !waiting.isEmpty
         for item in ready where item.key < Key.lowest {
             guard let connection = connections[ConnectionID(item.key)] else { continue }
-            if connection.kind == .peer {
-                handle(item, of: connection)
-            } else {
+            if connection.port != .peer {
                 hasClients = true
+            } else if handle(item, of: connection) {
+                read(connection)
             }
         }
         if hasClients { handleClients(ready) }
         endTurn()
     }
 
-    /// Tells the node once a second how full its disk is.
-    private func measureDisk() {
+    /// Once a second: tells the node how full its disk is, and reads new certificates.
+    private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
+        readChangedCertificates()
         do throws(SystemCallFailure) {
             let space = try settings.dataDirectory.space()
             handle(
-                .diskMeasured(
-                    DiskSpace(freeBytes: space.freeBytes, totalBytes: space.totalBytes)))
+                .diskMeasured(DiskSpace(freeBytes: space.freeBytes, totalBytes: space.totalBytes)))
         } catch {
             printer.print(ShellObservation.usageUnreadable(error))
-        }
-    }
-
-    private func handleClients(_ ready: [EventPoll.Ready]) {
-        let budgetEnd = SystemClock.instant() + .milliseconds(2)
-        var count = 0
-        for item in ready where item.key < Key.lowest {
-            guard let connection = connections[ConnectionID(item.key)], connection.kind != .peer
-            else { continue }
-            handle(item, of: connection)
-            count += 1
-            if count.isMultiple(of: 16), SystemClock.instant() > budgetEnd { break }
         }
     }
 
@@ -287,6 +246,7 @@ final class NodeShell {
         node.endTurn(at: now, into: &directives)
         perform()
         closeDrained(at: now.monotonic)
+        wakeRested(at: now.monotonic)
         deadline = Self.deadline(of: &node)
     }
 
@@ -295,10 +255,6 @@ final class NodeShell {
 
     private func handleSpecial(_ item: EventPoll.Ready) throws(SystemCallFailure) {
         switch item.key {
-        case Key.clients: accept(.chat)
-        case Key.admins: accept(.admin)
-        case Key.coordinationClients: accept(.coordination)
-        case Key.peers: accept(.peer)
         case Key.signals:
             while let signal = try signals.next() {
                 switch signal {
@@ -307,7 +263,7 @@ final class NodeShell {
                 }
             }
         case Key.mailbox: receiveMessages()
-        default: unreachable("nothing has the key \(item.key)")
+        default: accept(from: listeners[Int(item.key - Key.lowest)])
         }
     }
 
@@ -317,10 +273,25 @@ final class NodeShell {
             if case .storageCompleted(let token) = message, token.purpose == .log {
                 disk.logThreadCompleted()
             }
-            if case .workCompleted(let work, _) = message { hashing.finished(work) }
-            handle(message.event)
+            handle(message: message)
         }
         received.removeAll(keepingCapacity: true)
+    }
+
+    private func handle(message: ShellMessage) {
+        switch message {
+        case .storageCompleted(let token): handle(.storageCompleted(token))
+        case .storageOutOfSpace(let token): handle(.storageOutOfSpace(token))
+        case .storageFailed(let reason): handle(.storageFailed(reason))
+        case .workCompleted(let work, let result):
+            hashing.finished(work)
+            handle(.workCompleted(work, result))
+        case .lookedUp(let node, .success(let address)):
+            peers.lookedUp(node, address, at: SystemClock.instant())
+        case .lookedUp(let node, .failure(let failure)):
+            printer.print(ShellObservation.nameUnknown(node.id, reason: "\(failure)"))
+            peers.lookedUp(node, nil, at: SystemClock.instant())
+        }
     }
 
     /// Passes an event to the node. The clock is read after the event was: if the process was

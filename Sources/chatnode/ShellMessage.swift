@@ -1,5 +1,7 @@
 import ClusterNode
+import Configuration
 import LogStorage
+import SystemIO
 
 /// What workers report to the node's thread.
 enum ShellMessage: Sendable {
@@ -7,13 +9,6 @@ enum ShellMessage: Sendable {
     case storageOutOfSpace(StorageToken)
     case storageFailed(String)
     case workCompleted(WorkID, WorkResult)
+    case lookedUp(NodeConfiguration, Result<SocketAddress, NameFailure>)
 
-    var event: NodeEvent {
-        switch self {
-        case .storageCompleted(let token): .storageCompleted(token)
-        case .storageOutOfSpace(let token): .storageOutOfSpace(token)
-        case .storageFailed(let reason): .storageFailed(reason)
-        case .workCompleted(let work, let result): .workCompleted(work, result)
-        }
-    }
 }

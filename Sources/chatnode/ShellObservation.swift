@@ -16,6 +16,11 @@ public enum ShellObservation: Loggable {
     /// start.
     case reloaded(path: String, changed: [SettingKey], postponed: [SettingKey])
     case reloadFailed(reason: String)
+    case tlsPostponed
+    case tlsFailed(NodePort, address: String, reason: String)
+    case certificatesReloaded
+    case certificatesUnusable(reason: String)
+    case nameUnknown(NodeID, reason: String)
     /// The process ends at once.
     case halted(reason: String)
     /// The process starts this program again.
@@ -61,6 +66,23 @@ public enum ShellObservation: Loggable {
                 "node.failed_reload",
                 "the configuration stays as it was, because the file cannot be used: \(reason)",
                 .reason(reason))
+        case .tlsPostponed:
+            .warn("node.postponed_tls", "the section tls will change at the next start")
+        case .tlsFailed(let port, let address, let reason):
+            .warn(
+                port == .peer ? "node.failed_peer_tls" : "node.failed_tls",
+                "closed a \(port.rawValue) connection with \(address): \(reason)", .reason(reason)
+            ).oncePerMinute
+        case .certificatesReloaded: .info("node.reloaded_certificates", "read the new certificates")
+        case .certificatesUnusable(let reason):
+            .error(
+                "node.failed_certificates", "the old certificates stay in use: \(reason)",
+                .reason(reason))
+        case .nameUnknown(let node, let reason):
+            .warn(
+                "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),
+                .reason(reason)
+            ).oncePerMinute
         case .halted(let reason): .error("node.halted", "halting: \(reason)", .reason(reason))
         case .restarting: .info("node.restarting", "starting again")
         case .stopped: .info("node.stopped", "stopped")

@@ -8,6 +8,8 @@ import SystemIO
 struct AdminClient {
     /// The admin token from the cluster's secrets. It proves that the caller is an operator.
     let token: String
+    /// Nil for plain text.
+    let trust: TLSTrust?
     let timeout: Duration
 
     /// - Returns: an answer for each of `nodes`, ascending by node.
@@ -40,9 +42,12 @@ struct AdminClient {
     private func open(
         _ node: NodeConfiguration, _ adminRequest: AdminRequest, _ target: HTTPTarget
     ) throws(AdminCallFailure) -> AdminExchange {
-        guard let address = SocketAddress(host: node.adminHost, port: node.adminPort) else {
-            throw .notReached("\(node.adminHost) is not an IP address: correct the configuration")
-        }
+        let address: SocketAddress
+        let tls: TLSSession?
+        do {
+            address = try SocketAddress(resolving: node.adminHost, port: node.adminPort)
+            tls = try trust.map { try TLSSession(to: node.host, trusting: $0) }
+        } catch { throw .notReached("\(error)") }
         let request = HTTPRequest(
             method: adminRequest.method == .post ? .post : .get, target: target,
             host: "\(address)",
@@ -51,7 +56,7 @@ struct AdminClient {
                 "Accept": "application/json", "Connection": "close",
             ], body: adminRequest.body)
         do throws(SystemCallFailure) {
-            return try AdminExchange(node, at: address, request)
+            return try AdminExchange(node, at: address, request, tls: tls)
         } catch {
             throw .notReached("\(error). Is the node running?")
         }

@@ -16,6 +16,7 @@ struct AdminEndpoints {
     private static let groupTimeout = Duration.seconds(12)
 
     private let token: String
+    private var trust: TLSTrust?
     /// Replaces both defaults.
     private var timeout: Duration?
 
@@ -35,6 +36,10 @@ struct AdminEndpoints {
             throw .usage("\(error)")
         }
         self.timeout = timeout
+        guard configuration.requiresTLS(on: .admin) else { return }
+        do throws(TLSFailure) {
+            trust = try TLSTrust(OpenSSL(), file: configuration.tls?.authority)
+        } catch { throw .usage("\(error)") }
     }
 
     /// The same nodes with a timeout of at most `limit`, but at least 50 ms, so that a node can
@@ -47,14 +52,15 @@ struct AdminEndpoints {
 
     /// Sends a request to all of `nodes` at once.
     func askAll(_ request: AdminRequest) throws(ControlFailure) -> [NodeAnswer] {
-        try AdminClient(token: token, timeout: timeout ?? Self.nodeTimeout).ask(nodes, request)
+        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.nodeTimeout).ask(
+            nodes, request)
     }
 
     /// Sends one node a request that it may have to forward to a group.
     func ask(
         _ node: NodeConfiguration, _ request: AdminRequest
     ) throws(ControlFailure) -> NodeAnswer? {
-        try AdminClient(token: token, timeout: timeout ?? Self.groupTimeout)
+        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
             .ask([node], request).first
     }
 

@@ -5,14 +5,13 @@ import SystemIO
 
 /// One request to one node, over its own connection.
 ///
-/// connecting ──▶ sending ──▶ receiving ──▶ ended
+/// connecting ──▶ open ──▶ ended
 ///
 /// A class, because it owns a socket and is stored in an array with others.
 final class AdminExchange {
     private enum Phase {
         case connecting
-        case sending(Bytes)
-        case receiving
+        case open
         case ended(Result<HTTPResponse, AdminCallFailure>)
     }
 
@@ -23,16 +22,21 @@ final class AdminExchange {
     let socket: StreamSocket
     private let request: HTTPRequest
     private let address: SocketAddress
+    private let tls: TLSSession?
+    private var queue = SendQueue()
     private var phase = Phase.connecting
     private var decoder: HTTPResponseDecoder
 
     /// Starts connecting.
     init(
-        _ node: NodeConfiguration, at address: SocketAddress, _ request: HTTPRequest
+        _ node: NodeConfiguration, at address: SocketAddress, _ request: HTTPRequest,
+        tls: TLSSession?
     ) throws(SystemCallFailure) {
         self.node = node
         self.address = address
         self.request = request
+        self.tls = tls
+        if let tls { tls.send(request.encoded()) } else { queue.append(request.encoded()) }
         decoder = HTTPResponseDecoder(
             limits: HTTPLimits(bodyBytesMaximum: Self.bodyBytesMaximum))
         socket = try StreamSocket.connect(to: address)
@@ -41,8 +45,8 @@ final class AdminExchange {
     /// The readiness to poll the socket for; nil when the exchange has ended.
     var interest: EventPoll.Interest? {
         switch phase {
-        case .connecting, .sending: .writing
-        case .receiving: .reading
+        case .connecting: .writing
+        case .open: queue.isEmpty ? .reading : .writing
         case .ended: nil
         }
     }
@@ -52,7 +56,7 @@ final class AdminExchange {
         let late = "\(address) did not answer within \(timeout)"
         switch phase {
         case .connecting: return NodeAnswer(node: node, outcome: .failure(.notReached(late)))
-        case .sending, .receiving:
+        case .open:
             return NodeAnswer(node: node, outcome: .failure(.noAnswer(late + warning)))
         case .ended(let outcome): return NodeAnswer(node: node, outcome: outcome)
         }
@@ -65,40 +69,26 @@ final class AdminExchange {
 
     /// Sends and receives as much as the socket allows.
     func advance(_ buffer: borrowing ReadBuffer) {
-        do throws(SystemCallFailure) {
+        do {
             if case .connecting = phase {
                 try socket.finishConnecting()
-                phase = .sending(request.encoded())
+                phase = .open
             }
-            if case .sending(let bytes) = phase { try send(bytes) }
-            if case .receiving = phase { try receive(buffer) }
+            while case .open = phase {
+                if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
+                try queue.flush(to: socket)
+                switch try socket.read(into: buffer) {
+                case .read(let count):
+                    let bytes = buffer.bytes(count)
+                    decode(try tls?.receive(bytes, using: buffer) ?? bytes, isLast: false)
+                case .wouldBlock: return
+                case .ended: decode(Bytes(), isLast: true)
+                }
+            }
+        } catch let failure as SystemCallFailure {
+            fail("\(failure.call) \(address): \(failure.reason)")
         } catch {
-            fail("\(error.call) \(address): \(error.reason)")
-        }
-    }
-
-    private func send(_ bytes: Bytes) throws(SystemCallFailure) {
-        var failure: SystemCallFailure?
-        let count = bytes.withUnsafeBytes { buffer in
-            do throws(SystemCallFailure) {
-                return try socket.write(buffer)
-            } catch {
-                failure = error
-                return 0
-            }
-        }
-        if let failure { throw failure }
-        let rest = bytes.suffix(from: count)
-        phase = rest.isEmpty ? .receiving : .sending(rest)
-    }
-
-    private func receive(_ buffer: borrowing ReadBuffer) throws(SystemCallFailure) {
-        while case .receiving = phase {
-            switch try socket.read(into: buffer) {
-            case .read(let count): decode(buffer.bytes(count), isLast: false)
-            case .wouldBlock: return
-            case .ended: decode(Bytes(), isLast: true)
-            }
+            fail("\(address): \(error)")
         }
     }
 
@@ -121,6 +111,8 @@ final class AdminExchange {
     private func fail(_ reason: String) {
         if case .connecting = phase {
             phase = .ended(.failure(.notReached("\(reason). Is the node running?")))
+        } else if tls?.hasUnsent == true {
+            phase = .ended(.failure(.notReached(reason)))
         } else {
             phase = .ended(.failure(.noAnswer(reason + warning)))
         }

@@ -83,7 +83,7 @@ struct ErrorCodeTests {
     @Test(
         "each code has its status and advice",
         arguments: [
-            ("malformed", 400, "no"), ("unknown_op", 400, "no"), ("invalid_field", 400, "no"),
+            ("malformed", 400, "no"), ("unknown_op", 404, "no"), ("invalid_field", 400, "no"),
             ("unauthenticated", 401, "no"), ("token_expired", 401, "no"),
             ("wrong_credentials", 401, "no"), ("not_allowed", 403, "no"), ("not_found", 404, "no"),
             ("name_taken", 409, "no"), ("client_id_conflict", 409, "no"),

@@ -185,4 +185,16 @@ struct AdminTests {
             #expect(try cluster.answer(on: socket)?.status == status)
         }
     }
+
+    @Test("closes silent connections")
+    func silence() throws {
+        var cluster = try Cluster(1, shards: 1)
+        let (slow, idle) = (cluster.connect(0, .admin), cluster.connect(0, .admin))
+        cluster.send("GET /hea", on: slow)
+        cluster.send("GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n", on: idle)
+        cluster.pass(.seconds(11))
+        #expect(cluster.closed == [slow.connection])
+        cluster.pass(.seconds(65))
+        #expect(cluster.closed == [slow.connection, idle.connection])
+    }
 }

@@ -269,15 +269,27 @@ private func problems(_ text: String) -> [String] {
                 "config.json5:4: the node has the address 127.0.0.1:8 twice",
             ]),
         InvalidText(
+            testDescription: "TLS without a key, for an unknown port",
+            text: """
+                { cluster: "tea", stateDirectory: "s", tls: { certificate: "c", required: ["web"] },
+                  nodes: [{ id: 1, host: "n-1.tea", peerPort: 1, clientPort: 2, adminPort: 3 }] }
+                """,
+            problems: [
+                #"config.json5:1: "key" in "tls" is missing"#,
+                #"config.json5:1: "required" in "tls" must list some of"#
+                    + #" ["client", "admin", "coordination", "peer"]"#,
+            ]),
+        InvalidText(
             testDescription: "an invalid node",
             text: """
                 { cluster: "tea", stateDirectory: "s", nodes: [
-                  { id: 0, host: "localhost", peerPort: 70000, clientPort: 2,
+                  { id: 0, host: "10.0.1", peerPort: 70000, clientPort: 2,
                     roles: ["storage", "cook"], port: 1 } ] }
                 """,
             problems: [
                 "config.json5:2: \"id\" in \"nodes\" must be a whole number of 1 to 65535, not 0",
-                "config.json5:2: \"host\" in \"nodes\" must be an IPv4 address, not \"localhost\"",
+                "config.json5:2: \"host\" in \"nodes\" must be a name or an IP address,"
+                    + " not \"10.0.1\"",
                 "config.json5:2: \"peerPort\" in \"nodes\" must be a whole number of 1 to 65535,"
                     + " not 70000",
                 "config.json5:2: \"adminPort\" in \"nodes\" is missing",

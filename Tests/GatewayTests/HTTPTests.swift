@@ -26,10 +26,10 @@ import Testing
 
     @Test(arguments: [
         Refused(
-            what: "no operation", method: .get, target: "/v1/enemies", status: 400,
+            what: "no operation", method: .get, target: "/v1/enemies", status: 404,
             code: .unknownOperation),
         Refused(
-            what: "no page", method: .get, target: "/index.php", status: 400,
+            what: "no page", method: .get, target: "/index.php", status: 404,
             code: .unknownOperation),
         Refused(
             what: "a limit that is no number", method: .get, target: "/v1/chats?limit=x",

@@ -59,4 +59,32 @@ struct RealClientTests {
         let others = [send(request(bytes: 32_768)), send(request(bytes: 90_000, token: token))]
         #expect(others == ["", ""])
     }
+
+    @Test mutating func `a fenced node is alive but not ready, and has no echo`() {
+        func statuses(_ test: inout Self) -> [Substring] {
+            ["healthz", "readyz", "echo"].map {
+                test.send(Array("GET /\($0) HTTP/1.0\r\n\r\n".utf8)).dropFirst(9).prefix(3)
+            }
+        }
+        let starting = statuses(&self)
+        rig.gateway.isNodeReady = true
+        let ready = statuses(&self)
+        rig.act { $0.setFenced(true, at: $1, into: &$2) }
+        let fenced = statuses(&self)
+        #expect(starting == ["200", "503", "404"])
+        #expect(ready == ["200", "200", "404"])
+        #expect(fenced == ["200", "503", "503"])
+    }
+
+    @Test mutating func `a client that half-closes gets its answer, with a date`() throws {
+        let client = rig.connect()
+        try rig.request(.get, "/v1/chats", token: token, on: client)
+        rig.act { $0.clientHalfClosed(client, at: $1, into: &$2) }
+        #expect(rig.closed.isEmpty)
+        rig.answer(.failed(.timeout))
+        #expect(try rig.response(on: client)?.headers["Date"] == rig.now.wall.httpDate)
+        #expect(rig.closed == [client])
+        // Source: RFC 9110 §5.6.7.
+        #expect(WallTime(milliseconds: 784_111_777_000).httpDate == "Sun, 06 Nov 1994 08:49:37 GMT")
+    }
 }

@@ -104,7 +104,8 @@ struct CreationTests {
         try registry.deliverAll()
         registry.now = start + 24 * 3_600_000
         var copy = try registry.restored()
-        #expect(try copy.group(by: 1, [], key: "k") == settled(1, 1, at: 10, isNew: true))
+        #expect(try copy.group(by: 1, [], key: "k") == .refused(.keyConflict))
+        #expect(try copy.group(by: 1, [2], key: "k") == settled(1, 1, at: 10, isNew: true))
         registry.now += 1
         #expect(try registry.group(by: 1, [2], key: "k") == pending(4, 1, isNew: true))
     }

@@ -156,7 +156,7 @@ struct RandomValues {
         [
             .nameTaken, .invalidField(text()), .notFound, .notAllowed, .alreadyMember, .notMember,
             .limitReached, .undecodable, .disabled, .wrongPassword, .tokenRevoked,
-            .alreadyFriends, .versionConflict(number()), .tooLarge,
+            .alreadyFriends, .versionConflict(number()), .tooLarge, .keyConflict,
         ][random.below(14)]
     }
 

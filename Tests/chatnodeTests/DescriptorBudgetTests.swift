@@ -1,3 +1,4 @@
+import Configuration
 import Testing
 import chatnode
 
@@ -19,5 +20,13 @@ struct DescriptorBudgetTests {
     @Test("may be too few for any client")
     func tooFew() {
         #expect(DescriptorBudget(limit: 64, otherNodes: 2).clientsMaximum == 0)
+    }
+
+    @Test("are left for the other ports when one is full", arguments: NodePort.allCases)
+    func reserves(full: NodePort) {
+        let budget = DescriptorBudget(limit: 200, otherNodes: 2)
+        var counts = ConnectionCounts()
+        while counts.hasRoom(on: full, in: budget) { counts.change(full, by: 1) }
+        #expect(NodePort.allCases.filter { !counts.hasRoom(on: $0, in: budget) } == [full])
     }
 }

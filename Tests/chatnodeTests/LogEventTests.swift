@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import Configuration
 import Controller
 import CoordinationService
 import Foundation
@@ -101,6 +102,9 @@ struct LogEventTests {
         .acceptFailed(SystemCallFailure("accept4", code: 24)),
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
+        .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
+        .nameUnknown(peer, reason: "x"),
+        .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 
     private static func lines() throws -> [LogLine] {
@@ -145,7 +149,8 @@ struct LogEventTests {
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
-                "node.failed_reading_usage", "node.rejected_connection",
+                "node.failed_lookup", "node.failed_peer_tls", "node.failed_reading_usage",
+                "node.failed_tls", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
                 "peering.received_invalid_frame", "peering.rejected_connection",
                 "peering.took_detour",
@@ -228,17 +233,23 @@ struct LogEventTests {
         node.adopted_ring info epoch count
         node.detected_clock_offset error ms
         node.failed_accept warn reason
+        node.failed_certificates error reason
         node.failed_decoding error znode reason
+        node.failed_lookup warn peer reason
+        node.failed_peer_tls warn reason
         node.failed_reading_usage warn reason
         node.failed_reload error reason
         node.failed_start error reason
+        node.failed_tls warn reason
         node.fenced warn
         node.found_descriptor_limit info count
         node.halted error reason
         node.ignored_limit warn setting value
         node.limited_descriptors warn count
+        node.postponed_tls warn
         node.rejected_connection warn
         node.rejected_format error format
+        node.reloaded_certificates info
         node.reloaded_configuration info count
         node.restarting info
         node.started info incarnation

@@ -10,12 +10,17 @@ extension GatewayInstance {
         connections.insert(ClientConnection(settings), as: connection)
         exchanges.insert(HTTPSession(at: now.monotonic), as: connection)
         counters.connections = connections.count
-        if refusesAll {
+        // A fenced node waits for the request, which may only ask whether it is alive.
+        if isDraining {
             let failure: GatewayFailure = isFenced ? .noQuorum : .notReady
             sendLast(status: 503, ErrorReport(failure), to: connection)
         } else if isFull {
             counters.limited += 1
             sendLast(status: 503, ErrorReport(GatewayFailure.overloaded), to: connection)
+        } else if !admitsAddress(of: connection) {
+            counters.limited += 1
+            let report = ErrorReport(.rateLimited, "too many connections from this address")
+            sendLast(status: 429, report, to: connection)
         }
         reschedule(connection)
     }
@@ -40,6 +45,7 @@ extension GatewayInstance {
         if state.scheduled != nil { deadlines.cancel(connection) }
         connections.remove(connection)
         clients[connection] = nil
+        shared.closed(connection)
         exchanges.remove(connection)
         sockets.remove(connection)
         counters.connections = connections.count
@@ -124,33 +130,33 @@ extension GatewayInstance {
 
     private static let wakeDelay: Duration = .milliseconds(5)
 
-    /// Counts a request against the connection's rate limit.
-    mutating func countRequest(of connection: ConnectionID) -> RateLimit.Verdict {
-        let now = now.monotonic
-        let verdict = connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
-        if verdict != .passed { counters.limited += 1 }
-        return verdict
-    }
-
     // MARK: - Deadlines
 
     /// Must be called where a deadline may have become earlier. A later one needs no call: the
     /// timer fires too early and is set again. So the busy path never has to call this.
     mutating func reschedule(_ connection: ConnectionID) {
-        guard let due = deadline(of: connection), let state = connections[connection] else {
+        guard var due = deadline(of: connection), let state = connections[connection] else {
             return
         }
         if let scheduled = state.scheduled, scheduled <= due { return }
+        // A far deadline has nearly always moved by then, so many are checked in one turn.
+        if due.nanoseconds - now.monotonic.nanoseconds > Self.farNanoseconds {
+            due = Instant(nanoseconds: due.nanoseconds - due.nanoseconds % Self.tickNanoseconds)
+        }
         connections[connection]?.scheduled = due
         deadlines.set(connection, atNanoseconds: due.nanoseconds)
     }
 
-    private func deadline(of connection: ConnectionID) -> Instant? {
-        let parts = [
-            connections[connection]?.deadline(settings), exchanges[connection]?.deadline(settings),
-            sockets[connection]?.deadline(settings),
-        ]
-        return parts.compactMap { $0 ?? nil }.min()
+    private static let farNanoseconds: Int64 = 10_000_000_000
+    private static let tickNanoseconds: Int64 = 250_000_000
+
+    /// Mutating, so that no state is copied.
+    private mutating func deadline(of connection: ConnectionID) -> Instant? {
+        let settings = settings
+        return Instant.earliest(
+            connections.update(connection) { $0.deadline(settings) } ?? nil,
+            exchanges.update(connection) { $0.deadline(settings) } ?? nil,
+            sockets.update(connection) { $0.deadline(settings) } ?? nil)
     }
 
     mutating func handleDeadlines() {

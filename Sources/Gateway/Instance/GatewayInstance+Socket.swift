@@ -5,6 +5,8 @@ import Settings
 
 // WebSockets: the handshake, messages, and closing.
 extension GatewayInstance {
+    static let echoPath = "/echo"
+
     /// `GET /v1/socket`: the connection becomes a WebSocket, or the client gets an error.
     mutating func upgrade(
         _ request: HTTPRequest, for context: RequestContext
@@ -33,6 +35,7 @@ extension GatewayInstance {
             exchanges.remove(connection)
             sockets.insert(
                 SocketSession(on: node, settings, at: now.monotonic), as: connection)
+            if request.path == Self.echoPath { sockets[connection]?.openAsEcho() }
             reschedule(connection)
             receive(rest, from: connection)
         }
@@ -73,6 +76,9 @@ extension GatewayInstance {
 
     private mutating func take(_ message: WebSocketMessage, from connection: ConnectionID) {
         switch message {
+        case .text(let text) where isEcho(connection): sendText(text, to: connection)
+        case .binary(let bytes) where isEcho(connection):
+            send(WebSocketEncoder.binary(bytes), to: connection)
         case .text(let text):
             counters.frames += 1
             takeText(text, from: connection)
@@ -86,6 +92,10 @@ extension GatewayInstance {
             suspendSession(of: connection)
             endSocket(connection, code: code, reason: "")
         }
+    }
+
+    private func isEcho(_ connection: ConnectionID) -> Bool {
+        settings.servesEcho && sockets[connection]?.isEcho == true
     }
 
     // MARK: - Sending

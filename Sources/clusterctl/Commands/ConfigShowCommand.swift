@@ -70,8 +70,8 @@ struct ConfigShowCommand: Command {
         ])
         for node in nodes {
             table.append([
-                "\(node.id)", node.clientURL, "\(node.host):\(node.peerPort)",
-                "\(node.adminHost):\(node.adminPort)", node.zone,
+                "\(node.id)", node.clientURL, node.peerAddress,
+                node.adminAddress, node.zone,
                 node.roles.map(\.rawValue).joined(separator: " "), node.dataDirectory,
             ])
         }

@@ -43,6 +43,12 @@ struct StatusCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         if let nodeToStop { return try check(nodeToStop, endpoints, options, &console) }
+        let plain = endpoints.configuration.nodesWithPlainLogIns.map { "\($0)" }
+        if !plain.isEmpty {
+            console.writeError(
+                "warning: log-ins can cross the network to \(plain.joined(separator: ", ")) in"
+                    + " plain text: add \"client\" to \"required\" in \"tls\"")
+        }
         guard let waitLimit else {
             return print(try ClusterReport(endpoints), options, &console)
         }

@@ -1,0 +1,28 @@
+import Glibc
+
+/// A machine in a configuration: a name, an IPv4 address, or an IPv6 address without brackets.
+enum HostName {
+    static func isValid(_ host: String) -> Bool {
+        guard host.utf8.count <= 253, !host.utf8.contains(0) else { return false }
+        var address = in6_addr()
+        if inet_pton(host.contains(":") ? AF_INET6 : AF_INET, host, &address) == 1 { return true }
+        let labels = host.dropLast(host.hasSuffix(".") ? 1 : 0).split(
+            separator: ".", omittingEmptySubsequences: false)
+        // A number at the end is a mistyped address, which resolvers would complete somehow.
+        return labels.last?.allSatisfy(\.isNumber) == false
+            && labels.allSatisfy { label in
+                (1...63).contains(label.count)
+                    && label.allSatisfy {
+                        $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
+                    }
+            }
+    }
+
+    static func isLoopback(_ host: String) -> Bool {
+        host.hasPrefix("127.") || ["::1", "localhost"].contains(host)
+    }
+
+    static func join(_ host: String, _ port: UInt16) -> String {
+        (host.contains(":") ? "[\(host)]" : host) + ":\(port)"
+    }
+}

@@ -1,0 +1,29 @@
+/// The certificates of the nodes. With them, every port accepts TLS.
+public struct TLSConfiguration: Hashable, Sendable {
+    /// Absolute paths of files in PEM.
+    public var certificate: String
+    public var key: String
+    /// Who signs the nodes' certificates; nil for the system's authorities.
+    public var authority: String?
+    /// The ports that refuse plain text. Nodes and `clusterctl` use TLS for these.
+    public var required: Set<NodePort> = []
+
+    /// Nil if the file has no valid section `tls`.
+    init?(from root: inout ObjectReader, folder: String) {
+        guard var section = root.object("tls") else { return nil }
+        certificate = Path.join(folder, section.text("certificate") ?? "")
+        key = Path.join(folder, section.text("key") ?? "")
+        authority = section.textIfAny("authority").map { Path.join(folder, $0) }
+        for element in section.listIfAny("required")?.elements ?? [] {
+            if case .text(let name) = element.content, let port = NodePort(rawValue: name) {
+                required.insert(port)
+            } else {
+                let known = NodePort.allCases.map(\.rawValue)
+                section.report(element.line, "\"required\" in \"tls\" must list some of \(known)")
+            }
+        }
+        section.finish()
+        root.adopt(section)
+        guard section.problems.isEmpty else { return nil }
+    }
+}

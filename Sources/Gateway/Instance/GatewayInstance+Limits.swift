@@ -1,0 +1,69 @@
+import Base
+import ChatWire
+import Settings
+
+// What one connection, one address and one user may take of this node.
+extension GatewayInstance {
+    /// Counts a connection against the limit of its address. A proxy's address has none.
+    mutating func admitsAddress(of connection: ConnectionID) -> Bool {
+        let maximum = settings.connectionsPerAddressMaximum
+        guard maximum > 0, settings.proxiesCount == 0, let client = clients[connection] else {
+            return true
+        }
+        return shared.admit(connection, from: client, maximum: maximum)
+    }
+
+    func hasRoomForSession(of user: UserID) -> Bool {
+        let maximum = settings.sessionsPerUserMaximum
+        return maximum == 0
+            || sessions.connections(of: user).count { connections.contains($0) } < maximum
+    }
+
+    /// Counts a request against the rates of its connection, its address and its session's user.
+    mutating func countRequest(of connection: ConnectionID) -> RateLimit.Verdict {
+        let now = now.monotonic
+        var verdict = connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
+        let perSecond = settings.requestsPerAddressPerSecond
+        if perSecond > 0, verdict == .passed, let client = clients[connection] {
+            verdict = shared.pass(client.network, perSecond: perSecond, at: now)
+        }
+        guard verdict == .passed else {
+            counters.limited += 1
+            return verdict
+        }
+        guard settings.requestsPerUserPerSecond > 0, let user = sessions[connection]?.user else {
+            return .passed
+        }
+        return countRequest(by: user)
+    }
+
+    mutating func countRequest(by user: UserID) -> RateLimit.Verdict {
+        let perSecond = settings.requestsPerUserPerSecond
+        guard perSecond > 0 else { return .passed }
+        let verdict = shared.pass("\(user)", perSecond: perSecond, at: now.monotonic)
+        if verdict != .passed { counters.limited += 1 }
+        return verdict
+    }
+
+    /// No call without a token needs more.
+    private static let anonymousBytesMaximum = 32 << 10
+    /// So many connections without a token may still exceed that at once, to get an exact error.
+    private static let largeAnonymousMaximum = 8
+
+    /// Bounds the memory that clients without a token can take with unfinished requests.
+    mutating func limitUnfinishedRequest(of connection: ConnectionID) {
+        guard
+            exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > Self.anonymousBytesMaximum,
+            let exchange = exchanges[connection], !exchange.isAuthenticated
+        else { return }
+        if let request = exchange.partialRequest, case .success = identify(request) { return }
+        largeAnonymous = largeAnonymous.filter {
+            $0 != connection && exchanges[$0]?.unfinishedBytes ?? 0 > Self.anonymousBytesMaximum
+        }
+        guard largeAnonymous.count >= Self.largeAnonymousMaximum else {
+            return largeAnonymous.append(connection)
+        }
+        counters.limited += 1
+        sendLast(status: 503, ErrorReport(GatewayFailure.overloaded), to: connection)
+    }
+}

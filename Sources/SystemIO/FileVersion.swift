@@ -1,0 +1,16 @@
+import Glibc
+
+/// Changes when a file is written or replaced, also behind a symbolic link.
+public struct FileVersion: Hashable, Sendable {
+    private let numbers: [Int]
+
+    /// Nil if the file is missing or out of reach.
+    public init?(of path: String) {
+        var status = stat()
+        guard stat(path, &status) == 0 else { return nil }
+        numbers = [
+            Int(truncatingIfNeeded: status.st_ino), status.st_size, status.st_ctim.tv_sec,
+            status.st_ctim.tv_nsec,
+        ]
+    }
+}

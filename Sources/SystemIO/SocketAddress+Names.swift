@@ -1,0 +1,40 @@
+import CSystem
+import Glibc
+
+/// A host name has no address.
+public struct NameFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    public let description: String
+}
+
+/// These calls wait for the system's resolver, unless the host is a number.
+extension SocketAddress {
+    /// The host's first IPv4 address, or else its first one: a server and its clients choose alike.
+    public init(resolving host: String, port: UInt16) throws(NameFailure) {
+        let all = try Self.addresses(of: host, port: port)
+        guard let found = all.first(where: { !$0.isIPv6 }) ?? all.first else {
+            throw NameFailure(description: "\(host) has no address")
+        }
+        self = found
+    }
+
+    static func addresses(of host: String, port: UInt16) throws(NameFailure)
+        -> [SocketAddress]
+    {
+        var hints = addrinfo()
+        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+        var list: UnsafeMutablePointer<addrinfo>?
+        let code = getaddrinfo(host, String(port), &hints, &list)
+        guard code == 0, let list else {
+            throw NameFailure(description: "\(host): \(String(cString: gai_strerror(code)))")
+        }
+        defer { freeaddrinfo(list) }
+        return sequence(first: list, next: { $0.pointee.ai_next }).compactMap { found in
+            SocketAddress.filled { address, length in
+                memcpy(
+                    address, found.pointee.ai_addr,
+                    Int(min(length.pointee, found.pointee.ai_addrlen)))
+                return 0
+            }
+        }
+    }
+}

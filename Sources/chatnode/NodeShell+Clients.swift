@@ -1,0 +1,68 @@
+import Base
+import Configuration
+import Settings
+import SystemIO
+
+/// Dividing the time of a turn between clients.
+extension NodeShell {
+    /// For reading from all clients together. The read that exceeds it is the last one.
+    private static var turnNanoseconds: Int64 { 2_000_000 }
+    /// The same while clients wait. Short turns keep replication fast for the quiet ones.
+    private static var crowdedTurnNanoseconds: Int64 { 1_000_000 }
+
+    func handleClients(_ ready: [EventPoll.Ready]) {
+        var now = SystemClock.instant()
+        let end =
+            now.nanoseconds + (waiting.isEmpty ? Self.turnNanoseconds : Self.crowdedTurnNanoseconds)
+        for item in ready where item.key < Key.lowest {
+            guard let connection = connections[ConnectionID(item.key)], connection.port != .peer,
+                handle(item, of: connection)
+            else { continue }
+            if waiting.isEmpty, now.nanoseconds < end {
+                _ = serve(connection, from: &now)
+                continue
+            }
+            if !connection.isQueued { waiting.add(connection.id, tag: &connection.tag) }
+            connection.isQueued = true
+            // Waiting clients would fill the poll's result, and keep peers out of it.
+            if ready.count >= Self.eventsMaximum / 2 { updateInterest(of: connection) }
+        }
+        // One read in any case, so that the queue moves.
+        repeat {
+            guard let id = waiting.next() else { return }
+            guard let connection = connections[id] else { continue }
+            connection.isQueued = false
+            updateInterest(of: connection)
+            guard connection.wantsBytes else { continue }
+            now = SystemClock.instant()
+            let cost = serve(connection, from: &now)
+            connection.tag += cost.nanoseconds
+        } while now.nanoseconds < end
+    }
+
+    /// Reads once, and returns what that has cost.
+    private func serve(_ connection: ShellConnection, from now: inout Instant) -> Duration {
+        let start = now
+        if connection.port == .admin { readVitals() }
+        read(connection)
+        now = SystemClock.instant()
+        let cost = min(now - start, TimeBudget.costMaximum)
+        guard configuration.settings.node.gateway.messagesPerSecond > 0 else { return cost }
+        // Programs on the other ports often do all their work over one connection.
+        let percent: Int64 = connection.port == .client ? 10 : 50
+        if let until = connection.budget.spend(cost, percent: percent, at: now) {
+            connection.isResting = true
+            resting.set(connection.id, atNanoseconds: until.nanoseconds)
+            updateInterest(of: connection)
+        }
+        return cost
+    }
+
+    func wakeRested(at now: Instant) {
+        while let id = resting.popDue(atNanoseconds: now.nanoseconds) {
+            guard let connection = connections[id] else { continue }
+            connection.isResting = false
+            updateInterest(of: connection)
+        }
+    }
+}

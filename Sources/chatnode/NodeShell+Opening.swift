@@ -1,0 +1,109 @@
+import Base
+import ClusterNode
+import Configuration
+import Gateway
+import SystemIO
+
+/// New connections: accepting and dialing.
+extension NodeShell {
+    /// Another node that has acknowledged nothing for this long is unreachable.
+    private static var silenceMaximum: Duration { .seconds(3) }
+
+    func accept(from listener: Listener) {
+        guard acceptsAgainAt == nil else { return }
+        // A limit, so that many new connections do not delay the turn.
+        for _ in 0..<(waiting.isEmpty ? 64 : 8) {
+            do throws(SystemCallFailure) {
+                guard let socket = try listener.socket.accept() else { return }
+                guard counts.hasRoom(on: listener.port, in: descriptors) else {
+                    printer.print(ShellObservation.connectionRefused(limit: descriptors.limit))
+                    continue
+                }
+                lastAccepted += 2
+                try admit(
+                    ShellConnection(
+                        id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
+                        phase: .open))
+            } catch {
+                printer.print(ShellObservation.acceptFailed(error))
+                if error.isOutOfDescriptors { pauseAccepting() }
+                return
+            }
+        }
+    }
+
+    private func admit(_ connection: ShellConnection) throws(SystemCallFailure) {
+        if certificates != nil { connection.held = [] }
+        connection.tag = waiting.present
+        try open(connection)
+        switch connection.port {
+        case .client:
+            let client = ClientAddress(host: connection.socket.peerAddress?.host ?? "?")
+            handle(.clientConnected(connection.id, .chat(from: client)))
+        case .admin: handle(.clientConnected(connection.id, .admin))
+        case .coordination:
+            let text = Bytes(connection.socket.peerAddress?.description ?? "?")
+            handle(.coordinationClientConnected(connection.id, address: text))
+        case .peer: handle(.peerAccepted(connection.id))
+        }
+    }
+
+    private func open(_ connection: ShellConnection) throws(SystemCallFailure) {
+        if connection.port == .peer {
+            try connection.socket.noticeSilence(after: Self.silenceMaximum)
+        }
+        connection.interest = connection.wantedInterest
+        try poll.add(connection.socket, key: connection.id.rawValue, for: connection.interest)
+        connections[connection.id] = connection
+        counts.change(connection.port, by: 1)
+    }
+
+    /// Without free descriptors the listeners stay readable, and the loop would spin.
+    private func pauseAccepting() {
+        acceptsAgainAt = SystemClock.instant() + .milliseconds(100)
+        listen(for: [])
+    }
+
+    func acceptAgain() {
+        acceptsAgainAt = nil
+        listen(for: .reading)
+    }
+
+    private func listen(for interest: EventPoll.Interest) {
+        do throws(SystemCallFailure) {
+            for (key, listener) in zip(Key.lowest..., listeners) {
+                try poll.change(listener.socket, key: key, to: interest)
+            }
+        } catch {
+            unreachable("the listeners are in the poll: \(error)")
+        }
+    }
+
+    func dial(_ id: ConnectionID, _ peer: NodeID) {
+        guard let (host, address) = peers.target(of: peer, at: SystemClock.instant()) else {
+            return handle(.peerDialFailed(id, wasRefused: false))
+        }
+        do {
+            let connection = ShellConnection(
+                id: id, port: .peer, socket: try StreamSocket.connect(to: address),
+                phase: .connecting)
+            connection.tls = try certificates?.trust.map { try TLSSession(to: host, trusting: $0) }
+            try open(connection)
+        } catch {
+            handle(
+                .peerDialFailed(id, wasRefused: (error as? SystemCallFailure)?.isRefused == true))
+        }
+    }
+
+    func finishDialing(_ connection: ShellConnection) {
+        do throws(SystemCallFailure) {
+            try connection.socket.finishConnecting()
+        } catch {
+            drop(connection)
+            return handle(.peerDialFailed(connection.id, wasRefused: error.isRefused))
+        }
+        connection.phase = .open
+        updateInterest(of: connection)
+        handle(.peerDialled(connection.id))
+    }
+}

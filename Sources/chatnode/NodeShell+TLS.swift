@@ -1,0 +1,54 @@
+import Base
+import ClusterNode
+import Configuration
+import HTTPWire
+import SystemIO
+
+/// TLS and plain text share each port. No other protocol here begins with the first byte of TLS.
+extension NodeShell {
+    /// The plain text in what was read.
+    func decrypt(_ bytes: Bytes, from connection: ShellConnection) throws(TLSFailure) -> Bytes {
+        if let held = connection.held, let certificates {
+            connection.held = nil
+            markDirty(connection)
+            if bytes[0] == TLSSession.firstByte {
+                connection.tls = try TLSSession(as: certificates.identity)
+                if connection.phase == .draining { connection.tls?.end() }
+            } else if configuration.requiresTLS(on: connection.port) {
+                refusePlainText(connection)
+                return Bytes()
+            }
+            for bytes in held { connection.append(bytes) }
+        }
+        guard let tls = connection.tls else { return bytes }
+        markDirty(connection)
+        return try tls.receive(bytes, using: buffer)
+    }
+
+    private func refusePlainText(_ connection: ShellConnection) {
+        reportTLS("plain text, but the port requires TLS", of: connection)
+        guard connection.speaksHTTP else { return drop(connection) }
+        let response = HTTPResponse(
+            status: 400, headers: ["Content-Type": "text/plain", "Connection": "close"],
+            body: "This port requires TLS: use https.\n")
+        connection.append(response.encoded())
+        guard connection.phase == .open else { return }
+        handle(.clientClosed(connection.id))
+        close(connection.id)
+    }
+
+    func reportTLS(_ reason: String, of connection: ShellConnection) {
+        let address = connection.socket.peerAddress?.description ?? "?"
+        printer.print(ShellObservation.tlsFailed(connection.port, address: address, reason: reason))
+    }
+
+    func readChangedCertificates() {
+        do throws(TLSFailure) {
+            if try certificates?.readIfChanged() == true {
+                printer.print(ShellObservation.certificatesReloaded)
+            }
+        } catch {
+            printer.print(ShellObservation.certificatesUnusable(reason: "\(error)"))
+        }
+    }
+}
