@@ -8,6 +8,7 @@ import Placement
 import Replication
 import Raft
 import Testing
+import ZooKeeperWire
 
 @Suite("Bytes that earlier programs wrote")
 struct FormatCorpusTests {
@@ -114,11 +115,23 @@ struct FormatCorpusTests {
         return registration
     }
 
+    private static var writeUnderQuotas: CoordinationCommand {
+        let owner = CoordinationOwner(
+            node: NodeID(1), incarnation: Incarnation(2), connection: ConnectionID(3))
+        var write = CoordinationWrite(
+            .one(.setData(SetDataRequest(path: "/a", data: "b"))),
+            by: CoordinationRequester(session: CoordinationSessionID(4), owner: owner, xid: Xid(5)),
+            as: [])
+        write.obeysQuotas = true
+        return .write(write)
+    }
+
     private static let second: [(name: String, bytes: Bytes)] = [
         ("rules", rules.encoded()),
         ("table", FormatTable(.rules).encoded()),
         ("settings", settings.encoded()),
         ("registration", registration.encoded()),
+        ("write", writeUnderQuotas.encoded()),
     ]
 
     @Test("what format 2 added is read and written the same")
@@ -136,6 +149,9 @@ struct FormatCorpusTests {
         #expect(
             try NodeRegistration(decoding: try #require(corpus.values["registration"]))
                 == Self.registration)
+        #expect(
+            try CoordinationCommand(decoding: try #require(corpus.values["write"]))
+                == Self.writeUnderQuotas)
         let files = try corpus.log()
         #expect(files == written)
         let recovery = try WriteAheadLog.recover(

@@ -9,6 +9,7 @@ struct TestTree {
     var index: UInt64 = 0
     var now: Int64 = 1_000
     var rules = MachineRules()
+    var obeysQuotas = true
     /// The effects of the last command.
     var effects: [CoordinationEffect] = []
 
@@ -66,11 +67,10 @@ struct TestTree {
         _ operation: CoordinationOperation, session: Int64 = 1, owner: UInt64? = nil,
         as identities: [AccessIdentity] = []
     ) -> CoordinationOutcome {
-        apply(
-            .write(
-                CoordinationWrite(
-                    operation, by: Self.requester(session, owner: owner), as: identities))
-        ).outcome
+        var write = CoordinationWrite(
+            operation, by: Self.requester(session, owner: owner), as: identities)
+        write.obeysQuotas = obeysQuotas
+        return apply(.write(write)).outcome
     }
 
     @discardableResult

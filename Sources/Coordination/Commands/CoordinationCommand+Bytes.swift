@@ -8,7 +8,7 @@ extension CoordinationCommand: ByteCodable {
         writer.write(Self.formatVersion)
         switch self {
         case .write(let write):
-            writer.write(UInt8(0))
+            writer.write(UInt8(write.obeysQuotas ? 8 : 0))
             writer.write(write)
         case .openSession(let session, let timeout, let owner):
             writer.write(UInt8(1))
@@ -60,6 +60,10 @@ extension CoordinationCommand: ByteCodable {
         case 7:
             self = .publishConfiguration(
                 try reader.readCounted(), requester: try reader.readOptional())
+        case 8:
+            var write: CoordinationWrite = try reader.read()
+            write.obeysQuotas = true
+            self = .write(write)
         case let tag: throw reader.unknown("coordination command", tag: tag)
         }
     }

@@ -29,6 +29,8 @@ extension CoordinationMachine {
         let node = Znode(
             path: path, data: request.data?.detached(), access: access, kind: kind,
             by: context.zxid, at: context.time)
+        try requireQuota(
+            for: SubtreeSize(count: 1, bytes: node.data?.count ?? 0), at: parent, context)
         try requireSpace(for: node.storedBytes, znodes: 1, at: path)
         return insert(node, under: parent, hash: hash, into: &effects)
     }

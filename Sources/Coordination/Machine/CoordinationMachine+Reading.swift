@@ -9,14 +9,13 @@ extension CoordinationMachine {
         at path: ZnodePath, for identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> ZnodeStat {
         if path.containsNull { throw .badArguments }
-        return tree[try readable(path, .read, identities)].stat
+        return shown(try readable(path, .read, identities)).stat
     }
 
     public func data(
         at path: ZnodePath, for identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> (data: Bytes?, stat: ZnodeStat) {
-        let slot = try readable(path, .read, identities)
-        return (tree[slot].data, tree[slot].stat)
+        shown(try readable(path, .read, identities))
     }
 
     /// Returns the children's names in the order of their creation.
@@ -42,11 +41,11 @@ extension CoordinationMachine {
         return (isAdministrator ? access.entries : access.masked, tree[slot].stat)
     }
 
-    /// Returns the number of descendants. O(that number).
+    /// Returns the number of descendants.
     public func descendantsCount(
         at path: ZnodePath, for identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> Int {
-        tree.descendantsCount(of: try readable(path, .read, identities))
+        tree.subtrees.size(of: try readable(path, .read, identities)).count - 1
     }
 
     /// Returns the results of a multiRead. Each operation succeeds or fails on its own.

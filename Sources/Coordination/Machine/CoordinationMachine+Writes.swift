@@ -8,6 +8,7 @@ struct WriteContext {
     let identities: [AccessIdentity]
     let zxid: Zxid
     let time: WallTime
+    let obeysQuotas: Bool
 }
 
 // Each operation makes its checks in ZooKeeper's order and reports the first one that fails. It
@@ -24,7 +25,7 @@ extension CoordinationMachine {
             try checkSession(of: requester)
             let context = WriteContext(
                 session: requester.session, identities: write.identities, zxid: zxid,
-                time: applied.time)
+                time: applied.time, obeysQuotas: write.obeysQuotas)
             switch write.operation {
             case .one(.check): throw .unimplemented
             case .one(let operation):
@@ -125,6 +126,7 @@ extension CoordinationMachine {
             try Self.require(request.version, tree[slot].version)
         #endif
         let growth = (request.data?.count ?? 0) - (tree[slot].data?.count ?? 0)
+        try requireQuota(for: SubtreeSize(count: 0, bytes: growth), at: slot, context)
         try requireSpace(for: growth, at: request.path)
         setData(request.data?.detached(), in: slot, at: context.time, into: &effects)
         return tree[slot].stat

@@ -4,9 +4,10 @@ internal import ZooKeeperWire
 /// Paths with special rules.
 enum ReservedPaths {
     static let configuration: ZnodePath = "/zookeeper/config"
+    static let quotas: ZnodePath = "/zookeeper/quota"
     /// Znodes that always exist.
     static let permanent: [ZnodePath] = [
-        "/", "/zookeeper", configuration, "/zookeeper/quota",
+        "/", "/zookeeper", configuration, quotas,
     ]
     private static let cluster: ZnodePath = "/rookery"
 

@@ -20,6 +20,7 @@ struct ZnodeTree: Sendable {
     private(set) var ephemeralsCount = 0
     /// Containers and nodes with a time to live.
     private(set) var reapable = SlotSet()
+    private(set) var subtrees = SubtreeIndex()
 
     /// Creates the znodes that always exist.
     init() {
@@ -41,6 +42,7 @@ struct ZnodeTree: Sendable {
         var tree = ZnodeTree()
         tree.nodes = ChunkedArray()
         tree.index = PathIndex()
+        tree.subtrees = SubtreeIndex()
         tree.count = 0
         tree.contentBytes = 0
         tree.storedBytes = 0
@@ -71,17 +73,6 @@ struct ZnodeTree: Sendable {
             if child == first { break }
         }
         return children
-    }
-
-    /// Returns the number of descendants.
-    func descendantsCount(of slot: UInt32) -> Int {
-        var count = 0
-        var open = children(of: slot)
-        while let next = open.popLast() {
-            count += 1
-            if self[next].childrenCount > 0 { open.append(contentsOf: children(of: next)) }
-        }
-        return count
     }
 
     // MARK: Changing
@@ -127,6 +118,8 @@ struct ZnodeTree: Sendable {
         index.remove(slot, hash: PathIndex.hash(node.path.bytes))
         self[slot] = .vacant
         vacantSlots.append(slot)
+        subtrees.remove(slot)
+        noteQuota(nil, storedAt: node.path)
         return node
     }
 
@@ -151,6 +144,8 @@ struct ZnodeTree: Sendable {
         contentBytes += growth
         storedBytes += growth
         self[slot].data = data
+        if growth != 0 { subtrees.grow(slot, count: 0, bytes: growth) }
+        noteQuota(SubtreeQuota(data), storedAt: self[slot].path)
     }
 
     mutating func setAccess(_ access: ZnodeAccess, in slot: UInt32) {
@@ -165,6 +160,19 @@ struct ZnodeTree: Sendable {
         storedBytes += node.storedBytes
         if node.kind.session != nil { ephemeralsCount += 1 }
         if node.kind.isReapable { reapable.insert(slot) }
+        let parent = self[slot].parent
+        subtrees.insert(slot, at: node.path, under: parent, bytes: node.data?.count ?? 0)
+        noteQuota(SubtreeQuota(node.data), storedAt: node.path)
+    }
+
+    /// Does nothing unless the znode at `path` holds the limits of a subtree.
+    private mutating func noteQuota(
+        _ quota: @autoclosure () -> SubtreeQuota?, storedAt path: ZnodePath
+    ) {
+        guard let subject = SubtreeQuota.subject(of: path, named: SubtreeQuota.limitsName) else {
+            return
+        }
+        subtrees.set(quota(), at: subject, slot: slot(at: subject))
     }
 
     /// Links the slot into the ring before `other`. Before the first child means after the last
