@@ -87,6 +87,25 @@ struct ConfigurationReader {
         }
     }
 
+    private static func readWords(
+        _ section: inout ObjectReader, into settings: inout CoordinationServiceSettings
+    ) {
+        guard let list = section.listIfAny("wordsAllowed") else { return }
+        let known = CoordinationServiceSettings.words
+        var words: Set<String> = []
+        for element in list.elements {
+            guard case .text(let word) = element.content, word == "*" || known.contains(word) else {
+                section.report(
+                    element.line,
+                    "\"wordsAllowed\" in \"coordination\" may list \"*\" and: "
+                        + known.sorted().joined(separator: ", "))
+                continue
+            }
+            words.insert(word)
+        }
+        settings.wordsAllowed = words.contains("*") ? nil : words
+    }
+
     private mutating func readSection(_ name: String, into settings: inout ClusterSettings) {
         guard var section = root.object(name) else { return }
         var given: Set<String> = []
@@ -101,6 +120,7 @@ struct ConfigurationReader {
         if name == "gateway" {
             settings.node.gateway.originsAllowed = Self.origins(&section)
         }
+        if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
         SettingRelations.adapt(name, given: given, in: &settings)
         for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }
         section.finish()

@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// The reference of all keys. It is written from the table that also reads files, so it is always
 /// up to date.
@@ -10,6 +11,7 @@ public enum ReferenceText {
             lines.append("")
             lines.append("  \(section): {")
             if section == "gateway" { lines += origins }
+            if section == "coordination" { lines += words }
             for key in SettingTable.keys(of: section) { lines += keyLines(key) }
             lines.append("  },")
         }
@@ -22,6 +24,16 @@ public enum ReferenceText {
         "    // requests, but browsers do not show them the answers. Default: [].",
         "    originsAllowed: [],",
     ]
+
+    private static var words: [String] {
+        let allowed = (CoordinationServiceSettings().wordsAllowed ?? ["*"]).sorted()
+        let list = wrapped(allowed.map { "\"\($0)\"," }.joined(separator: " "))
+        return [
+            "    // The four-letter words that are answered; \"*\" for all. This default leaves",
+            "    // out those that show sessions or paths, or reset statistics.",
+            "    wordsAllowed: [",
+        ] + list.map { "      \($0)" } + ["    ],"]
+    }
 
     private static func keyLines(_ key: SettingKey) -> [String] {
         let range = "\(key.range.lowerBound) to \(key.range.upperBound) \(key.unit)"

@@ -16,7 +16,10 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// Proposes a command of `Coordination` to the group's leader. Commands of one stream must
     /// reach the log in this order or not at all: when one is lost, call `commandFailed` and let no
     /// later command of the stream follow it. Only `applied` reports the result of a command.
-    case propose(Bytes, CoordinationStream)
+    ///
+    /// A command that names a term must reach the log in no other term. Its loss need not be
+    /// reported if that term is over.
+    case propose(Bytes, CoordinationStream, term: Term? = nil)
     /// Asks for an index that was committed after this directive was issued. Answer it exactly
     /// once, with `readReached` or `readFailed`.
     case readBarrier(CoordinationBarrier)
@@ -78,6 +81,7 @@ public enum CoordinationLeadership: Hashable, Sendable {
 public enum CommandFailure: Hashable, Sendable {
     /// The command is in no log and never will be.
     case noLeader
+    /// The same, and no other leader is expected soon.
     case overloaded
     /// The command may still be applied.
     case unknown

@@ -5,6 +5,10 @@ public import ZooKeeperWire
 public enum CoordinationServiceObservation: Hashable, Sendable {
     /// The host has as many connections as it may have.
     case connectionRefused(host: Bytes)
+    /// The host asked for more than the setting of this name allows.
+    case hostLimited(host: Bytes, setting: String)
+    /// The subtree is larger than a soft limit of its quota.
+    case quotaExceeded(ZnodePath)
     /// A client sent bytes that are no frame of the ZooKeeper protocol.
     case strangeBytes(ConnectionID)
     /// A client does not read its replies.
@@ -28,6 +32,18 @@ extension CoordinationServiceObservation: Loggable {
                 "coordination.rejected_connection",
                 "rejected connection from \(LogLine.foreign(host)): it has too many",
                 .address(LogLine.foreign(host)), .reason("too many connections")
+            ).oncePerMinute
+        case .hostLimited(let host, let setting):
+            .warn(
+                "coordination.limited_address",
+                "rejected a request from \(LogLine.foreign(host)): it has reached"
+                    + " coordination.\(setting)",
+                .address(LogLine.foreign(host)), .reason(setting)
+            ).oncePerMinute
+        case .quotaExceeded(let path):
+            .warn(
+                "coordination.exceeded_quota",
+                "\(LogLine.foreign(path.bytes)) is larger than its soft quota"
             ).oncePerMinute
         case .strangeBytes(let connection):
             .warn(

@@ -10,6 +10,17 @@ public struct CoordinationServiceSettings: Sendable {
     public var sessionTimeoutMaximum: Duration = .seconds(40)
     /// Connections from one host; further ones are closed. 0 means no limit.
     public var connectionsPerHostMaximum = 60
+    /// Sessions outlive their connections. Of those that a host opened on this node, this many more
+    /// than `connectionsPerHostMaximum` may exist; any number if that is 0.
+    public var extraSessionsPerHostMaximum = 1_000
+    /// Memory for the watches of one host; further ones are refused.
+    public var watchBytesPerHostMaximum = 256 << 20
+    /// Memory for the incomplete requests of one host. The connection that exceeds it is closed.
+    public var unfinishedBytesPerHostMaximum = 64 << 20
+    /// The longest path of a new znode, without the digits of a sequential name.
+    public var pathBytesMaximum = 16 << 10
+    /// The most names in the path of a new znode.
+    public var pathDepthMaximum = 128
     /// Unanswered requests of one connection. Then the node stops reading from it.
     public var outstandingMaximum = 1_000
     /// Unsent bytes at which the requests of a connection pause.
@@ -29,8 +40,11 @@ public struct CoordinationServiceSettings: Sendable {
     public var handshakeTimeout: Duration = .seconds(10)
     /// Whether clients that accept it may read while there is no leader.
     public var servesReadOnly = true
-    /// The four-letter commands that are answered; nil for all.
-    public var wordsAllowed: Set<String>?
+    /// The four-letter words that are answered; nil for all. They need no log-in, so by default
+    /// none shows sessions or paths, or resets statistics.
+    public var wordsAllowed: Set<String>? = Self.words.subtracting([
+        "cons", "crst", "dump", "srst", "wchc", "wchp",
+    ])
     /// The users that can log in by SASL.
     public var users: [CoordinationUser] = []
     /// The superuser as `user:digest`, like ZooKeeper's `superDigest`.
@@ -39,6 +53,12 @@ public struct CoordinationServiceSettings: Sendable {
     public var versionText = "3.8.0-rookery"
     /// The build date that `srvr` reports, in the only form that clients accept.
     public var builtText = "01/02/2026 15:04 GMT"
+
+    /// All four-letter words.
+    public static let words: Set<String> = [
+        "conf", "cons", "crst", "dirs", "dump", "envi", "gtmk", "hash", "isro", "mntr", "ruok",
+        "srst", "srvr", "stat", "stmk", "wchc", "wchp", "wchs",
+    ]
 
     public init() {}
 

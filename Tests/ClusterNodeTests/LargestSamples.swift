@@ -357,7 +357,10 @@ enum LargestSamples {
             ).encoded()
         case .createReplica, .claim, .whoLeads, .offer: Bytes()
         case .replicaCreated, .leads, .revocationsKnown, .proposalsEnded: bytes(16)
-        case .proposal: bytes(8 + largest(znodes.map { $0.encoded() }).count)
+        case .proposal, .proposalInTerm: bytes(16 + largest(znodes.map { $0.encoded() }).count)
+        case .reconfiguration: bytes(64 + ZooKeeperFrame.requestBytesMaximum)
+        case .reconfigurationRefused: bytes(64)
+        case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)
         // No process has more than a million descriptors.
         case .touches: bytes(4 + 8 << 20)

@@ -198,9 +198,15 @@ struct TableReportTests {
         let before = try ring(&cluster, at: 1)
         let owner = try owner(&cluster, of: .id(UserID(17)), at: 1).owner
         var client = try cluster.coordinationClient(at: 0)
+        let asked = try cluster.reply(to: .sasl(token: "rookery"), for: &client)
+        guard case .reply(_, nil, .token(let challenge?)?) = asked else {
+            Issue.record("no challenge: \(asked)")
+            return
+        }
         let proof = CoordinationServiceInstance.clusterProof(
-            secret: cluster.nodes[0].plan.secrets.cluster)
-        try cluster.prove("rookery", proof, for: &client)
+            secret: cluster.nodes[0].plan.secrets.cluster, challenge: challenge)
+        _ = try cluster.reply(
+            to: .auth(AuthenticationRequest(scheme: "rookery", credentials: proof)), for: &client)
         let damage = SetDataRequest(path: RookeryPaths.ring, data: Bytes([1, 2, 3]))
         guard case .reply(_, nil, _) = try cluster.reply(to: .setData(damage), for: &client) else {
             Issue.record("the ring cannot be damaged: \(client.received)")
@@ -219,20 +225,5 @@ struct TableReportTests {
         #expect(after.nodes.map(\.arcs) == before.nodes.map(\.arcs))
         #expect(try self.owner(&cluster, of: .id(UserID(17)), at: 1).owner == owner)
         #expect(try placement(&cluster, at: 1).undecodable == ["/rookery/ring"])
-    }
-}
-
-extension Cluster {
-    /// Authenticates the client.
-    fileprivate mutating func prove(
-        _ scheme: Bytes, _ credentials: Bytes, for client: inout CoordinationClient
-    ) throws {
-        let request = ZooKeeperRequest.auth(
-            AuthenticationRequest(scheme: scheme, credentials: credentials))
-        client.asked[Xid.auth.rawValue] = request.operation
-        var writer = ByteWriter(reserving: 64)
-        writer.write(request: RequestFrame(request, xid: .auth))
-        send(writer.take(), on: client.socket)
-        try wait(for: &client) { $0.asked[Xid.auth.rawValue] == nil }
     }
 }

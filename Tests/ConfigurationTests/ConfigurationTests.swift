@@ -145,6 +145,16 @@ private func problems(_ text: String) -> [String] {
         #expect(problems(text(#""https://app.example""#)).count == 1)
     }
 
+    @Test("four-letter words are allowed by name, or all by a star")
+    func words() throws {
+        func text(_ list: String) -> String {
+            opening + "  coordination: { wordsAllowed: \(list) },\n}"
+        }
+        #expect(try read(text(#"["dump"]"#)).settings.node.coordination.wordsAllowed == ["dump"])
+        #expect(try read(text(#"["*"]"#)).settings.node.coordination.wordsAllowed == nil)
+        #expect(problems(text(#"["dupm", 3]"#)).count == 2)
+    }
+
     @Test("groups, ring and placement follow from the nodes")
     func derived() throws {
         let configuration = try read(

@@ -45,7 +45,7 @@ struct AdmissionTests {
         #expect(first.request.joining == "server.4=here:1:2;3")
         ensemble.on(0) { node, directives in
             node.service.reconfigurationRefused(
-                first, .newConfigNoQuorum, machine: node.machine, into: &directives)
+                first.requester, .newConfigNoQuorum, machine: node.machine, into: &directives)
         }
         #expect(try ensemble.received(client) == ["newConfigNoQuorum", "ok"])
         ensemble.send(request, from: client)

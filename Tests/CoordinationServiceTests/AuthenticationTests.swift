@@ -99,18 +99,19 @@ struct AuthenticationTests {
         #expect(try ensemble.create("/rookery", from: client)?.error == .noAuth)
         #expect(try ensemble.create("/rookery", from: cluster)?.error == nil)
         #expect(try ensemble.create("/rookery/x", from: client)?.error == .noAuth)
-        let proof = CoordinationServiceInstance.clusterProof(secret: Ensemble.secret)
+        let proof = try Self.clusterProof(for: client, &ensemble)
         #expect(try ensemble.call(Self.proof("rookery", proof), from: client)?.error == nil)
         #expect(try ensemble.create("/rookery/x", from: client)?.error == nil)
     }
 
     // Source: RFC 2831 §2.1.2, as pure-sasl and Java's client make it.
     private static func response(
-        to challenge: String, user: String, password: String, uri: String = "zookeeper/zk-sasl-md5"
+        to challenge: String, user: String, password: String, uri: String = "zookeeper/zk-sasl-md5",
+        hashing text: Bytes? = nil
     ) -> (token: Bytes, expected: Bytes) {
         let nonce = challenge.split(separator: "nonce=\"")[1].split(separator: "\"")[0]
         let hex = { (bytes: Bytes) in HexDigits.encode(MD5.digest(of: bytes)) }
-        let secret = MD5.digest(of: Bytes("\(user):zk-sasl-md5:\(password)"))
+        let secret = MD5.digest(of: text ?? Bytes("\(user):zk-sasl-md5:\(password)"))
         let session = hex(Bytes(secret.array + Array(":\(nonce):cnonce".utf8)))
         let proof = { (action: String) in
             hex(Bytes("\(session):\(nonce):00000001:cnonce:auth:" + hex(Bytes(action))))
@@ -196,5 +197,64 @@ struct AuthenticationTests {
             }
             ensemble.cut(client)
         }
+    }
+
+    private static func clusterProof(for client: Int, _ ensemble: inout Ensemble) throws -> Bytes {
+        let challenge = token(try ensemble.call(.sasl(token: "rookery"), from: client))
+        return CoordinationServiceInstance.clusterProof(
+            secret: Ensemble.secret, challenge: try #require(challenge))
+    }
+
+    @Test("the cluster's proof is valid once, and on no other connection or node")
+    func repeatedProof() throws {
+        var ensemble = Ensemble(nodes: 2)
+        let client = ensemble.connect()
+        let proof = Self.proof("rookery", try Self.clusterProof(for: client, &ensemble))
+        for node in 0..<2 {
+            let other = ensemble.connect(to: node)
+            _ = try Self.clusterProof(for: other, &ensemble)
+            #expect(try ensemble.call(proof, from: other)?.error == .authFailed)
+        }
+        for _ in 0..<2 { ensemble.send(proof, from: client) }
+        #expect(try ensemble.received(client) == ["ok", "authFailed"])
+    }
+
+    @Test("the reply to an auth packet has its number", arguments: ["digest", "unknown"])
+    func numbered(scheme: String) throws {
+        var ensemble = Ensemble()
+        let client = ensemble.connect()
+        var writer = ByteWriter()
+        writer.write(request: RequestFrame(Self.proof(Bytes(scheme), "bob:pw"), xid: Xid(7)))
+        ensemble.deliver(writer.take(), from: client)
+        ensemble.settle()
+        #expect(try ensemble.clients[client].take().last?.answer?.header.xid == Xid(7))
+    }
+
+    @Test("a failed SASL exchange ends with a null token")
+    func nullToken() {
+        var ensemble = Ensemble(settings: Self.withUsers)
+        let client = ensemble.connect()
+        ensemble.send(.sasl(token: "wrong"), from: client)
+        guard case .reply(let reply)? = ensemble.clients[client].outputs.last else {
+            Issue.record("no reply")
+            return
+        }
+        #expect(reply.header.error == .authFailed)
+        #expect(reply.record == [0xFF, 0xFF, 0xFF, 0xFF])
+    }
+
+    @Test(
+        "SASL accepts a name and a password in UTF-8 or ISO 8859-1",
+        arguments: [[0xC3, 0xA9], [0xE9]] as [[UInt8]], [[0xC3, 0xBC], [0xFC]] as [[UInt8]])
+    func encodings(name: [UInt8], password: [UInt8]) throws {
+        var settings = CoordinationServiceSettings()
+        settings.users = [CoordinationUser(name: "é", password: "ü")]
+        var ensemble = Ensemble(settings: settings)
+        let client = ensemble.connect()
+        let challenge = Self.token(try ensemble.call(.sasl(token: ""), from: client))
+        let (token, expected) = Self.response(
+            to: try #require(challenge?.text), user: "é", password: "ü",
+            hashing: Bytes(name + Array(":zk-sasl-md5:".utf8) + password))
+        #expect(Self.token(try ensemble.call(.sasl(token: token), from: client)) == expected)
     }
 }

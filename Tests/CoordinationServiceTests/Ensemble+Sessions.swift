@@ -1,14 +1,26 @@
 import Base
+import Settings
 import ZooKeeperWire
+
+extension CoordinationServiceSettings {
+    /// Allows all four-letter words and the longest paths.
+    static var permissive: Self {
+        var settings = Self()
+        settings.wordsAllowed = nil
+        settings.pathBytesMaximum = 1 << 20
+        return settings
+    }
+}
 
 // Common steps of tests.
 extension Ensemble {
     /// Connects a client with a new session and returns its index.
     mutating func connect(
-        to node: Int = 0, timeoutMilliseconds: Int32 = 10_000,
+        to node: Int = 0, from address: Bytes = "127.0.0.1:5000",
+        timeoutMilliseconds: Int32 = 10_000,
         identities: [AccessIdentity] = []
     ) -> Int {
-        let client = dial(node, identities: identities)
+        let client = dial(node, from: address, identities: identities)
         handshake(ConnectRequest(timeoutMilliseconds: timeoutMilliseconds), from: client)
         settle()
         return client

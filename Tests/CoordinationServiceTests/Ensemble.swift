@@ -95,7 +95,7 @@ struct Ensemble {
     mutating func settleLeader(on index: Int) {
         let moment = moment
         on(index) { node, directives in
-            node.service.leaderSettled(at: moment, into: &directives)
+            node.service.leaderSettled(machine: node.machine, at: moment, into: &directives)
         }
     }
 
@@ -321,7 +321,7 @@ struct Ensemble {
             if let client = slots[id] { clients[client].close() }
         case .pause(let id): if let client = slots[id] { clients[client].setPaused(true) }
         case .resume(let id): if let client = slots[id] { clients[client].setPaused(false) }
-        case .propose(let command, let stream):
+        case .propose(let command, let stream, _):
             proposedExpiries += Self.expiring(command)
             nodes[index].proposals.append((command, stream))
         case .readBarrier(let barrier): nodes[index].barriers.append(barrier)
@@ -335,6 +335,7 @@ struct Ensemble {
     private mutating func answer(_ word: FourLetterWord, on id: ConnectionID, of index: Int) {
         var vitals = CoordinationVitals()
         vitals.mode = index == leader ? .leader : .follower
+        vitals.clientPort = 2181
         vitals.environment = [("host.name", "here")]
         vitals.membership = ["server.1=here:2888:3888:participant;0.0.0.0:2181"]
         on(index) { node, directives in

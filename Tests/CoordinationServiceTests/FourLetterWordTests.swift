@@ -13,16 +13,16 @@ struct FourLetterWordTests {
             ("ruok", "imok"), ("ruok\n", "imok"), ("isro", "rw"),
             ("crst", "Connection stats reset.\n"), ("srst", "Server stats reset.\n"),
             ("wchs", "0 connections watching 0 paths\nTotal watches:0\n"),
-            ("dirs", "datadir_size: 0\nlogdir_size: 0\n"),
+            ("dirs", ""),
         ])
     func short(word: String, text: String) {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         #expect(ensemble.ask(Bytes(word)) == text)
     }
 
     @Test("an unknown word is an invalid frame length")
     func unknown() {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         #expect(ensemble.ask("abcd") == "")
     }
 
@@ -56,15 +56,15 @@ struct FourLetterWordTests {
 
     @Test("envi shows the version as kazoo reads it")
     func envi() throws {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let text = ensemble.ask("envi")
-        #expect(text.hasPrefix("Environment:\nzookeeper.version=3.8.0-rookery, built on "))
+        #expect(text.hasPrefix("Environment:\nzookeeper.version=3.8.0-rookery\n"))
         #expect(text.hasSuffix("host.name=here\n"))
     }
 
     @Test("each line of mntr has a key and a value")
     func mntr() throws {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let client = ensemble.connect()
         _ = try ensemble.create("/e", .ephemeral, from: client)
         _ = try ensemble.call(.exists(ReadRequest(path: "/e", setsWatch: true)), from: client)
@@ -79,7 +79,7 @@ struct FourLetterWordTests {
 
     @Test("cons, stat and dump list connections and sessions")
     func lists() throws {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let client = ensemble.connect()
         _ = try ensemble.create("/e", .ephemeral, from: client)
         let session = ensemble.clients[client].session
@@ -97,7 +97,7 @@ struct FourLetterWordTests {
 
     @Test("wchc and wchp list watches by session and by path")
     func watches() throws {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let client = ensemble.connect()
         for path: ZnodePath in ["/b", "/a"] {
             _ = try ensemble.call(.exists(ReadRequest(path: path, setsWatch: true)), from: client)
@@ -110,11 +110,29 @@ struct FourLetterWordTests {
 
     @Test("conf shows the settings")
     func conf() {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let text = ensemble.ask("conf")
         for line in [
             "clientPort=2181", "tickTime=2000", "minSessionTimeout=4000", "maxSessionTimeout=40000",
             "serverId=1", "membership: ", "server.1=here:2888:3888:participant;0.0.0.0:2181",
         ] { #expect(text.split(separator: "\n").contains { $0 == line }, "\(line)") }
+    }
+
+    @Test("by default no word shows sessions or paths, or resets statistics")
+    func defaults() {
+        var ensemble = Ensemble()
+        let all = FourLetterWord.allCases.map(\.text)
+        #expect(Set(all) == CoordinationServiceSettings.words)
+        let refused = all.filter { ensemble.ask(Bytes($0)).contains("is not executed") }
+        #expect(refused == ["cons", "crst", "dump", "srst", "wchc", "wchp"])
+    }
+
+    @Test("lines without a true value are left out")
+    func unknownValues() {
+        var ensemble = Ensemble()
+        let text = ensemble.ask("conf") + ensemble.ask("mntr") + ensemble.ask("envi")
+        for name in ["dataDir", "initLimit", "election", "file_descriptor", "syncs", "built"] {
+            #expect(!text.contains(name), "\(name)")
+        }
     }
 }

@@ -20,7 +20,7 @@ struct SizeTests {
 
     /// A service whose answers may have 1 MiB.
     private static var small: CoordinationServiceSettings {
-        var settings = CoordinationServiceSettings()
+        var settings = CoordinationServiceSettings.permissive
         settings.backlogBytesMaximum = 2 << 20
         return settings
     }
@@ -145,7 +145,7 @@ struct SizeTests {
 
     @Test("the reply to a four-letter word ends at a limit")
     func words() throws {
-        var ensemble = Ensemble()
+        var ensemble = Ensemble(settings: .permissive)
         let client = ensemble.connect()
         for number in 0..<20 {
             let path = ZnodePath(Bytes(Array("/\(number)".utf8) + Self.bytes(900_000).array))
@@ -172,5 +172,22 @@ struct SizeTests {
         }
         #expect(count == 69)
         #expect(try ensemble.call(.exists(ReadRequest(path: "/")), from: client)?.error == nil)
+    }
+
+    @Test("a new path has a limit of bytes and of names, and an existing one has none")
+    func paths() throws {
+        var ensemble = Ensemble()
+        let client = ensemble.connect()
+        let longest = ZnodePath.root.child(named: Self.bytes((16 << 10) - 1))
+        #expect(try ensemble.create(longest, from: client)?.body == .path(longest))
+        let longer = CreateRequest(path: longest.child(named: "a"), data: nil, mode: .persistent)
+        ensemble.send(.create(longer), from: client)
+        ensemble.send(.multi([.create(longer)]), from: client)
+        ensemble.send(.delete(DeleteRequest(path: longer.path)), from: client)
+        #expect(try ensemble.received(client) == ["badArguments", "badArguments", "noNode"])
+        let deepest = ZnodePath(Bytes(String(repeating: "/a", count: 128)))
+        #expect(try ensemble.create(deepest, from: client)?.error == .noNode)
+        #expect(
+            try ensemble.create(deepest.child(named: "a"), from: client)?.error == .badArguments)
     }
 }

@@ -55,6 +55,8 @@ struct LogEventTests {
         .coordination(.strangeBytes(ConnectionID(5))), .coordination(.clientStuck(ConnectionID(5))),
         .coordination(.pauseNoticed(milliseconds: 900)), .coordination(.sessionsExpiring(count: 3)),
         .coordination(.treeFull),
+        .coordination(.quotaExceeded("/team")),
+        .coordination(.hostLimited(host: "127.0.0.1", setting: "watchBytesPerHostMaximum")),
         .coordination(.wrongPassword(CoordinationSessionID(1))), .coordination(.readOnlyBegan),
         .coordination(.readOnlyEnded),
         .gateway(.logInRejected(account: "anna", from: "203.0.113.7")),
@@ -142,6 +144,7 @@ struct LogEventTests {
         #expect(
             Set(limited.map(\.event)).sorted() == [
                 "controller.failed_change", "coordination.closed_slow_client",
+                "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
@@ -212,7 +215,9 @@ struct LogEventTests {
         coordination.became_writable info
         coordination.closed_slow_client warn connection
         coordination.detected_pause warn ms
+        coordination.exceeded_quota warn
         coordination.expired_sessions info count
+        coordination.limited_address warn address reason
         coordination.received_invalid_frame warn connection
         coordination.rejected_connection warn address reason
         coordination.rejected_session warn

@@ -21,11 +21,13 @@ struct CoordinationServer: Sendable {
     /// The last entry that the replica applied, as the service knows it.
     var appliedThrough = LogIndex.zero
     var installationsCount = 0
+    /// The node that this one has transferred the group to, until it is told of silent sessions.
+    var successor: NodeID?
     /// Proposers of whose commands this node has refused one. None of their later commands may go
     /// into the log, also if this node leads again before they arrive. So they are remembered until
-    /// their node has closed their connection, or the link to it breaks.
+    /// their node has stopped their stream, or the link to it breaks.
     var refused: Set<Proposer> = []
-    /// Connections here that were closed in this turn, each with the node that refused its command.
+    /// Connections here with a command that was refused in this turn, and the node that did so.
     var ended: [(stream: CoordinationStream, refusedBy: NodeID)] = []
 
     init(service: CoordinationServiceInstance, session: ClusterSession) {

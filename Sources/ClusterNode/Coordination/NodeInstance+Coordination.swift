@@ -128,18 +128,23 @@ extension NodeInstance {
     }
 
     private mutating func noteCoordinationLeader(at moment: Moment) {
+        let format = storage.format
+        coordination?.service.format = format
         changeCoordinationLeader(at: moment)
         settleCoordinationLeader(at: moment)
+        sendSilentSessions()
     }
 
     /// After the first entry of a leader's own term, no entry of an earlier leader can follow.
     private mutating func settleCoordinationLeader(at moment: Moment) {
         guard let term = coordination?.leadership.term, coordination?.settledTerm != term,
-            replicas.coordination?.appliedTerm == term
+            replicas.coordination?.appliedTerm == term,
+            // The service has to know all replies before it takes a command for lost.
+            replicas.coordination?.applied == coordination?.appliedThrough
         else { return }
         coordination?.settledTerm = term
-        callCoordination { service, _, directives in
-            service.leaderSettled(at: moment, into: &directives)
+        callCoordination { service, machine, directives in
+            service.leaderSettled(machine: machine, at: moment, into: &directives)
         }
     }
 
@@ -242,7 +247,8 @@ extension NodeInstance {
                 directives.append(.closeClient(connection))
             case .pause(let connection): directives.append(.pauseClient(connection))
             case .resume(let connection): directives.append(.resumeClient(connection))
-            case .propose(let command, let stream): propose(command, of: stream, at: moment)
+            case .propose(let command, let stream, let term):
+                propose(command, of: stream, in: term, at: moment)
             case .readBarrier(let barrier): askBarrier(barrier, at: moment)
             case .tellLeader(let node, let sessions): sendTouches(sessions, to: node)
             case .reconfigure(let wanted): reconfigure(wanted, at: moment)

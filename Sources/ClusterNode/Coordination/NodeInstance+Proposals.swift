@@ -10,30 +10,36 @@ import ZooKeeperWire
 
 /// Commands of coordination clients on their way to the group's leader.
 ///
-/// They go there directly and are never sent twice. This node learns the result when its own
+/// They go there directly, and at most once in a term. This node learns the result when its own
 /// replica applies the command, so only failures are sent back.
 extension NodeInstance {
-    mutating func propose(_ command: Bytes, of stream: CoordinationStream, at moment: Moment) {
+    /// - Parameter only: the one term in which the command may reach the log; nil for any.
+    mutating func propose(
+        _ command: Bytes, of stream: CoordinationStream, in only: Term? = nil, at moment: Moment
+    ) {
         switch coordination?.leadership {
         case .own(let term):
             if case .housekeeping(let wanted) = stream, wanted != term { return }
             handleProposal(
                 command, of: CoordinationServer.Proposer(node: plan.node, stream: stream),
-                at: moment)
+                in: only, at: moment)
         case .other(let leader, _):
             // Only the leader itself does this work.
             if case .housekeeping = stream { return }
-            var writer = ByteWriter(reserving: 8 + command.count)
+            var writer = ByteWriter(reserving: 16 + command.count)
             writer.write(CoordinationServer.request(of: stream).rawValue)
+            if let only { writer.write(only.rawValue) }
             writer.writeRaw(command)
-            peers.send(
-                PeerSection(
-                    kind: .proposal, group: GroupNumbers.coordination, body: writer.take()),
-                to: leader, over: .bulk)
+            sendCoordination(only == nil ? .proposal : .proposalInTerm, writer.take(), to: leader)
         case .unknown, nil:
             fail(
                 CoordinationServer.Proposer(node: plan.node, stream: stream), .noLeader, at: moment)
         }
+    }
+
+    mutating func sendCoordination(_ kind: PeerSection.Kind, _ body: Bytes, to node: NodeID) {
+        let section = PeerSection(kind: kind, group: GroupNumbers.coordination, body: body)
+        peers.send(section, to: node, over: .bulk)
     }
 
     mutating func handleProposal(
@@ -41,21 +47,31 @@ extension NodeInstance {
     ) throws(DecodeFailure) {
         var reader = ByteReader(section.body)
         let request = RequestID(try reader.read())
-        let command = try reader.readRaw(section.body.count - 8)
+        let term = section.kind == .proposalInTerm ? Term(try reader.read(UInt64.self)) : nil
+        let command = try reader.readRaw(reader.left)
         handleProposal(
             command,
             of: CoordinationServer.Proposer(
                 node: node, stream: CoordinationServer.stream(of: request)),
-            at: moment)
+            in: term, at: moment)
     }
 
     /// A command arrives at the node that should be the leader.
-    private mutating func handleProposal(
-        _ command: Bytes, of proposer: CoordinationServer.Proposer, at moment: Moment
+    mutating func handleProposal(
+        _ command: Bytes, of proposer: CoordinationServer.Proposer, in term: Term?,
+        at moment: Moment
     ) {
         let group = GroupNumbers.coordination
-        guard isReady, stopping == nil, replicas.isLeader(of: group), !isRefused(proposer) else {
+        let present = replicas.coordination?.term ?? .zero
+        // The client's node will learn of the later term, and propose the command again.
+        if let term, term < present { return }
+        guard isReady, replicas.isLeader(of: group), term ?? present == present,
+            !isRefused(proposer)
+        else {
             return fail(proposer, .noLeader, at: moment)
+        }
+        guard stopping == nil else {
+            return fail(proposer, canTransferLeadership ? .noLeader : .overloaded, at: moment)
         }
         guard takesCommand(of: proposer.stream) else {
             return fail(proposer, .overloaded, at: moment)
@@ -89,10 +105,10 @@ extension NodeInstance {
             CoordinationServer.Proposer(node: requester.node, stream: stream), failure, at: moment)
     }
 
-    private mutating func fail(
+    mutating func fail(
         _ proposer: CoordinationServer.Proposer, _ failure: CommandFailure, at moment: Moment
     ) {
-        // The leader repeats its own commands. A client's connection ends.
+        // The leader repeats its own commands. A client's stream stops.
         if case .housekeeping = proposer.stream { return }
         // Without a link, no command of that node is on its way.
         guard reaches(proposer.node) else { return }
@@ -104,10 +120,7 @@ extension NodeInstance {
         var writer = ByteWriter(reserving: 9)
         writer.write(CoordinationServer.request(of: proposer.stream).rawValue)
         writer.write(failure.code)
-        peers.send(
-            PeerSection(
-                kind: .proposalFailed, group: GroupNumbers.coordination, body: writer.take()),
-            to: proposer.node, over: .bulk)
+        sendCoordination(.proposalFailed, writer.take(), to: proposer.node)
     }
 
     mutating func handleFailedProposal(
@@ -125,19 +138,20 @@ extension NodeInstance {
         proposalFailed(stream, failure, at: moment)
     }
 
-    /// Lets nodes forget that they refused connections which are closed now.
+    /// Lets nodes forget that they refused streams which are stopped now.
     ///
     /// - Precondition: all commands of this turn have left, so none of them arrives later.
-    mutating func reportEndedProposals() {
+    mutating func reportEndedProposals(at moment: Moment) {
         while let (stream, node) = coordination?.ended.popLast() {
+            // The stream may have gone on in this turn. Those commands may be refused too, and
+            // nothing may follow them once the refusal is forgotten.
+            proposalFailed(stream, .unknown, at: moment)
             if node == plan.node {
                 coordination?.refused.remove(.init(node: node, stream: stream))
             } else if peers.format(of: node) != .first {
                 var writer = ByteWriter(reserving: 8)
                 writer.write(CoordinationServer.request(of: stream).rawValue)
-                let section = PeerSection(
-                    kind: .proposalsEnded, group: GroupNumbers.coordination, body: writer.take())
-                peers.send(section, to: node, over: .bulk)
+                sendCoordination(.proposalsEnded, writer.take(), to: node)
             }
         }
     }
@@ -169,9 +183,7 @@ extension NodeInstance {
     mutating func sendTouches(_ sessions: [CoordinationSessionID], to node: NodeID) {
         var writer = ByteWriter(reserving: 4 + 8 * sessions.count)
         writer.writeList(sessions) { writer, session in writer.write(session.rawValue) }
-        peers.send(
-            PeerSection(kind: .touches, group: GroupNumbers.coordination, body: writer.take()),
-            to: node, over: .bulk)
+        sendCoordination(.touches, writer.take(), to: node)
     }
 
     mutating func handleTouches(
@@ -184,6 +196,24 @@ extension NodeInstance {
         try reader.expectEnd()
         callCoordination { service, _, directives in
             service.touched(sessions, at: moment, into: &directives)
+        }
+    }
+
+    /// After a transfer, tells the new leader which sessions have had their whole timeout.
+    mutating func sendSilentSessions() {
+        guard let node = coordination?.successor.take(),
+            let silent = coordination?.service.takeSilentSessions(),
+            peers.format(of: node) != .first
+        else { return }
+        sendCoordination(.silentSessions, silent.encoded(), to: node)
+    }
+
+    mutating func handleSilentSessions(
+        _ section: PeerSection, at moment: Moment
+    ) throws(DecodeFailure) {
+        let silent = try SilentSessions(decoding: section.body)
+        callCoordination { service, _, directives in
+            service.inherit(silent, at: moment, into: &directives)
         }
     }
 }

@@ -1,6 +1,7 @@
 import Base
 import Coordination
 import CoordinationService
+import Peering
 import Placement
 import Raft
 import Replication
@@ -11,7 +12,7 @@ import ZooKeeperWire
 extension NodeInstance {
     private static let path: ZnodePath = "/zookeeper/config"
 
-    private var listedServers: ServerList? {
+    var listedServers: ServerList? {
         guard let machine = replicas.coordination?.machine else { return nil }
         do throws(ZooKeeperError) {
             return ServerList(try machine.data(at: Self.path, for: []).data ?? Bytes())
@@ -44,14 +45,14 @@ extension NodeInstance {
         for member in configuration.members {
             guard let node = node(of: UInt32(member.node.rawValue)) else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
-            let port = node.peerAddress.split(separator: ":").last ?? "0"
-            let address = node.peerAddress.isEmpty ? "\(node.id):0" : node.peerAddress
+            // ZooKeeper's parser demands two different ports. Elections have none of their own.
+            let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
             let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""
             let number = UInt32(member.node.rawValue)
             list.set(
                 ServerList.Server(
                     number: number, role: role,
-                    line: "server.\(number)=\(address):\(port):\(role.rawValue)\(clientAddress)"))
+                    line: "server.\(number)=\(address):0:\(role.rawValue)\(clientAddress)"))
         }
         return list
     }
@@ -62,31 +63,87 @@ extension NodeInstance {
 
     // MARK: Changing
 
-    /// A client wants to change the members.
-    mutating func reconfigure(
-        _ wanted: CoordinationReconfiguration, at moment: Moment
+    /// A client of this node wants to change the members. The leader decides.
+    mutating func reconfigure(_ wanted: CoordinationReconfiguration, at moment: Moment) {
+        guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
+            return refuseReconfiguration(wanted.requester, .noAuth)
+        }
+        guard case .other(let leader, _) = coordination?.leadership,
+            peers.format(of: leader) != .first
+        else { return reconfigure(wanted.request, for: wanted.requester, at: moment) }
+        var writer = ByteWriter(reserving: 256)
+        writer.write(wanted.requester)
+        writer.write(wanted.request)
+        sendCoordination(.reconfiguration, writer.take(), to: leader)
+    }
+
+    mutating func handleReconfiguration(
+        _ section: PeerSection, from node: NodeID, at moment: Moment
+    ) throws(DecodeFailure) {
+        var reader = ByteReader(section.body)
+        let requester: CoordinationRequester = try reader.read()
+        let request: ReconfigRequest = try reader.read()
+        try reader.expect(requester.owner.node == node, "a client of another node")
+        try reader.expectEnd()
+        reconfigure(request, for: requester, at: moment)
+    }
+
+    private mutating func reconfigure(
+        _ request: ReconfigRequest, for requester: CoordinationRequester, at moment: Moment
     ) {
+        let proposer = CoordinationServer.Proposer(
+            node: requester.owner.node, stream: .connection(requester.owner.connection))
         do throws(ZooKeeperError) {
-            let list = try changedList(by: wanted.request)
-            guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
-                throw .noAuth
+            let list = try changedList(by: request)
+            guard try changeVoters(to: list, at: moment) else {
+                return fail(proposer, .noLeader, at: moment)
             }
-            let isUnchanged = try changeVoters(to: list, at: moment)
-            guard isUnchanged else {
-                return proposalFailed(.connection(wanted.connection), .noLeader, at: moment)
+            let command = CoordinationCommand.publishConfiguration(list.text, requester: requester)
+            if proposer.node == plan.node {
+                propose(command.encoded(), of: proposer.stream, at: moment)
+            } else {
+                handleProposal(command.encoded(), of: proposer, in: nil, at: moment)
             }
-            let command = CoordinationCommand.publishConfiguration(
-                list.text, requester: wanted.requester)
-            propose(command.encoded(), of: .connection(wanted.connection), at: moment)
         } catch {
-            callCoordination { service, machine, directives in
-                service.reconfigurationRefused(wanted, error, machine: machine, into: &directives)
+            refuseReconfiguration(requester, error)
+        }
+    }
+
+    private mutating func refuseReconfiguration(
+        _ requester: CoordinationRequester, _ error: ZooKeeperError
+    ) {
+        guard requester.owner.node != plan.node else {
+            return callCoordination { service, machine, directives in
+                service.reconfigurationRefused(
+                    requester, error, machine: machine, into: &directives)
             }
         }
+        var writer = ByteWriter(reserving: 64)
+        writer.write(requester)
+        writer.write(error.rawValue)
+        sendCoordination(.reconfigurationRefused, writer.take(), to: requester.owner.node)
+    }
+
+    mutating func handleRefusedReconfiguration(
+        _ section: PeerSection, at moment: Moment
+    ) throws(DecodeFailure) {
+        var reader = ByteReader(section.body)
+        let requester: CoordinationRequester = try reader.read()
+        let error = ZooKeeperError(rawValue: try reader.read()) ?? .systemError
+        try reader.expect(requester.owner.node == plan.node, "a client of another node")
+        try reader.expectEnd()
+        // Reads may wait behind the refusal, and must not see entries before their watch events.
+        followCoordination(at: moment)
+        refuseReconfiguration(requester, error)
     }
 
     private func changedList(by request: ReconfigRequest) throws(ZooKeeperError) -> ServerList {
         guard var list = listedServers else { throw .systemError }
+        // Some clients cannot send null, and send an empty text instead.
+        var request = request
+        if request.joining?.isEmpty == true { request.joining = nil }
+        if request.leaving?.isEmpty == true { request.leaving = nil }
+        if request.newMembers?.isEmpty == true { request.newMembers = nil }
         var joining: [ServerList.Server] = []
         var leaving: [UInt32] = []
         if let text = request.newMembers {

@@ -50,6 +50,11 @@ struct ServerList: Hashable, Sendable {
 
     mutating func remove(_ number: UInt32) { servers.removeAll { $0.number == number } }
 
+    /// Returns the port of `host:port`.
+    static func port(of address: String) -> Int? {
+        address.split(separator: ":").last.flatMap { Int($0) }
+    }
+
     // MARK: As clients write it
 
     /// Reads `server.4=host:2888:3888:observer;2181` and more such entries behind commas.
@@ -57,7 +62,7 @@ struct ServerList: Hashable, Sendable {
         guard let text = text.text else { return nil }
         var servers: [Server] = []
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-            guard let server = server(part) else { return nil }
+            guard let server = server(part.drop { $0 == " " }) else { return nil }
             servers.append(server)
         }
         return servers
@@ -68,7 +73,7 @@ struct ServerList: Hashable, Sendable {
         guard let text = text.text else { return nil }
         var numbers: [UInt32] = []
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-            guard let number = UInt32(part) else { return nil }
+            guard let number = UInt32(part.drop { $0 == " " }) else { return nil }
             numbers.append(number)
         }
         return numbers
@@ -77,9 +82,12 @@ struct ServerList: Hashable, Sendable {
     private static func server(_ line: Substring) -> Server? {
         let sides = line.split(separator: "=", maxSplits: 1)
         guard sides.count == 2, sides[0].hasPrefix("server."),
-            let number = UInt32(sides[0].dropFirst(7))
+            let number = UInt32(sides[0].dropFirst(7)), !line.contains(where: \.isNewline)
         else { return nil }
-        let parts = sides[1].split(separator: ";")[0].split(separator: ":")
+        var address = sides[1].prefix { $0 != ";" }
+        // The colons of an IPv6 address stand in brackets.
+        if address.first == "[", let end = address.firstIndex(of: "]") { address = address[end...] }
+        let parts = address.split(separator: ":")
         guard parts.count == 3 || parts.count == 4, UInt16(parts[1]) != nil,
             UInt16(parts[2]) != nil
         else { return nil }

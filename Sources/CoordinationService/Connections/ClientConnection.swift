@@ -24,6 +24,12 @@ struct ClientConnection: Sendable {
     let address: Bytes
     /// `127.0.0.1`
     let host: Bytes
+    /// The node's own session, to which the limits of hosts do not apply.
+    var isInternal = false
+    /// The position of its host's `HostUsage` in the table.
+    var account = 0
+    /// The bytes in `decoder` that count for its host.
+    var unfinishedBytes = 0
     var isLive = true
     var stage = Stage.fresh
     var decoder: ZooKeeperFrameDecoder
@@ -32,8 +38,10 @@ struct ClientConnection: Sendable {
     var queue = RequestQueue()
     /// The number of the last proposed command.
     var sequence: Int32 = 0
-    /// The leader epoch in which the last command was proposed.
+    /// The leader epoch in which the last command was proposed; 0 after one has failed.
     var leaderEpoch: UInt64 = 0
+    /// The only term in which the proposed commands can reach the log; nil if they name none.
+    var proposalTerm: Term?
     var isAwaitingBarrier = false
     /// The answers of this turn are so large that the next one waits for the next turn.
     var isAwaitingTurn = false
@@ -48,12 +56,15 @@ struct ClientConnection: Sendable {
     /// Reads are answered without a read barrier.
     var readsLocally = false
     var sasl: DigestExchange?
+    /// What the next auth packet of scheme `rookery` has to answer.
+    var challenge: Bytes?
     var watches: [ZnodePath: WatchKinds] = [:]
     /// What `watches` takes in memory, more or less.
     var watchBytes = 0
     /// A ping waits for a leader. One reply answers any number of them.
     var isPingPending = false
     var startedAt: Instant
+    /// When the last frame was complete, or the first byte of the next request arrived.
     var lastReceivedAt: Instant
     /// Whether the client sent anything since the leader was last informed.
     var isTouched = false

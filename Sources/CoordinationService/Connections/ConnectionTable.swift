@@ -1,18 +1,34 @@
 import Base
+import ZooKeeperWire
+
+/// What the connections from one address hold on this node.
+struct HostUsage: Sendable {
+    /// Nil for the node's own session.
+    let host: Bytes?
+    /// Connections, and closed ones that still have watches.
+    var slotsCount = 0
+    var connectionsCount = 0
+    var watchBytes = 0
+    var unfinishedBytes = 0
+}
 
 /// All connections, modified in place. The slots of closed connections are reused.
 struct ConnectionTable: Sendable {
     private var slots: [ClientConnection] = []
     private var free: [Int32] = []
     private var index = HashTable<ConnectionID, Int32>()
-    private var hosts: [Bytes: Int] = [:]
+    private var accounts: [HostUsage] = []
+    private var freeAccounts: [Int] = []
+    /// Positions in `accounts`.
+    private var hosts: [Bytes?: Int] = [:]
 
     var count: Int { index.count }
     /// All slots, some of them free.
     var indices: Range<Int> { slots.indices }
 
     func slot(of id: ConnectionID) -> Int? { index[id].map(Int.init) }
-    func count(from host: Bytes) -> Int { hosts[host] ?? 0 }
+    func count(from host: Bytes) -> Int { hosts[host].map { accounts[$0].connectionsCount } ?? 0 }
+    func usage(ofHostAt slot: Int) -> HostUsage { accounts[slots[slot].account] }
 
     @inline(__always)
     subscript(slot: Int) -> ClientConnection {
@@ -21,7 +37,10 @@ struct ConnectionTable: Sendable {
     }
 
     mutating func insert(_ connection: ClientConnection) {
-        hosts[connection.host, default: 0] += 1
+        var connection = connection
+        connection.account = account(of: connection.isInternal ? nil : connection.host)
+        accounts[connection.account].slotsCount += 1
+        accounts[connection.account].connectionsCount += 1
         if let slot = free.popLast() {
             slots[Int(slot)] = connection
             index[connection.id] = slot
@@ -31,13 +50,41 @@ struct ConnectionTable: Sendable {
         }
     }
 
+    private mutating func account(of host: Bytes?) -> Int {
+        if let account = hosts[host] { return account }
+        let account = freeAccounts.popLast() ?? accounts.count
+        if account == accounts.count {
+            accounts.append(HostUsage(host: host))
+        } else {
+            accounts[account] = HostUsage(host: host)
+        }
+        hosts[host] = account
+        return account
+    }
+
+    /// - Parameter bytes: negative for a watch that is removed.
+    mutating func addWatchBytes(_ bytes: Int, _ slot: Int) {
+        slots[slot].watchBytes += bytes
+        accounts[slots[slot].account].watchBytes += bytes
+    }
+
+    /// Counts what the connection's decoder holds now. Returns whether that has grown.
+    mutating func countUnfinished(_ slot: Int) -> Bool {
+        let growth = slots[slot].decoder.heldBytes - slots[slot].unfinishedBytes
+        slots[slot].unfinishedBytes += growth
+        accounts[slots[slot].account].unfinishedBytes += growth
+        return growth > 0
+    }
+
     /// The slot keeps the connection's watches, and is free once these are gone: see `vacate`.
     mutating func remove(_ slot: Int) {
-        let host = slots[slot].host
-        let others = (hosts[host] ?? 1) - 1
-        hosts[host] = others > 0 ? others : nil
+        let account = slots[slot].account
+        accounts[account].connectionsCount -= 1
+        accounts[account].unfinishedBytes -= slots[slot].unfinishedBytes
         index[slots[slot].id] = nil
         var left = ClientConnection.vacant
+        left.account = account
+        left.watchBytes = slots[slot].watchBytes
         swap(&left.watches, &slots[slot].watches)
         slots[slot] = left
     }
@@ -46,5 +93,11 @@ struct ConnectionTable: Sendable {
     mutating func vacate(_ slot: Int) {
         slots[slot].watches = [:]
         free.append(Int32(slot))
+        addWatchBytes(-slots[slot].watchBytes, slot)
+        let account = slots[slot].account
+        accounts[account].slotsCount -= 1
+        guard accounts[account].slotsCount == 0 else { return }
+        hosts[accounts[account].host] = nil
+        freeAccounts.append(account)
     }
 }

@@ -9,8 +9,8 @@ struct PendingRequest: Sendable {
         case write(CoordinationOperation)
         case closeSession
         case reconfigure(ReconfigRequest)
-        /// Proposed under this number of the connection.
-        case proposed(sequence: Int32)
+        /// Proposed under this number of the connection. A write is kept for the next leader.
+        case proposed(sequence: Int32, CoordinationOperation?)
         /// To be answered from the local tree once `barrier` is passed; `none` if it needs no
         /// barrier.
         case read(ZooKeeperRequest, barrier: CoordinationBarrier)

@@ -1,3 +1,4 @@
+import Coordination
 import ZooKeeperWire
 
 /// The unanswered requests of a connection, in the order of their arrival.
@@ -22,6 +23,11 @@ struct RequestQueue: Sendable {
 
     var first: PendingRequest? { isEmpty ? nil : requests[head] }
 
+    var proposed: [PendingRequest] { requests[head..<head + proposedCount].compactMap { $0 } }
+
+    /// Whether a `reconfig` is under way. No other request is proposed together with one.
+    var isReconfiguring: Bool { proposedCount > 0 && requests[head]?.operation == .reconfig }
+
     mutating func append(_ request: PendingRequest) {
         if case .proposed = request.work { proposedCount += 1 }
         bytes += request.bytes
@@ -29,8 +35,8 @@ struct RequestQueue: Sendable {
     }
 
     /// Marks the request `next` as proposed.
-    mutating func nextIsProposed(as sequence: Int32) {
-        requests[head + proposedCount]?.work = .proposed(sequence: sequence)
+    mutating func nextIsProposed(as sequence: Int32, _ write: CoordinationOperation? = nil) {
+        requests[head + proposedCount]?.work = .proposed(sequence: sequence, write)
         proposedCount += 1
     }
 

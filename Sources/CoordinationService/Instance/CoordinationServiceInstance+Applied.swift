@@ -54,6 +54,7 @@ extension CoordinationServiceInstance {
             case .fresh, .answeringWord, .waiting: break
             }
         }
+        origins.endAll { machine.session($0)?.isClosing ?? true }
         if ownTerm != nil {
             tracker = SessionTracker(tick: settings.tick)
             trackAll(machine)
@@ -69,14 +70,21 @@ extension CoordinationServiceInstance {
         switch effect {
         case .changed(let change):
             if !watches.isEmpty { fire(change) }
+            if ownTerm != nil, let path = machine.subtreeAboveSoftQuota(around: change.path) {
+                directives.append(.observe(.quotaExceeded(path)))
+            }
         case .replied(let reply): receive(reply, machine, into: &directives)
         case .sessionOpened(let session):
+            if session.owner.node == node, session.owner.incarnation == incarnation {
+                origins.open(session.id, on: session.owner.connection)
+            }
             if ownTerm != nil { tracker.track(session, at: now.monotonic) }
         case .sessionMoved(let session, let old):
             if ownTerm != nil { tracker.track(session, at: now.monotonic) }
             if old != session.owner { closeConnection(of: old, into: &directives) }
         case .sessionClosed(let id, let owner, let end):
             tracker.forget(id)
+            origins.end(id)
             switch end {
             // The connection is closed after the reply.
             case .closed: break

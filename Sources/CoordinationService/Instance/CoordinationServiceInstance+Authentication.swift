@@ -6,16 +6,18 @@ import ZooKeeperWire
 
 // Authentication. Identities belong to the connection, not to the session.
 extension CoordinationServiceInstance {
-    /// Returns the credentials that the cluster's own programs send in an auth packet of scheme
-    /// `rookery`.
-    public static func clusterProof(secret: Bytes) -> Bytes {
-        SessionPasswords(secret: secret).clusterProof
+    /// Returns the credentials that a program with the cluster's secret sends in an auth packet of
+    /// scheme `rookery`. They are valid once, on the connection that got the challenge.
+    ///
+    /// - Parameter challenge: the reply to the SASL token `rookery`.
+    public static func clusterProof(secret: Bytes, challenge: Bytes) -> Bytes {
+        SessionPasswords(secret: secret).clusterProof(for: challenge)
     }
 
     /// Handles an auth packet. As in ZooKeeper, an unknown or unprovable scheme closes the
     /// connection.
     mutating func authenticate(
-        _ request: AuthenticationRequest, _ slot: Int,
+        _ request: AuthenticationRequest, _ xid: Xid, _ slot: Int,
         into directives: inout [CoordinationServiceDirective]
     ) {
         var isAccepted = true
@@ -23,7 +25,8 @@ extension CoordinationServiceInstance {
         case "digest": isAccepted = addDigest(of: request.credentials, slot)
         case "ip": break
         case "rookery":
-            isAccepted = ConstantTime.equal(request.credentials, passwords.clusterProof)
+            let proof = table[slot].challenge.take().map { passwords.clusterProof(for: $0) }
+            isAccepted = proof.map { ConstantTime.equal(request.credentials, $0) } ?? false
             if isAccepted {
                 isAccepted = add(AccessIdentity(scheme: "rookery", id: "cluster"), slot)
             }
@@ -33,7 +36,7 @@ extension CoordinationServiceInstance {
         default: isAccepted = false
         }
         let header = ReplyHeader(
-            xid: .auth, zxid: .zero, error: isAccepted ? nil : .authFailed)
+            xid: xid, zxid: .zero, error: isAccepted ? nil : .authFailed)
         reply(header, .nothing, slot)
         if !isAccepted { drop(slot, into: &directives) }
     }
@@ -69,26 +72,28 @@ extension CoordinationServiceInstance {
     private static let identitiesMaximum = 32
     private static let identityBytesMaximum = 64 << 10
 
-    /// Handles one step of a SASL DIGEST-MD5 exchange.
+    /// Handles one step of a SASL DIGEST-MD5 exchange, or sends the challenge for `clusterProof`.
     mutating func exchange(
         _ token: Bytes?, _ xid: Xid, _ slot: Int,
         into directives: inout [CoordinationServiceDirective]
     ) {
         nonces += 1
-        var exchange =
-            table[slot].sasl
-            ?? DigestExchange(nonce: passwords.nonce(incarnation.rawValue, nonces))
+        let nonce = passwords.nonce(nonces, of: node, incarnation)
+        let header = ReplyHeader(xid: xid, zxid: zxid)
+        if token == "rookery" {
+            table[slot].challenge = nonce
+            return reply(header, .token(nonce), slot)
+        }
+        var exchange = table[slot].sasl ?? DigestExchange(nonce: nonce)
         let step = exchange.receive(token, users: settings.users)
         table[slot].sasl = exchange
-        let header = ReplyHeader(xid: xid, zxid: zxid)
         switch step {
         case .challenge(let challenge): reply(header, .token(challenge), slot)
         case .proved(let user, let proof) where add(AccessIdentity(scheme: "sasl", id: user), slot):
             table[slot].sasl = nil
             reply(header, .token(proof), slot)
         case .proved, .failed:
-            reply(
-                ReplyHeader(xid: xid, zxid: zxid, error: .authFailed), .nothing, slot)
+            write(slot) { $0.write(failedExchange: xid, zxid: header.zxid) }
             drop(slot, into: &directives)
         }
     }

@@ -10,7 +10,7 @@ extension CoordinationServiceInstance {
     /// - Parameters:
     ///   - address: `127.0.0.1:36880`, or `[::1]:36880`.
     ///   - identities: identities besides the address. The cluster's own clients, which have no
-    ///     socket, pass `rookery`.
+    ///     socket, pass `rookery`. They count for no host.
     public mutating func connected(
         _ id: ConnectionID, address: Bytes, identities: [AccessIdentity] = [], at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -19,15 +19,18 @@ extension CoordinationServiceInstance {
         guard table.slot(of: id) == nil else { return }
         let host = Self.host(of: address)
         let maximum = settings.connectionsPerHostMaximum
-        guard maximum == 0 || table.count(from: host) < maximum else {
+        let isInternal = !identities.isEmpty
+        guard isInternal || maximum == 0 || table.count(from: host) < maximum else {
             directives.append(.observe(.connectionRefused(host: host)))
             directives.append(.close(id))
             return
         }
         var known = identities
         known.append(AccessIdentity(scheme: "ip", id: host))
-        table.insert(
-            ClientConnection(id, address: address, host: host, identities: known, at: moment))
+        var connection = ClientConnection(
+            id, address: address, host: host, identities: known, at: moment)
+        connection.isInternal = isInternal
+        table.insert(connection)
     }
 
     /// Bytes arrived from a client.
@@ -37,7 +40,10 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         guard let slot = table.slot(of: id), table[slot].takesRequests else { return }
-        table[slot].lastReceivedAt = moment.monotonic
+        // Further bytes of a frame give it no more time.
+        if table[slot].isOpen, table[slot].decoder.heldBytes == 0 {
+            table[slot].lastReceivedAt = moment.monotonic
+        }
         table[slot].isTouched = true
         table[slot].decoder.append(bytes)
         readFrames(slot, machine, into: &directives)
@@ -87,8 +93,9 @@ extension CoordinationServiceInstance {
                 directives.append(.observe(.strangeBytes(id)))
                 return drop(slot, into: &directives)
             }
+            guard let input else { return limitUnfinished(slot, into: &directives) }
+            table[slot].lastReceivedAt = now.monotonic
             switch input {
-            case nil: return
             case .request(let frame): accept(frame, slot, machine, into: &directives)
             case .handshake(let request): beginHandshake(request, slot, machine, into: &directives)
             case .word(let word):
@@ -96,6 +103,19 @@ extension CoordinationServiceInstance {
                 directives.append(.word(id, word))
             }
         }
+    }
+
+    /// Closes a connection whose incomplete request is more than its host may hold.
+    private mutating func limitUnfinished(
+        _ slot: Int, into directives: inout [CoordinationServiceDirective]
+    ) {
+        guard table.countUnfinished(slot),
+            table.usage(ofHostAt: slot).unfinishedBytes > settings.unfinishedBytesPerHostMaximum
+        else { return }
+        directives.append(
+            .observe(.hostLimited(host: table[slot].host, setting: "unfinishedBytesPerHostMaximum"))
+        )
+        drop(slot, into: &directives)
     }
 
     private func canAcceptMore(_ slot: Int) -> Bool {

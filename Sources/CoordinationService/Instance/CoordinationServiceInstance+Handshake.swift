@@ -58,6 +58,13 @@ extension CoordinationServiceInstance {
             drop(slot, into: &directives)
             return true
         }
+        guard request.session != .none || admitSession(slot) else {
+            directives.append(
+                .observe(
+                    .hostLimited(host: table[slot].host, setting: "extraSessionsPerHostMaximum")))
+            drop(slot, into: &directives)
+            return true
+        }
         table[slot].stage = .opening(request)
         let timeout = negotiated(request.timeoutMilliseconds)
         let command: CoordinationCommand =
@@ -66,6 +73,17 @@ extension CoordinationServiceInstance {
             : .attachSession(
                 request.session, timeoutMilliseconds: timeout, owner: owner(of: slot))
         propose(command, slot, into: &directives)
+        return true
+    }
+
+    /// Counts a new session. Returns false if its host has too many.
+    private mutating func admitSession(_ slot: Int) -> Bool {
+        guard !table[slot].isInternal, settings.connectionsPerHostMaximum > 0 else { return true }
+        let host = table[slot].host
+        let maximum = settings.connectionsPerHostMaximum + settings.extraSessionsPerHostMaximum
+        guard origins.count(from: host) < maximum else { return false }
+        origins.propose(
+            on: table[slot].id, from: host, deadline: now.monotonic + settings.handshakeTimeout)
         return true
     }
 

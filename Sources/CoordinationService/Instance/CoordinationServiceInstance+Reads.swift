@@ -1,5 +1,6 @@
 public import Coordination
 public import Base
+import Settings
 import ZooKeeperWire
 
 // Requests that are answered from the local tree, and the barriers that make this linearizable.
@@ -40,11 +41,13 @@ extension CoordinationServiceInstance {
 
     /// Answers a request from the local tree.
     mutating func read(
-        _ request: ZooKeeperRequest, _ xid: Xid, _ slot: Int, _ machine: CoordinationMachine
+        _ request: ZooKeeperRequest, _ xid: Xid, _ slot: Int, _ machine: CoordinationMachine,
+        into directives: inout [CoordinationServiceDirective]
     ) {
         table[slot].counters.lastZxid = zxid
         let header = ReplyHeader(xid: xid, zxid: zxid)
         do throws(ZooKeeperError) {
+            if request.setsWatches { try admitWatches(slot, into: &directives) }
             let body = try answer(to: request, slot, machine)
             reply(header, body, slot)
         } catch {
@@ -56,10 +59,6 @@ extension CoordinationServiceInstance {
         to request: ZooKeeperRequest, _ slot: Int, _ machine: CoordinationMachine
     ) throws(ZooKeeperError) -> ReplyBody {
         let identities = table[slot].identities
-        // `throttledOp` would say more, but older clients end at an error that they do not know.
-        if request.setsWatches, table[slot].watchBytes >= Self.watchBytesMaximum {
-            throw .systemError
-        }
         switch request {
         case .getData(let read):
             let (data, stat) = try machine.data(at: read.path, for: identities)
@@ -105,6 +104,18 @@ extension CoordinationServiceInstance {
             throw .unimplemented
         }
         return .nothing
+    }
+
+    /// `throttledOp` would say more, but older clients end at an error that they do not know.
+    private func admitWatches(
+        _ slot: Int, into directives: inout [CoordinationServiceDirective]
+    ) throws(ZooKeeperError) {
+        guard table[slot].watchBytes < Self.watchBytesMaximum else { throw .systemError }
+        guard table.usage(ofHostAt: slot).watchBytes < settings.watchBytesPerHostMaximum else {
+            directives.append(
+                .observe(.hostLimited(host: table[slot].host, setting: "watchBytesPerHostMaximum")))
+            throw .systemError
+        }
     }
 
     /// Bytes that the watches of one connection take before it gets no more of them.

@@ -60,20 +60,36 @@ extension CoordinationServiceInstance {
         let work = work(for: frame.request, slot)
         // Propose the write at once if no earlier request has to be answered first.
         if case .write(let write) = work, table[slot].queue.isAllProposed, canPropose(slot),
-            fitsEntry(write, slot)
+            refusal(of: write, slot) == nil
         {
             let sequence = propose(write, slot, into: &directives)
             return append(
-                .proposed(sequence: sequence), xid: frame.xid, for: operation, bytes: bytes, slot)
+                .proposed(sequence: sequence, write), xid: frame.xid, for: operation, bytes: bytes,
+                slot)
         }
         append(work, xid: frame.xid, for: operation, bytes: bytes, slot)
     }
 
-    /// Whether the log may take the write. Its frame and its requester's identities have limits of
+    /// Why the log may not take the write. Its frame and its requester's identities have limits of
     /// their own, but an ACL may name all identities many times.
-    private func fitsEntry(_ write: CoordinationOperation, _ slot: Int) -> Bool {
-        write.accessBytes(for: table[slot].identities)
-            <= CoordinationBounds.accessBytesPerEntryMaximum
+    private func refusal(of write: CoordinationOperation, _ slot: Int) -> ZooKeeperError? {
+        switch write {
+        case .one(let operation): if createsLongPath(operation) { return .badArguments }
+        case .multi(let all): if all.contains(where: createsLongPath) { return .badArguments }
+        case .setACL: break
+        }
+        let bytes = write.accessBytes(for: table[slot].identities)
+        return bytes <= CoordinationBounds.accessBytesPerEntryMaximum ? nil : .invalidACL
+    }
+
+    /// Only new paths are limited, so that existing znodes can always be read, set and deleted.
+    private func createsLongPath(_ operation: MultiOperation) -> Bool {
+        guard case .create(let request) = operation else { return false }
+        let path = request.path.bytes
+        guard path.count <= settings.pathBytesMaximum else { return true }
+        guard path.count > settings.pathDepthMaximum else { return false }
+        let depth = path.withUnsafeBytes { bytes in bytes.count { $0 == UInt8(ascii: "/") } }
+        return depth > settings.pathDepthMaximum
     }
 
     private mutating func append(
@@ -120,17 +136,18 @@ extension CoordinationServiceInstance {
         {
             switch next.work {
             case .write(let operation):
-                guard fitsEntry(operation, slot) else {
-                    table[slot].queue.refuseNext(.invalidACL)
+                if let error = refusal(of: operation, slot) {
+                    table[slot].queue.refuseNext(error)
                     continue
                 }
                 guard canPropose(slot) else { return }
                 let sequence = propose(operation, slot, into: &directives)
-                table[slot].queue.nextIsProposed(as: sequence)
+                table[slot].queue.nextIsProposed(as: sequence, operation)
             case .closeSession:
                 guard proposeClosing(slot, into: &directives) else { return }
             case .reconfigure(let request):
-                guard canPropose(slot) else { return }
+                // A refusal does not come through the log, and would overtake earlier writes.
+                guard canPropose(slot), table[slot].queue.proposedCount == 0 else { return }
                 reconfigure(request, slot, into: &directives)
             case .proposed: return
             case .read, .refusal:
@@ -214,9 +231,9 @@ extension CoordinationServiceInstance {
         switch request.work {
         case .read(let read, _):
             switch read {
-            case .auth(let proof): authenticate(proof, slot, into: &directives)
+            case .auth(let proof): authenticate(proof, request.xid, slot, into: &directives)
             case .sasl(let token): exchange(token, request.xid, slot, into: &directives)
-            default: self.read(read, request.xid, slot, machine)
+            default: self.read(read, request.xid, slot, machine, into: &directives)
             }
         case .refusal(let error, let closes):
             let header = ReplyHeader(xid: request.xid, zxid: zxid, error: error)

@@ -36,6 +36,7 @@ extension CoordinationServiceInstance {
         nextTick = now.monotonic + settings.tick / 4
         tryWaitingHandshakes(into: &directives)
         closeSilentConnections(into: &directives)
+        origins.forgetLostProposals(at: now.monotonic)
         reportTouches(into: &directives)
         closeLeaderlessConnections(into: &directives)
         lastClosingCount = nil
@@ -53,10 +54,12 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         guard new != leadership else { return }
+        if let term = ownTerm {
+            silentSessions = SilentSessions(term: term, sessions: tracker.silent(at: now.monotonic))
+        }
         leadership = new
         expiry = nil
         lastClosingCount = nil
-        disconnected = []
         tracker = SessionTracker(tick: settings.tick)
         barriers.restart()
         guard hasLeader else {
@@ -65,6 +68,8 @@ extension CoordinationServiceInstance {
         }
         leaderlessSince = nil
         leaderEpoch += 1
+        let isSameLeader = lastTerm == new.term
+        lastTerm = new.term
         if isReadOnlyMode {
             isReadOnlyMode = false
             directives.append(.observe(.readOnlyEnded))
@@ -78,7 +83,9 @@ extension CoordinationServiceInstance {
                 drop(slot, into: &directives)
                 continue
             }
-            table[slot].isTouched = table[slot].isOpen
+            // Repeat touches that may be lost. An old one would only prolong a dead session.
+            let isRecent = now.monotonic - table[slot].lastReceivedAt < settings.tick
+            if table[slot].isOpen, isSameLeader || isRecent { table[slot].isTouched = true }
             answerPendingPing(slot)
             advance(slot, machine, into: &directives)
         }
@@ -86,17 +93,41 @@ extension CoordinationServiceInstance {
         continueClosing(machine, into: &directives)
     }
 
-    /// This node's replica has applied an entry of the present leader's own term. Commands that
-    /// were sent to an earlier leader and are still unanswered are lost, unless they are delayed on
-    /// a slow link. So their connections are closed at once, and the clients reconnect. The timeout
-    /// in `isWriteOverdue` covers leaders that return in the same term.
+    /// `applied` has reported an entry of the present leader's own term. Unanswered commands that
+    /// name an earlier term are lost for certain, and are proposed again. Those that name none may
+    /// be delayed on a slow link, so their connections are closed and the clients reconnect. The
+    /// timeout in `isWriteOverdue` covers leaders that return in the same term.
     public mutating func leaderSettled(
-        at moment: Moment, into directives: inout [CoordinationServiceDirective]
+        machine: CoordinationMachine, at moment: Moment,
+        into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
+        guard let present = leadership.term else { return }
         for slot in table.indices where table[slot].isLive && hasUnansweredOfEarlierLeader(slot) {
-            drop(slot, into: &directives)
+            // A session with many znodes has ended some entries before its client is answered.
+            guard let term = table[slot].proposalTerm,
+                machine.session(table[slot].session)?.isClosing == false
+            else {
+                drop(slot, into: &directives)
+                continue
+            }
+            if term < present { proposeAgain(slot, into: &directives) }
         }
+    }
+
+    /// Returns what the next leader has to `inherit` after this node transferred the leadership.
+    public mutating func takeSilentSessions() -> SilentSessions? { silentSessions.take() }
+
+    /// The previous leader gave these sessions a whole timeout and heard nothing of them. They get
+    /// only the rest of it, unless they were active since.
+    public mutating func inherit(
+        _ silent: SilentSessions, at moment: Moment,
+        into directives: inout [CoordinationServiceDirective]
+    ) {
+        advanceClock(to: moment, into: &directives)
+        // A leader in between may have heard of them.
+        guard ownTerm?.rawValue == silent.term.rawValue &+ 1 else { return }
+        for session in silent.sessions { tracker.shorten(session, at: now.monotonic) }
     }
 
     private func hasUnansweredOfEarlierLeader(_ slot: Int) -> Bool {
@@ -116,7 +147,7 @@ extension CoordinationServiceInstance {
                 return
             }
         #endif
-        for session in machine.allSessions { tracker.track(session, at: now.monotonic) }
+        for session in machine.allSessions { tracker.takeOver(session, at: now.monotonic) }
     }
 
     /// Another node reports these sessions as active. Only the leader uses it.
@@ -190,9 +221,9 @@ extension CoordinationServiceInstance {
     private mutating func reportTouches(
         into directives: inout [CoordinationServiceDirective]
     ) {
-        guard hasLeader else { return }
         var active = disconnected
         disconnected = []
+        guard hasLeader else { return }
         for slot in table.indices
         where table[slot].isTouched && table[slot].isLive && !table[slot].isReadOnly {
             guard let session = authenticatedSession(slot) else { continue }

@@ -62,7 +62,7 @@ extension CoordinationServiceInstance {
     private mutating func removeKind(_ kind: WatchKinds, at path: ZnodePath, _ slot: Int) {
         guard var kinds = table[slot].watches[path] else { return }
         guard kinds.remove(kind) != nil else { return }
-        table[slot].watchBytes -= Self.bytes(ofWatchAt: path)
+        table.addWatchBytes(-Self.bytes(ofWatchAt: path), slot)
         table[slot].watches[path] = kinds == .none ? nil : kinds
     }
 
@@ -74,7 +74,7 @@ extension CoordinationServiceInstance {
         // A slice would keep the whole received buffer in memory.
         let path = requestedPath.detached()
         table[slot].watches[path, default: .none].insert(kind)
-        table[slot].watchBytes += Self.bytes(ofWatchAt: path)
+        table.addWatchBytes(Self.bytes(ofWatchAt: path), slot)
         watches.insert(kind, at: path, for: Int32(slot))
     }
 

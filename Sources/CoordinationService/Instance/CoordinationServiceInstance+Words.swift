@@ -47,9 +47,8 @@ extension CoordinationServiceInstance {
         case .crst:
             for slot in table.indices where table[slot].isLive { table[slot].counters.reset() }
             return "Connection stats reset.\n"
-        case .dirs:
-            return "datadir_size: \(vitals.dataDirectoryBytes)\n"
-                + "logdir_size: \(vitals.logDirectoryBytes)\n"
+        // The tree has no files of its own: all groups of a node share one log.
+        case .dirs: return ""
         case .dump: return dumpText(machine)
         // Do not compute a digest of the tree: that takes long, and anyone may ask for it.
         case .hash: return "\(machine.zxid)\n"
@@ -94,11 +93,8 @@ extension CoordinationServiceInstance {
         text += "Received: \(counters.received)\nSent: \(counters.sent)\n"
         text += "Connections: \(table.count)\nOutstanding: \(counters.outstanding)\n"
         text += "Zxid: \(zxid)\nMode: \(mode(vitals))\nNode count: \(machine.counts.nodes)\n"
-        if vitals.mode == .leader {
-            let bytes = vitals.proposalBytes
-            text += "Proposal sizes last/min/max: "
-            text += "\(bytes.last)/\(bytes.minimum)/\(bytes.maximum)\n"
-        }
+        // ZooKeeper prints -1 for sizes that it has not measured.
+        if vitals.mode == .leader { text += "Proposal sizes last/min/max: -1/-1/-1\n" }
         return text
     }
 
@@ -106,13 +102,10 @@ extension CoordinationServiceInstance {
         _ vitals: CoordinationVitals, _ machine: CoordinationMachine
     ) -> String {
         let counts = machine.counts
+        let local = table.indices.count { table[$0].isOpen && Self.isLocal(table[$0].session) }
         var lines: [(String, String)] = [
-            ("version", "\(settings.versionText), built on \(settings.builtText)"),
-            ("server_state", mode(vitals)),
-            (
-                "peer_state",
-                vitals.mode == .leader ? "leading - broadcast" : "following - broadcast"
-            ),
+            ("version", settings.versionText), ("server_state", mode(vitals)),
+            ("peer_state", peerState(vitals)),
             ("avg_latency", Self.milliseconds(counters.latency.meanMicroseconds)),
             ("max_latency", "\(counters.latency.maximum)"),
             ("min_latency", "\(counters.latency.minimum)"),
@@ -122,40 +115,46 @@ extension CoordinationServiceInstance {
             ("znode_count", "\(counts.nodes)"), ("watch_count", "\(watches.count)"),
             ("ephemerals_count", "\(counts.ephemerals)"),
             ("approximate_data_size", "\(counts.contentBytes)"),
-            ("open_file_descriptor_count", "\(vitals.openFilesCount)"),
-            ("max_file_descriptor_count", "\(vitals.openFilesMaximum)"),
-            ("global_sessions", "\(counts.sessions)"), ("local_sessions", "0"),
+            ("global_sessions", "\(counts.sessions)"), ("local_sessions", "\(local)"),
             ("uptime", "\(vitals.uptime.nanoseconds / 1_000_000)"),
         ]
         if vitals.mode == .leader {
             lines += [
                 ("learners", "\(vitals.learnersCount)"),
                 ("synced_followers", "\(vitals.syncedFollowersCount)"),
-                ("synced_observers", "\(vitals.syncedObserversCount)"), ("pending_syncs", "0"),
+                ("synced_observers", "\(vitals.syncedObserversCount)"),
                 ("quorum_size", "\(vitals.quorumSize)"),
             ]
         }
         return lines.map { "zk_\($0.0)\t\($0.1)\n" }.joined()
     }
 
+    private func peerState(_ vitals: CoordinationVitals) -> String {
+        switch isReadOnlyMode ? .readOnly : vitals.mode {
+        case .leader, .standalone: "leading - broadcast"
+        case .follower: "following - broadcast"
+        case .observer: "observing - broadcast"
+        case .readOnly: "looking"
+        }
+    }
+
     private func environmentText(_ vitals: CoordinationVitals) -> String {
-        var text = "Environment:\nzookeeper.version=\(settings.versionText), "
-        text += "built on \(settings.builtText)\n"
+        var text = "Environment:\nzookeeper.version=\(settings.versionText)\n"
         for (key, value) in vitals.environment { text += "\(key)=\(value)\n" }
         return text
     }
 
     private func configurationText(_ vitals: CoordinationVitals) -> String {
         let tick = settings.tick.nanoseconds / 1_000_000
-        var text = "clientPort=\(vitals.clientPort)\nsecureClientPort=-1\n"
-        text += "dataDir=\(vitals.dataDirectory)\ndataDirSize=\(vitals.dataDirectoryBytes)\n"
-        text += "dataLogDir=\(vitals.dataDirectory)\ndataLogSize=\(vitals.logDirectoryBytes)\n"
+        var text = ""
+        if let port = vitals.clientPort { text += "clientPort=\(port)\n" }
+        if let port = vitals.secureClientPort { text += "secureClientPort=\(port)\n" }
         text += "tickTime=\(tick)\nmaxClientCnxns=\(settings.connectionsPerHostMaximum)\n"
         text += "minSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMinimum))\n"
         text += "maxSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMaximum))\n"
-        text += "clientPortListenBacklog=-1\nserverId=\(node.rawValue)\ninitLimit=10\n"
-        text += "syncLimit=5\nelectionAlg=3\nelectionPort=\(vitals.electionPort)\n"
-        text += "quorumPort=\(vitals.quorumPort)\npeerType=\(vitals.mode == .observer ? 1 : 0)\n"
+        text += "serverId=\(node.rawValue)\n"
+        if let port = vitals.quorumPort { text += "quorumPort=\(port)\n" }
+        text += "peerType=\(vitals.mode == .observer ? 1 : 0)\n"
         text += "membership: \n"
         for line in vitals.membership { text += line + "\n" }
         return text + "version=\(vitals.membershipVersion)"

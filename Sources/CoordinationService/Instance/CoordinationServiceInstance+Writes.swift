@@ -9,6 +9,7 @@ extension CoordinationServiceInstance {
     /// the same client is lost.
     func canPropose(_ slot: Int) -> Bool {
         guard hasLeader, table[slot].isOpen, !table[slot].isReadOnly else { return false }
+        guard !table[slot].queue.isReconfiguring else { return false }
         return table[slot].queue.proposedCount == 0 || table[slot].leaderEpoch == leaderEpoch
     }
 
@@ -21,12 +22,43 @@ extension CoordinationServiceInstance {
         _ operation: CoordinationOperation, _ slot: Int,
         into directives: inout [CoordinationServiceDirective]
     ) -> Int32 {
-        let sequence = table[slot].nextSequence()
-        let write = CoordinationWrite(
+        let sequence = nextSequence(slot)
+        propose(operation, as: sequence, slot, into: &directives)
+        return sequence
+    }
+
+    /// Numbers a command. All unanswered commands of a connection name the same term, or none.
+    private mutating func nextSequence(_ slot: Int) -> Int32 {
+        if table[slot].queue.proposedCount == 0 {
+            table[slot].proposalTerm = format >= .rules ? leadership.term : nil
+        }
+        return table[slot].nextSequence()
+    }
+
+    private mutating func propose(
+        _ operation: CoordinationOperation, as sequence: Int32, _ slot: Int,
+        into directives: inout [CoordinationServiceDirective]
+    ) {
+        var write = CoordinationWrite(
             operation, by: requester(slot, sequence: sequence), as: table[slot].identities)
+        write.obeysQuotas = format >= .rules
         propose(
             .write(write), slot, reserving: Self.estimatedBytes(of: operation), into: &directives)
-        return sequence
+    }
+
+    /// Sends the unanswered commands of a connection to the present leader.
+    ///
+    /// - Precondition: an entry of a later term than they name is applied, so they never will be.
+    mutating func proposeAgain(_ slot: Int, into directives: inout [CoordinationServiceDirective]) {
+        table[slot].proposalTerm = leadership.term
+        for request in table[slot].queue.proposed {
+            guard case .proposed(let sequence, let write) = request.work else { continue }
+            if let write {
+                propose(write, as: sequence, slot, into: &directives)
+            } else {
+                propose(.closeSession(requester(slot, sequence: sequence)), slot, into: &directives)
+            }
+        }
     }
 
     /// Returns a slightly high estimate of a write's encoded size, so that the buffer need not
@@ -50,7 +82,8 @@ extension CoordinationServiceInstance {
         table[slot].leaderEpoch = leaderEpoch
         directives.append(
             .propose(
-                Self.bytes(of: command, reserving: bytes), .connection(table[slot].id)))
+                Self.bytes(of: command, reserving: bytes), .connection(table[slot].id),
+                term: table[slot].proposalTerm))
     }
 
     static func bytes(of command: CoordinationCommand, reserving bytes: Int = 256) -> Bytes {
@@ -70,7 +103,7 @@ extension CoordinationServiceInstance {
             return true
         }
         guard canPropose(slot) else { return false }
-        let sequence = table[slot].nextSequence()
+        let sequence = nextSequence(slot)
         propose(.closeSession(requester(slot, sequence: sequence)), slot, into: &directives)
         table[slot].queue.nextIsProposed(as: sequence)
         return true
@@ -82,6 +115,7 @@ extension CoordinationServiceInstance {
     ) {
         let sequence = table[slot].nextSequence()
         table[slot].leaderEpoch = leaderEpoch
+        table[slot].proposalTerm = nil
         table[slot].queue.nextIsProposed(as: sequence)
         directives.append(
             .reconfigure(
@@ -92,19 +126,22 @@ extension CoordinationServiceInstance {
 
     /// The group's voters cannot be changed as requested.
     public mutating func reconfigurationRefused(
-        _ reconfiguration: CoordinationReconfiguration, _ error: ZooKeeperError,
+        _ requester: CoordinationRequester, _ error: ZooKeeperError,
         machine: CoordinationMachine, into directives: inout [CoordinationServiceDirective]
     ) {
         receive(
             CoordinationReply(
-                zxid: zxid, requester: reconfiguration.requester, outcome: .refused(error)),
+                zxid: zxid, requester: requester, outcome: .refused(error)),
             machine, into: &directives)
         advanceReady(machine, into: &directives)
     }
 
-    /// A command of a stream will not be applied, or its outcome is unknown. ZooKeeper's clients
-    /// expect to lose the connection in this case. Once they have reconnected, commands of the old
-    /// connection that are still under way are refused.
+    /// A command of a stream will not be applied, or its outcome is unknown. No new command
+    /// of the stream is proposed while an earlier one is unanswered.
+    ///
+    /// Commands that name their term wait for the next leader, up to `lostWriteTimeout`. Otherwise
+    /// the connection is closed, as ZooKeeper's clients expect. Once they have reconnected,
+    /// commands of the old connection that are still under way are refused.
     public mutating func commandFailed(
         _ stream: CoordinationStream, why: CommandFailure, at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -113,7 +150,11 @@ extension CoordinationServiceInstance {
         switch stream {
         case .housekeeping: break
         case .connection(let id):
-            if let slot = table.slot(of: id) { drop(slot, into: &directives) }
+            guard let slot = table.slot(of: id) else { return }
+            guard table[slot].proposalTerm != nil, why != .overloaded else {
+                return drop(slot, into: &directives)
+            }
+            table[slot].leaderEpoch = 0
         }
     }
 
@@ -131,7 +172,7 @@ extension CoordinationServiceInstance {
         if !table[slot].isOpen, case .opening(let request) = table[slot].stage {
             return finishHandshake(reply, answering: request, slot, into: &directives)
         }
-        guard let first = table[slot].queue.first, case .proposed(let sequence) = first.work,
+        guard let first = table[slot].queue.first, case .proposed(let sequence, _) = first.work,
             requester.session == table[slot].session
         else { return }
         guard Xid(sequence) == requester.xid else {

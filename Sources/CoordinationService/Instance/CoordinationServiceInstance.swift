@@ -20,6 +20,13 @@ public struct CoordinationServiceInstance: Sendable {
     var watches = WatchTable()
     var barriers = ReadBarriers()
     var tracker: SessionTracker
+    var origins = SessionOrigins()
+    /// Sessions that were silent throughout the term in which this node has just led.
+    var silentSessions: SilentSessions?
+    /// The format that all nodes read. From format 2 on, writes name their term and obey quotas.
+    public var format = ClusterFormat.first
+    /// The term of the last leader that this node has known.
+    var lastTerm: Term?
     var leadership = CoordinationLeadership.unknown
     /// Counts the leaders that this node has known.
     var leaderEpoch: UInt64 = 0

@@ -58,21 +58,37 @@ struct DigestExchange: Sendable {
             echoedNonce == nonce, count == "00000001", uri == Self.uri,
             fields["qop"] ?? "auth" == "auth",
             let user = users.first(where: { $0.name == name })
+                ?? users.first(where: { Self.encodings(of: $0.name).contains(name) })
         else { return .failed }
         let realm = fields["realm"] ?? Bytes()
-        let secret = MD5.digest(of: Self.joined([name, ":", realm, ":", user.password]))
-        var parts = [secret, ":", nonce, ":", clientNonce]
+        var parts = [":", nonce, ":", clientNonce]
         if let authorized = fields["authzid"] {
             // Users cannot act for other users.
-            guard authorized == name else { return .failed }
+            guard authorized == name || authorized == user.name else { return .failed }
             parts += [":", authorized]
         }
-        let session = Self.hex(MD5.digest(of: Self.joined(parts)))
         let middle = Self.joined([":", nonce, ":", count, ":", clientNonce, ":auth:"])
-        let expected = Self.digest(session, middle, method: "AUTHENTICATE:")
-        guard ConstantTime.equal(response, expected) else { return .failed }
-        let proof = Self.digest(session, middle, method: ":")
-        return .proved(user: name, token: Self.joined(["rspauth=", proof]))
+        for name in Self.encodings(of: user.name) {
+            for password in Self.encodings(of: user.password) {
+                let secret = MD5.digest(of: Self.joined([name, ":", realm, ":", password]))
+                let session = Self.hex(MD5.digest(of: Self.joined([secret] + parts)))
+                let expected = Self.digest(session, middle, method: "AUTHENTICATE:")
+                guard ConstantTime.equal(response, expected) else { continue }
+                let proof = Self.digest(session, middle, method: ":")
+                return .proved(user: user.name, token: Self.joined(["rspauth=", proof]))
+            }
+        }
+        return .failed
+    }
+
+    /// Returns the text in UTF-8, and in ISO 8859-1 if that is possible and differs.
+    ///
+    /// Source: RFC 2831 §2.1.2.1 asks for the latter, but some clients always hash UTF-8.
+    private static func encodings(of text: Bytes) -> [Bytes] {
+        guard let scalars = text.text?.unicodeScalars, scalars.count < text.count,
+            scalars.allSatisfy({ $0.value <= 0xFF })
+        else { return [text] }
+        return [text, Bytes(scalars.map { UInt8($0.value) })]
     }
 
     private static func digest(_ session: Bytes, _ middle: Bytes, method: Bytes) -> Bytes {

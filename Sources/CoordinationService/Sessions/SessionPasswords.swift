@@ -23,16 +23,20 @@ struct SessionPasswords: Sendable {
     }
 
     /// The credentials of scheme `rookery` for the cluster's own clients, as hexadecimal digits.
-    var clusterProof: Bytes {
-        Bytes(HexDigits.encode(code.code(for: "coordination of the cluster")))
+    func clusterProof(for challenge: Bytes) -> Bytes {
+        var writer = ByteWriter(reserving: 64)
+        writer.writeRaw(Bytes("cluster proof "))
+        writer.writeRaw(challenge)
+        return Bytes(HexDigits.encode(code.code(for: writer.take())))
     }
 
-    /// Returns unpredictable text that differs for every pair of numbers.
-    func nonce(_ first: UInt64, _ second: UInt64) -> Bytes {
-        var writer = ByteWriter(reserving: 24)
+    /// Returns unpredictable text that differs for every number, node and incarnation.
+    func nonce(_ number: UInt64, of node: NodeID, _ incarnation: Incarnation) -> Bytes {
+        var writer = ByteWriter(reserving: 32)
         writer.writeRaw(Bytes("nonce   "))
-        writer.writeBigEndian(first)
-        writer.writeBigEndian(second)
+        writer.writeBigEndian(node.rawValue)
+        writer.writeBigEndian(incarnation.rawValue)
+        writer.writeBigEndian(number)
         return Bytes(HexDigits.encode(code.code(for: writer.take()).slice(0..<20)))
     }
 }

@@ -14,6 +14,7 @@ struct SessionTracker: Sendable {
         let rawValue: UInt64
         init(rawValue: UInt64) { self.rawValue = rawValue }
         init(_ id: CoordinationSessionID) { rawValue = UInt64(bitPattern: id.rawValue) }
+        var id: CoordinationSessionID { CoordinationSessionID(Int64(bitPattern: rawValue)) }
     }
 
     private struct Tracked: Sendable {
@@ -21,18 +22,23 @@ struct SessionTracker: Sendable {
         var deadline: Int64
         var timeoutMilliseconds: Int32
         var attachment: Zxid
+        /// While a session that was taken over stays silent: the end of its timeout, in nanoseconds
+        /// of the tracker's clock. It is not rounded, since each transfer would add to it.
+        var silentUntil: Int64?
     }
 
     private let tickNanoseconds: Int64
     private var tracked = HashTable<Key, Tracked>()
     private var buckets = SortedMap<Int64, [CoordinationSessionID]>()
+    /// Whether deadlines were shortened since the buckets were filled.
+    private var areBucketsLate = false
     private var paused: Duration = .zero
 
     init(tick: Duration) { tickNanoseconds = tick.nanoseconds }
 
     var count: Int { tracked.count }
 
-    /// A session was opened, attached, or taken over by a new leader. Its whole timeout begins.
+    /// A session was opened or attached. Its whole timeout begins.
     mutating func track(_ session: CoordinationSession, at now: Instant) {
         guard !session.isClosing else { return }
         let deadline = Self.deadline(
@@ -47,6 +53,49 @@ struct SessionTracker: Sendable {
         if !isKnown { buckets[deadline, default: []].append(session.id) }
     }
 
+    /// A new leader found the session in the tree. Its whole timeout begins.
+    mutating func takeOver(_ session: CoordinationSession, at now: Instant) {
+        track(session, at: now)
+        let end = running(now) + Int64(session.timeoutMilliseconds) * 1_000_000
+        _ = tracked.update(Key(session.id)) { $0.silentUntil = end }
+    }
+
+    /// Returns the sessions that have been silent since they were taken over.
+    func silent(at now: Instant) -> [SilentSessions.Session] {
+        let all = tracked.sortedKeys().compactMap { key -> SilentSessions.Session? in
+            guard let session = tracked[key], let end = session.silentUntil else { return nil }
+            return SilentSessions.Session(
+                attached: ExpiringSession(key.id, attachment: session.attachment),
+                millisecondsLeft: Int32(clamping: (end - running(now)) / 1_000_000 + 1))
+        }
+        return Array(all.prefix(SilentSessions.sessionsMaximum))
+    }
+
+    /// Leaves a session that is still silent only the time that it had under the previous leader.
+    mutating func shorten(_ silent: SilentSessions.Session, at now: Instant) {
+        let id = silent.attached.session
+        let end = running(now) + Int64(silent.millisecondsLeft) * 1_000_000
+        guard var session = tracked[Key(id)], session.attachment == silent.attached.attachment,
+            let whole = session.silentUntil, end < whole
+        else { return }
+        session.silentUntil = end
+        session.deadline = end / tickNanoseconds + 1
+        tracked[Key(id)] = session
+        areBucketsLate = true
+    }
+
+    /// Puts every session into the bucket of its deadline.
+    private mutating func refillBuckets() {
+        areBucketsLate = false
+        buckets = SortedMap()
+        for key in tracked.sortedKeys() {
+            guard let deadline = tracked[key]?.deadline else { continue }
+            buckets[deadline, default: []].append(key.id)
+        }
+    }
+
+    private func running(_ now: Instant) -> Int64 { now.nanoseconds - paused.nanoseconds }
+
     /// The session's client was active on this or another node.
     mutating func touch(_ id: CoordinationSessionID, at now: Instant) {
         let running = now.nanoseconds - paused.nanoseconds
@@ -54,6 +103,7 @@ struct SessionTracker: Sendable {
         _ = tracked.update(Key(id)) { session in
             let later = Self.deadline(after: session.timeoutMilliseconds, running, tick)
             session.deadline = max(session.deadline, later)
+            session.silentUntil = nil
         }
     }
 
@@ -66,6 +116,7 @@ struct SessionTracker: Sendable {
     /// Returns sessions whose deadlines have passed. They are returned again a tick later, until
     /// they are forgotten.
     mutating func overdue(at now: Instant, maximum: Int) -> [CoordinationSessionID] {
+        if areBucketsLate { refillBuckets() }
         let current = tick(at: now)
         var overdue: [CoordinationSessionID] = []
         while let (tick, ids) = buckets.first, tick <= current, overdue.count < maximum {

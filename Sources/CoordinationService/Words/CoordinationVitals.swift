@@ -1,4 +1,5 @@
 /// The state of a node that four-letter words report, collected when one arrives.
+/// A value that is nil is not known, and its line is left out.
 public struct CoordinationVitals: Sendable {
     /// The node's role, in ZooKeeper's terms.
     public enum Mode: String, Hashable, Sendable {
@@ -17,16 +18,9 @@ public struct CoordinationVitals: Sendable {
     public var syncedFollowersCount = 0
     public var syncedObserversCount = 0
     public var quorumSize = 1
-    public var openFilesCount = 0
-    public var openFilesMaximum = 0
-    public var dataDirectoryBytes: Int64 = 0
-    public var logDirectoryBytes: Int64 = 0
-    /// The sizes of proposed commands.
-    public var proposalBytes = (last: -1, minimum: -1, maximum: -1)
-    public var clientPort = 2181
-    public var dataDirectory = ""
-    public var electionPort = 0
-    public var quorumPort = 0
+    public var clientPort: Int?
+    public var secureClientPort: Int?
+    public var quorumPort: Int?
     /// `server.1=host:2888:3888:participant;0.0.0.0:2181`, one line for each server of the
     /// ensemble.
     public var membership: [String] = []

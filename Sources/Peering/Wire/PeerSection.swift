@@ -41,8 +41,16 @@ public struct PeerSection: Hashable, Sendable {
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index. Since format 2.
         case revocationsKnown = 19
-        /// The sender has closed a connection whose command failed. Since format 2.
+        /// The sender has stopped a stream whose command failed. Since format 2.
         case proposalsEnded = 20
+        /// A `proposal` that only the leader of the named term may accept. Since format 2.
+        case proposalInTerm = 21
+        /// A client's `reconfig`, for the group's leader. Since format 2.
+        case reconfiguration = 22
+        /// The leader refused it. Since format 2.
+        case reconfigurationRefused = 23
+        /// Sessions that were silent under the leader that transferred the group. Since format 2.
+        case silentSessions = 24
     }
 
     public var kind: Kind

@@ -11,6 +11,15 @@ extension ByteWriter {
         endFrame(from: start)
     }
 
+    /// Ends a SASL exchange with `authFailed` and a null token. Java's client reads one whatever
+    /// the error is; otherwise it takes the connection for broken and tries again.
+    public mutating func write(failedExchange xid: Xid, zxid: Zxid) {
+        let start = beginFrame()
+        ReplyHeader(xid: xid, zxid: zxid, error: .authFailed).encode(into: &self)
+        writeJute(optional: nil)
+        endFrame(from: start)
+    }
+
     /// Writes names from any collection, so that callers need not build an array; with `stat` for
     /// getChildren2.
     ///

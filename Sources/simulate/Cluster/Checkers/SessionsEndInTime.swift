@@ -7,8 +7,8 @@ import Replication
 import ZooKeeperWire
 
 /// No session expires before its timeout has passed since the last contact known to the leader. A
-/// new leader gives every session a full timeout, and expires none without proof that it still
-/// leads after that time.
+/// new leader gives every session a full timeout, unless the leader of the term before did so and
+/// never heard of it. It expires none without proof that it still leads after that time.
 ///
 /// The check runs when an expiry enters a leader's log, whether or not it is committed later.
 struct SessionsEndInTime: Sendable {
@@ -27,6 +27,8 @@ struct SessionsEndInTime: Sendable {
     }
 
     private var leaderTerms: [LeaderTerm?]
+    /// Terms whose leaders stepped down; only for lookups.
+    private var endedTerms: [Term: LeaderTerm] = [:]
     /// When each node resumed after its last pause.
     private var resumedAt: [WorldTime]
     private var elected: [(term: Term, at: WorldTime)] = []
@@ -100,6 +102,7 @@ struct SessionsEndInTime: Sendable {
     ) {
         let (raft, node) = (observation.raft, observation.node)
         guard raft.role == .leader else {
+            if let ended = leaderTerms[node] { endedTerms[ended.term] = ended }
             leaderTerms[node] = nil
             return
         }
@@ -174,7 +177,13 @@ struct SessionsEndInTime: Sendable {
         _ observation: Observation
     ) -> WorldTime {
         let timeout = Int64(timeoutMilliseconds) * Nanoseconds.millisecond
-        var since = max(leaderTerm.since, attachedAt[session] ?? .start)
+        var first = leaderTerm
+        while let earlier = endedTerms[Term(first.term.rawValue - 1)],
+            earlier.received[session] == nil
+        {
+            first = earlier
+        }
+        var since = max(first.since, attachedAt[session] ?? .start)
         since = max(since, leaderTerm.received[session] ?? .start)
         if let contact = leaderTerm.contacts[session], contact > resumedAt[observation.node],
             contact.advanced(by: tickNanoseconds) < observation.time

@@ -1,0 +1,36 @@
+public import Base
+import Coordination
+import ZooKeeperWire
+
+/// The sessions that a leader took over and never heard of, for the leader that it transferred the
+/// group to.
+public struct SilentSessions: Sendable {
+    struct Session: Sendable {
+        let attached: ExpiringSession
+        /// The rest of its timeout; negative once that is over.
+        let millisecondsLeft: Int32
+    }
+
+    /// So that they fit into one message. Further sessions get a whole timeout again.
+    static let sessionsMaximum = 100_000
+
+    let term: Term
+    let sessions: [Session]
+}
+
+extension SilentSessions: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(term.rawValue)
+        writer.writeList(sessions) { writer, session in
+            writer.write(session.attached)
+            writer.write(session.millisecondsLeft)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        term = Term(try reader.read(UInt64.self))
+        sessions = try reader.readList { (reader) throws(DecodeFailure) in
+            Session(attached: try reader.read(), millisecondsLeft: try reader.read())
+        }
+    }
+}
