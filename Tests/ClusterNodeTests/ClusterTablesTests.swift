@@ -115,10 +115,7 @@ struct ClusterTablesTests {
         let ring = try #require(cluster.nodes[0].instance?.ring)
         var client = try cluster.coordinationClient(at: 2)
         let login = AuthenticationRequest(scheme: "digest", credentials: "super:secret")
-        // Its reply has a fixed xid.
-        client.asked[Xid.auth.rawValue] = .auth
-        cluster.ask(.auth(login), of: &client)
-        try cluster.wait(for: &client) { $0.asked[Xid.auth.rawValue] == nil }
+        _ = try cluster.reply(to: .auth(login), for: &client)
         for (data, isWhole) in [(Bytes("nonsense"), false), (Bytes(), true)] {
             let set = SetDataRequest(path: RookeryPaths.ring, data: data)
             let reply = try cluster.reply(to: .setData(set), for: &client)

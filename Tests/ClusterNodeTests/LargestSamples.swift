@@ -250,16 +250,18 @@ enum LargestSamples {
     private static let requester = CoordinationRequester(
         session: session, owner: owner, xid: Xid(.max))
 
+    private static func write(obeysQuotas: Bool) -> CoordinationCommand {
+        let set = SetDataRequest(path: "/a", data: bytes(ZooKeeperFrame.requestBytesMaximum))
+        var write = CoordinationWrite(
+            .one(.setData(set)), by: requester,
+            as: [AccessIdentity](
+                repeating: AccessIdentity(scheme: "digest", id: bytes(2_048)), count: 32))
+        write.obeysQuotas = obeysQuotas
+        return .write(write)
+    }
+
     static let znodes: [CoordinationCommand] = [
-        .write(
-            CoordinationWrite(
-                .one(
-                    .setData(
-                        SetDataRequest(
-                            path: "/a", data: bytes(ZooKeeperFrame.requestBytesMaximum)))),
-                by: requester,
-                as: [AccessIdentity](
-                    repeating: AccessIdentity(scheme: "digest", id: bytes(2_048)), count: 32))),
+        write(obeysQuotas: false), write(obeysQuotas: true),
         .openSession(session, timeoutMilliseconds: .max, owner: owner),
         .attachSession(session, timeoutMilliseconds: .max, owner: owner),
         .closeSession(requester),
