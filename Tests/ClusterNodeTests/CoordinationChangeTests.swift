@@ -84,14 +84,20 @@ struct CoordinationChangeTests {
         let leaving = UInt16((follower + 1) % 3 + 1)
         var client = try cluster.coordinationClient(at: follower)
         let malformed = ReconfigRequest(joining: "server.9=;", leaving: nil, newMembers: nil)
+        let long = Bytes(String(repeating: "9,", count: 20_000) + "9")
         for request: ZooKeeperRequest in [
             .reconfig(malformed),
+            .reconfig(ReconfigRequest(joining: nil, leaving: long, newMembers: nil)),
+            .reconfig(ReconfigRequest(joining: nil, leaving: "9", newMembers: nil)),
             .auth(AuthenticationRequest(scheme: "digest", credentials: "super:test")),
             create("/a", .persistent), .reconfig(malformed), create("/b", .persistent),
             .reconfig(ReconfigRequest(joining: "", leaving: Bytes("\(leaving)"), newMembers: "")),
         ] { cluster.ask(request, of: &client) }
         try cluster.wait(for: &client) { $0.asked.isEmpty }
-        #expect(errors(of: client) == [.noAuth, nil, nil, .badArguments, nil, nil])
+        #expect(
+            errors(of: client) == [
+                .badArguments, .badArguments, .noAuth, nil, nil, .badArguments, nil, nil,
+            ])
         cluster.pass(.seconds(5))
         #expect(try cluster.voters(of: Self.group) == [1, 2, 3].filter { $0 != leaving })
     }

@@ -66,7 +66,13 @@ extension NodeInstance {
     /// A client of this node wants to change the members. The leader decides.
     mutating func reconfigure(_ wanted: CoordinationReconfiguration, at moment: Moment) {
         guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
-            return refuseReconfiguration(wanted.requester, .noAuth)
+            // As in ZooKeeper, wrong arguments are reported before the missing permission.
+            do throws(ZooKeeperError) {
+                _ = try changedList(by: wanted.request)
+                throw .noAuth
+            } catch {
+                return refuseReconfiguration(wanted.requester, error)
+            }
         }
         guard case .other(let leader, _) = coordination?.leadership,
             peers.format(of: leader) != .first
@@ -144,6 +150,10 @@ extension NodeInstance {
         if request.joining?.isEmpty == true { request.joining = nil }
         if request.leaving?.isEmpty == true { request.leaving = nil }
         if request.newMembers?.isEmpty == true { request.newMembers = nil }
+        let texts = [request.joining, request.leaving, request.newMembers].compactMap { $0 }
+        guard texts.allSatisfy({ $0.count <= Self.requestTextBytesMaximum }) else {
+            throw .badArguments
+        }
         var joining: [ServerList.Server] = []
         var leaving: [UInt32] = []
         if let text = request.newMembers {
@@ -180,6 +190,8 @@ extension NodeInstance {
 
     /// Servers that are no nodes have lines as clients write them.
     private static let listBytesMaximum = 1 << 20
+    /// Room for 255 servers. Anybody can have a request checked, at a step for each pair of them.
+    private static let requestTextBytesMaximum = 32 << 10
 
     /// Makes the listed participants the voters, by joint consensus. Returns false if another node
     /// leads the group and has to do it.
