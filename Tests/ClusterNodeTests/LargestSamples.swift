@@ -250,16 +250,18 @@ enum LargestSamples {
     private static let requester = CoordinationRequester(
         session: session, owner: owner, xid: Xid(.max))
 
+    private static func write(obeysQuotas: Bool) -> CoordinationCommand {
+        let set = SetDataRequest(path: "/a", data: bytes(ZooKeeperFrame.requestBytesMaximum))
+        var write = CoordinationWrite(
+            .one(.setData(set)), by: requester,
+            as: [AccessIdentity](
+                repeating: AccessIdentity(scheme: "digest", id: bytes(2_048)), count: 32))
+        write.obeysQuotas = obeysQuotas
+        return .write(write)
+    }
+
     static let znodes: [CoordinationCommand] = [
-        .write(
-            CoordinationWrite(
-                .one(
-                    .setData(
-                        SetDataRequest(
-                            path: "/a", data: bytes(ZooKeeperFrame.requestBytesMaximum)))),
-                by: requester,
-                as: [AccessIdentity](
-                    repeating: AccessIdentity(scheme: "digest", id: bytes(2_048)), count: 32))),
+        write(obeysQuotas: false), write(obeysQuotas: true),
         .openSession(session, timeoutMilliseconds: .max, owner: owner),
         .attachSession(session, timeoutMilliseconds: .max, owner: owner),
         .closeSession(requester),
@@ -357,7 +359,10 @@ enum LargestSamples {
             ).encoded()
         case .createReplica, .claim, .whoLeads, .offer: Bytes()
         case .replicaCreated, .leads, .revocationsKnown, .proposalsEnded: bytes(16)
-        case .proposal: bytes(8 + largest(znodes.map { $0.encoded() }).count)
+        case .proposal, .proposalInTerm: bytes(16 + largest(znodes.map { $0.encoded() }).count)
+        case .reconfiguration: bytes(64 + ZooKeeperFrame.requestBytesMaximum)
+        case .reconfigurationRefused: bytes(64)
+        case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)
         // No process has more than a million descriptors.
         case .touches: bytes(4 + 8 << 20)
