@@ -1,13 +1,11 @@
 """Every message arrives once and in order, whatever nodes and networks do."""
 
 import time
-import unittest
 
 from playwright.sync_api import expect
 
 from harness.check import Check
 from harness.frames import FrameFilter
-from harness.settings import SERVES_SOURCES
 from harness.waiting import wait_for
 
 
@@ -64,7 +62,6 @@ class Delivery(Check):
         self.expect_history(tab, numbered(2))
         self.assertIs(self.cluster.connected_node(), new)
 
-    @unittest.skipIf(SERVES_SOURCES, "the service worker stores only the joined files")
     def test_100_messages_typed_offline_outlast_a_night_and_a_reload(self):
         device = self.new_device()
         device.clock.install()

@@ -10,14 +10,13 @@ from playwright.sync_api import expect
 
 from harness.check import LAUNCH, Check, shared_browser
 from harness.proxy import PREFIX
-from harness.settings import PAGE, ROOT, SERVES_SOURCES
+from harness.settings import PAGE, ROOT
 from harness.users import PASSWORD
 from harness.waiting import wait_for
 
 LIBRARY_MANUAL = ROOT / "Sources/chatnode/chatnode.docc/ClientLibrary.md"
 
 
-@unittest.skipIf(SERVES_SOURCES, "the proxies serve the files")
 class Serving(Check):
     def test_the_first_load_takes_100_kb_and_8_requests_at_most(self):
         tab = self.new_tab()

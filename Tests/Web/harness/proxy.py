@@ -2,11 +2,11 @@
 
 import asyncio
 import contextlib
-import mimetypes
 import re
 import threading
 
-from .settings import PAGE, SERVES_SOURCES
+from .settings import SERVES_SOURCES
+from .sources import source_of, with_source
 
 PREFIX = "/team/chat"
 LOOP = asyncio.new_event_loop()
@@ -65,20 +65,27 @@ class Proxy:
         path = target.removeprefix(PREFIX)
         self.paths.append(path)
         is_socket = path == "/v1/socket"
-        source = PAGE / (path[1:] or "index.html")
+        if not is_socket:
+            # With one request for each connection, only the first line needs a new path.
+            head = re.sub(r"(?im)^Connection:[^\r]*", "Connection: close", head)
         if target in self.pages:
             writer.write(response("200 OK", "text/html", self.pages[target].encode()))
         elif path == target or (is_socket and self.blocks_sockets):
             writer.write(response("403 Forbidden"))
-        elif SERVES_SOURCES and source.resolve().is_relative_to(PAGE) and source.is_file():
-            writer.write(response("200 OK", mimetypes.guess_type(source)[0], source.read_bytes()))
+        elif SERVES_SOURCES and (source := source_of(path)):
+            await self._serve_source(head.replace(PREFIX, "", 1), source, writer)
         else:
             if is_socket:
                 self.sockets.add(writer)
-            else:
-                # With one request for each connection, only the first line needs a new path.
-                head = re.sub(r"(?im)^Connection:[^\r]*", "Connection: close", head)
             await self._forward(head.replace(PREFIX, "", 1), reader, writer)
+
+    async def _serve_source(self, head, source, writer):
+        node_reader, node_writer = await asyncio.open_connection("127.0.0.1", self.node_port)
+        with contextlib.closing(node_writer):
+            node_writer.write(head.encode())
+            answer = with_source(await node_reader.readuntil(b"\r\n\r\n"), source)
+        self.bytes_served += len(answer)
+        writer.write(answer)
 
     async def _forward(self, head, reader, writer):
         # The TCP handshake takes a round trip, and the request half of one.
