@@ -14,7 +14,8 @@ async function start() {
     (stored) => stored ?? showLogIn(logIn, history.state?.logout),
     (error) => showLogIn(logIn, error),
   );
-  history.replaceState(null, "");
+  // Each change of the history costs the browser milliseconds.
+  if (history.state) history.replaceState(null, "");
   client.on("logout", (reason) => {
     // A new page holds nothing of the last user.
     history.replaceState({ logout: reason === "logout" ? null : { code: reason } }, "", ".");

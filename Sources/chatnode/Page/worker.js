@@ -7,16 +7,28 @@ const ADDRESSES = FILES.map((file) => scope + file);
 /** A page that is loading takes all its files from one version. */
 const UPDATE_DELAY_MILLISECONDS = 3000;
 
+function storedFile(address) {
+  return caches.match(address, { cacheName: CACHE, ignoreVary: true });
+}
+
 /** Stores all files or none. */
 async function storeFiles(cacheMode) {
   const cache = await caches.open(CACHE);
   await cache.addAll(ADDRESSES.map((address) => new Request(address, { cache: cacheMode })));
 }
 
+async function isCurrent(address) {
+  const responses = [storedFile(address), fetch(address, { cache: "no-cache" })];
+  const [stored, served] = await Promise.all(responses);
+  return (await stored?.text()) === (await served.text());
+}
+
+/** Storing a script again discards its compiled code, so only a new version is stored. */
 async function updateFiles() {
   await new Promise((resolve) => setTimeout(resolve, UPDATE_DELAY_MILLISECONDS));
   try {
-    await storeFiles("no-cache");
+    const areCurrent = await Promise.all(ADDRESSES.map(isCurrent));
+    if (areCurrent.includes(false)) await storeFiles("no-cache");
   } catch (error) {
     console.info("The node does not answer, so the stored page stays.", error);
   }
@@ -43,8 +55,7 @@ addEventListener("activate", (event) => event.waitUntil(clients.claim()));
 addEventListener("fetch", (event) => {
   const [address] = event.request.url.split(/[?#]/);
   if (event.request.method !== "GET" || !ADDRESSES.includes(address)) return;
-  const stored = caches.match(address, { cacheName: CACHE, ignoreVary: true });
-  event.respondWith(stored.then((response) => response ?? fetch(event.request)));
+  event.respondWith(storedFile(address).then((response) => response ?? fetch(event.request)));
   if (event.request.mode === "navigate") event.waitUntil(updateFiles());
 });
 

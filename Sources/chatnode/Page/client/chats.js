@@ -35,8 +35,9 @@ export class Chats {
 
   async restore() {
     const saved = await this.#context.store.get("chats");
-    if (!saved) return;
-    this.#rows = saved.rows;
+    if (!saved?.list) return;
+    this.#sorted = JSON.parse(saved.list);
+    this.#sorted.forEach((row) => this.#rows.set(row.chat, row));
     this.#cursor = saved.cursor;
     this.#stale = saved.stale;
     this.#marks.read = saved.marks;
@@ -224,7 +225,8 @@ export class Chats {
     if (this.#isSaved) return;
     this.#isSaved = true;
     await this.#context.store.put("chats", {
-      rows: this.#rows,
+      // Browsers parse JSON faster than they clone objects.
+      list: JSON.stringify(this.list()),
       cursor: this.#cursor,
       stale: this.#stale,
       marks: this.#marks.read,

@@ -1,5 +1,6 @@
 import { RookeryError } from "./errors.js";
 import { Session } from "./session.js";
+import { afterPaint } from "./timing.js";
 import { pollingTransport, socketTransport } from "./transports.js";
 
 const BACKOFF_MILLISECONDS_MINIMUM = 500;
@@ -39,7 +40,7 @@ export class Connection {
     for (const name of ["online", "offline"]) {
       globalThis.addEventListener?.(name, () => this.check(NETWORK_PROBE_MILLISECONDS), { signal });
     }
-    this.#search(this.#account.nodes);
+    afterPaint().then(() => this.#current ?? this.#search(this.#account.nodes));
   }
 
   stop() {

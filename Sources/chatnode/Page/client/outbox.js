@@ -1,6 +1,6 @@
 import { RookeryError } from "./errors.js";
 import { createClientID, randomHex, timeOfClientID } from "./identifiers.js";
-import { pause } from "./timing.js";
+import { afterPaint, pause } from "./timing.js";
 
 /** Messages of one chat that are sent without waiting for answers. */
 const BATCH_MESSAGES = 10;
@@ -102,6 +102,7 @@ export class Outbox {
     const { link } = this.#context;
     this.#busyChats.add(chat);
     try {
+      await afterPaint();
       while (link.isHolder && link.isOnline) {
         const waiting = this.list(chat).filter((message) => !message.error);
         if (waiting.length === 0) return;

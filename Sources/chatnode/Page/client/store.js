@@ -2,21 +2,26 @@
 export async function openStore(name) {
   if (name === null || !globalThis.indexedDB) return new MemoryStore();
   try {
-    const database = await new Promise((resolve, reject) => {
-      const request = indexedDB.open(name, 1);
-      request.onupgradeneeded = () => request.result.createObjectStore("values");
-      request.onsuccess = () => resolve(request.result);
-      request.onerror = () => reject(request.error);
-    });
-    return new DatabaseStore(database);
+    const request = indexedDB.open(name, 1);
+    request.onupgradeneeded = () => request.result.createObjectStore("values");
+    return new DatabaseStore(await resultOf(request));
   } catch (error) {
     console.warn("IndexedDB is not available, so chats stay in memory.", error);
     return new MemoryStore();
   }
 }
 
+function resultOf(request) {
+  return new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}
+
 class DatabaseStore {
   #database;
+  /** The reads that are started together share this transaction. */
+  #reading = null;
 
   constructor(database) {
     this.#database = database;
@@ -25,17 +30,17 @@ class DatabaseStore {
   }
 
   get(key) {
-    return this.#transact("readonly", (values) => values.get(key));
+    return this.#read((values) => values.get(key));
   }
 
   /** Resolves to the values of all keys with this prefix. */
   async list(prefix) {
     const range = IDBKeyRange.bound(prefix, `${prefix}\uffff`);
-    return (await this.#transact("readonly", (values) => values.getAll(range))) ?? [];
+    return (await this.#read((values) => values.getAll(range))) ?? [];
   }
 
   put(key, value) {
-    return this.#transact("readwrite", (values) => {
+    return this.#write((values) => {
       values.put(value, key);
       // An explicit commit also completes while the page unloads.
       values.transaction.commit();
@@ -44,7 +49,7 @@ class DatabaseStore {
 
   /** Replaces a value by `change(value)`, atomically across tabs. `undefined` changes nothing. */
   update(key, change) {
-    return this.#transact("readwrite", (values) => {
+    return this.#write((values) => {
       const outcome = {};
       values.get(key).onsuccess = ({ target }) => {
         outcome.result = change(target.result);
@@ -55,14 +60,14 @@ class DatabaseStore {
   }
 
   delete(key) {
-    return this.#transact("readwrite", (values) => {
+    return this.#write((values) => {
       values.delete(key);
       values.transaction.commit();
     });
   }
 
   clear() {
-    return this.#transact("readwrite", (values) => values.clear());
+    return this.#write((values) => values.clear());
   }
 
   /** A closed store ignores all calls, so that late work leaves no data after a log-out. */
@@ -71,13 +76,20 @@ class DatabaseStore {
     this.#database = null;
   }
 
-  async #transact(mode, work) {
+  async #read(work) {
     if (!this.#database) return undefined;
-    const transaction = this.#database.transaction("values", mode);
+    this.#reading ??= this.#database.transaction("values");
+    queueMicrotask(() => (this.#reading = null));
+    return resultOf(work(this.#reading.objectStore("values")));
+  }
+
+  async #write(work) {
+    if (!this.#database) return undefined;
+    // Later reads must see this write.
+    this.#reading = null;
+    const transaction = this.#database.transaction("values", "readwrite");
     const request = work(transaction.objectStore("values"));
     return new Promise((resolve, reject) => {
-      // A read need not wait for the end of its transaction.
-      if (mode === "readonly") request.onsuccess = () => resolve(request.result);
       transaction.oncomplete = () => resolve(request?.result);
       transaction.onabort = () => reject(transaction.error);
     });

@@ -1,5 +1,15 @@
+/** A window that is covered may get no frames. */
+const PAINT_WAIT_MILLISECONDS_MAXIMUM = 50;
+
 export function pause(milliseconds) {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
+}
+
+/** Lets a visible page paint first, because network and database compete with it for processors. */
+export async function afterPaint() {
+  if (globalThis.document?.visibilityState !== "visible") return;
+  const painted = new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  await Promise.race([painted, pause(PAINT_WAIT_MILLISECONDS_MAXIMUM)]);
 }
 
 /**

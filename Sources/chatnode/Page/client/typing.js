@@ -1,3 +1,5 @@
+import { afterPaint } from "./timing.js";
+
 const TYPING_REPEAT_MILLISECONDS = 3000;
 const TYPING_EXPIRY_MILLISECONDS = 6000;
 
@@ -25,12 +27,16 @@ export class Typing {
   start(chat) {
     if (performance.now() - this.#announcedAt.get(chat) < TYPING_REPEAT_MILLISECONDS) return;
     this.#announcedAt.set(chat, performance.now());
-    this.#context.link.notify({ op: "typing", chat, on: true });
+    this.#announce(chat);
   }
 
   stop(chat) {
-    if (!this.#announcedAt.delete(chat)) return;
-    this.#context.link.notify({ op: "typing", chat, on: false });
+    if (this.#announcedAt.delete(chat)) this.#announce(chat);
+  }
+
+  async #announce(chat) {
+    await afterPaint();
+    this.#context.link.notify({ op: "typing", chat, on: this.#announcedAt.has(chat) });
   }
 
   #add({ chat, user }) {

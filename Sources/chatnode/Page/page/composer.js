@@ -108,7 +108,8 @@ export class Composer {
     };
     const queued = this.#client.send(this.#chat, text, fields);
     this.#log.reveal();
-    this.replyTo(null);
+    if (this.#repliedEntry) this.replyTo(null);
+    this.focus();
     this.#input.value = "";
     this.#edited();
     // The browser asks before it leaves the page in the moment until the message is stored.

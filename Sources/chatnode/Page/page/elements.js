@@ -7,15 +7,20 @@ export function element(selector, ...children) {
   const node = document.createElement(tag);
   if (classes.length > 0) node.className = classes.join(" ");
   if (children[0]?.constructor === Object) setAttributes(node, children.shift());
-  return fill(node, ...children);
+  return children.length > 0 ? fill(node, children) : node;
 }
 
 export function setAttributes(node, attributes) {
   for (const [name, value] of Object.entries(attributes)) {
     if (name.startsWith("on")) node.addEventListener(name.slice(2), value);
     else if (value === false || value === undefined) node.removeAttribute(name);
-    else node.setAttribute(name, value === true && !name.startsWith("aria-") ? "" : value);
+    else setAttribute(node, name, value === true && !name.startsWith("aria-") ? "" : `${value}`);
   }
+}
+
+/** Setting the same value again would also cost a new style or layout. */
+function setAttribute(node, name, value) {
+  if (node.getAttribute(name) !== value) node.setAttribute(name, value);
 }
 
 export function setClasses(node, classes) {

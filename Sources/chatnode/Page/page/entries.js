@@ -1,7 +1,7 @@
 import { Bubble } from "./bubble.js";
 import { arrange, element, fillIfChanged, walkByKey } from "./elements.js";
 import { counted, describeChange } from "./names.js";
-import { dayName, daysAgo } from "./times.js";
+import { dayName, isSameDay } from "./times.js";
 
 /** Messages of one sender within this time share a name and an avatar. */
 const RUN_MILLISECONDS = 600_000;
@@ -104,7 +104,7 @@ class EntryRow {
 
   draw(item, { previous, next, newCount }) {
     this.item = item;
-    const day = previous && daysAgo(previous.time) !== daysAgo(item.time) && dayName(item.time);
+    const day = previous && !isSameDay(previous.time, item.time) && dayName(item.time);
     const change = !this.bubble && describeChange(this.#client, item);
     fillIfChanged(this.#notes, [day, newCount, change], () => [
       day && element("p.note", element("span.day", day)),

@@ -28,8 +28,11 @@ export class ChatList {
     const redraw = beforeNextFrame(() => this.#draw());
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
     this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
-    const names = ["chats", "people", "presence", "typing", "receipts", "outbox", "draft"];
-    listen(client, names, redraw);
+    listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw);
+    // The row of the open chat shows no draft.
+    client.on("draft", (chat) => chat !== this.#selected && redraw());
+    // The next frame belongs to the bubble, and the row follows one frame later.
+    client.on("outbox", beforeNextFrame(redraw));
     new ResizeObserver(redraw).observe(this.node);
     // Times become dates, and mutes end.
     setInterval(redraw, 60_000);
@@ -83,10 +86,12 @@ export class ChatList {
 
   #draw() {
     const rows = this.#rows;
-    const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * ROWS_BEYOND_VIEW;
-    // Reading the position forces a layout, which an empty list does not need.
-    const scrollTop = this.#items.size > 0 ? this.node.scrollTop : 0;
-    const above = Math.floor(scrollTop / this.#rowHeight) - ROWS_BEYOND_VIEW;
+    // The first frame has only the rows in view, and forces no layout to read the position.
+    const isFirstFrame = this.#items.size === 0;
+    const beyond = isFirstFrame ? 0 : ROWS_BEYOND_VIEW;
+    const scrollTop = isFirstFrame ? 0 : this.node.scrollTop;
+    const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * beyond;
+    const above = Math.floor(scrollTop / this.#rowHeight) - beyond;
     const first = Math.max(0, Math.min(above, rows.length - count));
     const shown = rows.slice(first, first + count);
     const tabStop = shown.find((row) => row.chat === this.#selected) ?? shown[0];

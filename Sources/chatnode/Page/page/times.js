@@ -12,6 +12,11 @@ const shortDate = timeFormat({ day: "numeric", month: "short" });
 const longDate = timeFormat({ day: "numeric", month: "long" });
 const fullDate = timeFormat({ dateStyle: "medium" });
 
+export function isSameDay(earlier, later) {
+  const isNear = Math.abs(later - earlier) < 2 * DAY_MILLISECONDS;
+  return isNear && new Date(earlier).getDate() === new Date(later).getDate();
+}
+
 export function daysAgo(time) {
   const midnight = (moment) => new Date(moment).setHours(0, 0, 0, 0);
   return Math.round((midnight(Date.now()) - midnight(time)) / DAY_MILLISECONDS);
