@@ -8,6 +8,19 @@ from harness.check import Check
 from harness.frames import FrameFilter
 from harness.waiting import wait_for
 
+# The next client id is eight days old, as if its message had waited since its first attempt.
+AGE_NEXT_ID = """() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+        if (value.client_id) {
+            IDBObjectStore.prototype.put = put;
+            const clock = (Date.now() - 8 * 86_400_000).toString(16).padStart(12, "0");
+            value.client_id = clock.slice(0, 8) + value.client_id.slice(8);
+        }
+        return put.call(this, value, key);
+    };
+}"""
+
 
 def numbered(count):
     return [f"Message {number}" for number in range(1, count + 1)]
@@ -126,6 +139,16 @@ class Delivery(Check):
         frames.refuse_next_message(**expired)
         tab.write("Again")
         self.expect_history(tab, ["Once", "Again"])
+
+    def test_a_message_does_not_overtake_one_with_an_expired_id(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.set_offline(tab, True)
+        expect(tab.connection_line).to_be_visible()
+        tab.page.evaluate(AGE_NEXT_ID)
+        for text in numbered(3):
+            tab.write(text)
+        self.set_offline(tab, False)
+        self.expect_history(tab, numbered(3))
 
     def test_a_device_catches_up_with_what_it_missed(self):
         group = self.mara.group("Choir", self.anna)

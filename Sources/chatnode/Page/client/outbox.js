@@ -6,6 +6,8 @@ import { afterPaint, pause } from "./timing.js";
 const BATCH_MESSAGES = 10;
 /** How far the time in a client id may lie ahead of its entry. */
 const CLIENT_ID_LEAD_MILLISECONDS = 60_000;
+/** An id of this age may have expired, and `follows` does not wait for an expired one. */
+const CLIENT_ID_OLD_MILLISECONDS = 86_400_000;
 
 /**
  * `client.outbox`: messages that the cluster has not stored yet. All tabs show them, and the tab
@@ -114,11 +116,12 @@ export class Outbox {
   }
 
   async #sendBatch(messages, { clockOffset, limits }) {
-    const identify = (stored) => ({
-      client_id: stored.client_id ?? createClientID(Date.now() + clockOffset),
-    });
+    const now = Date.now() + clockOffset;
+    const identify = (stored) => ({ client_id: stored.client_id ?? createClientID(now) });
     await Promise.all(messages.map((message) => this.#update(message, identify)));
     const batch = messages.filter((message) => !message.isGone);
+    const isOld = ({ client_id }) => now - timeOfClientID(client_id) > CLIENT_ID_OLD_MILLISECONDS;
+    if (batch.some(isOld)) batch.length = 1;
     await Promise.all(batch.map((message, index) => this.#send(message, batch[index - 1], limits)));
   }
 
