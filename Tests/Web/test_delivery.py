@@ -1,5 +1,6 @@
 """Every message arrives once and in order, whatever nodes and networks do."""
 
+import json
 import time
 
 from playwright.sync_api import expect
@@ -18,6 +19,16 @@ AGE_NEXT_ID = """() => {
             value.client_id = clock.slice(0, 8) + value.client_id.slice(8);
         }
         return put.call(this, value, key);
+    };
+}"""
+
+FAIL_TO_STORE_NEXT_ID = """() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+        if (!value.client_id) return put.call(this, value, key);
+        IDBObjectStore.prototype.put = put;
+        // The key exists, so this aborts the transaction.
+        return this.add(value, key);
     };
 }"""
 
@@ -149,6 +160,54 @@ class Delivery(Check):
             tab.write(text)
         self.set_offline(tab, False)
         self.expect_history(tab, numbered(3))
+
+    def test_a_failure_of_the_store_only_delays_a_message(self):
+        tab = self.log_in(self.anna, self.chat)
+        tab.page.evaluate(FAIL_TO_STORE_NEXT_ID)
+        tab.write("Late")
+        self.expect_history(tab, ["Late"])
+        self.assertIn("ConstraintError", self.errors.pop())
+
+    def test_a_refused_search_for_an_expired_id_is_shown(self):
+        def refuse_search(frame):
+            if frame["op"] != "get" or frame["limit"] != 200:
+                return frame
+            return frames.push(op="error", id=frame["id"], code="not_found", retry="no")
+
+        device = self.new_device()
+        frames = FrameFilter(device)
+        frames.outgoing = refuse_search
+        tab = self.log_in(self.anna, self.chat, device)
+        tab.page.evaluate(AGE_NEXT_ID)
+        tab.write("Old")
+        expect(tab.alert).to_contain_text("Not sent.")
+
+    def test_tabs_without_web_locks_renew_an_expired_id_once(self):
+        searches = []
+
+        def hold_search(frame):
+            if frame["op"] != "get" or frame["limit"] != 200:
+                return frame
+            return searches.append((frames.socket, frame["id"]))
+
+        device = self.new_device()
+        device.add_init_script("delete Navigator.prototype.locks")
+        frames = FrameFilter(device)
+        frames.outgoing = hold_search
+        first = self.log_in(self.anna, self.chat, device)
+        first.page.evaluate(AGE_NEXT_ID)
+        first.write("Once")
+        wait_for(lambda: (first.texts(), len(searches)), (["Once"], 1))
+        second = self.new_tab(device)
+        wait_for(lambda: (second.texts(), len(searches)), (["Once"], 2))
+        ids = []
+        frames.outgoing = lambda frame: (
+            ids.append(frame["client_id"]) if frame["op"] == "send" else frame
+        )
+        for socket, request in searches:
+            socket.send(json.dumps({"op": "ok", "id": request, "entries": []}))
+        wait_for(lambda: (second.texts(), len(ids)), (["Once"], 2))
+        self.assertEqual(ids[0], ids[1])
 
     def test_a_device_catches_up_with_what_it_missed(self):
         group = self.mara.group("Choir", self.anna)

@@ -8,6 +8,7 @@ const BATCH_MESSAGES = 10;
 const CLIENT_ID_LEAD_MILLISECONDS = 60_000;
 /** An id of this age may have expired, and `follows` does not wait for an expired one. */
 const CLIENT_ID_OLD_MILLISECONDS = 86_400_000;
+const FAILURE_PAUSE_MILLISECONDS = 2000;
 
 /**
  * `client.outbox`: messages that the cluster has not stored yet. All tabs show them, and the tab
@@ -101,7 +102,7 @@ export class Outbox {
   }
 
   async #drain(chat) {
-    const { link } = this.#context;
+    const { link, events } = this.#context;
     this.#busyChats.add(chat);
     try {
       await afterPaint();
@@ -110,6 +111,10 @@ export class Outbox {
         if (waiting.length === 0) return;
         await this.#sendBatch(waiting.slice(0, BATCH_MESSAGES), link.session);
       }
+    } catch (error) {
+      // The store failed, and the messages still wait.
+      events.background(pause(FAILURE_PAUSE_MILLISECONDS).then(() => this.#changed(chat)));
+      throw error;
     } finally {
       this.#busyChats.delete(chat);
     }
@@ -136,21 +141,28 @@ export class Outbox {
       const { seq } = await this.#context.link.request(frame);
       await this.discard({ ...message, seq });
     } catch (error) {
-      if (!(error instanceof RookeryError)) throw error;
       await this.#handleRefusal(message, error);
     }
   }
 
   async #handleRefusal(message, error) {
+    if (!(error instanceof RookeryError)) throw error;
     if (error.code === "client_id_early" || error.code === "client_id_expired") {
-      const entry = error.code === "client_id_expired" && (await this.#findEntry(message));
-      if (entry) await this.discard({ ...message, seq: entry.seq });
-      else await this.#update(message, () => ({ client_id: createClientID(error.time) }));
+      await this.#renewID(message, error).catch((failure) => this.#handleRefusal(message, failure));
     } else if (!error.isTemporary) {
       await this.#update(message, () => ({ error: { ...error, message: error.message } }));
     } else if (error.retry === "same") {
       await pause(error.after_ms ?? 200);
     }
+  }
+
+  async #renewID(message, { code, time }) {
+    const refused = message.client_id;
+    const entry = code === "client_id_expired" && (await this.#findEntry(message));
+    if (entry) return this.discard({ ...message, seq: entry.seq });
+    // A tab with its own connection may have renewed the id already.
+    const renew = ({ client_id }) => client_id === refused && { client_id: createClientID(time) };
+    return this.#update(message, renew);
   }
 
   /** The server forgets ids after seven days, so only the log says if a message arrived. */
