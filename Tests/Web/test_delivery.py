@@ -209,6 +209,20 @@ class Delivery(Check):
         wait_for(lambda: (second.texts(), len(ids)), (["Once"], 2))
         self.assertEqual(ids[0], ids[1])
 
+    def test_a_message_to_a_lost_chat_does_not_vanish(self):
+        group = self.mara.group("Choir", self.anna)
+        tab = self.log_in(self.anna, group)
+        self.set_offline(tab, True)
+        tab.write("A long thought")
+        self.mara.call("DELETE", f"/v1/chats/{group}/members/{self.anna.id}")
+        self.set_offline(tab, False)
+        tab.expect_text("1 message could not be sent.")
+        tab.button("Show").click()
+        expect(tab.dialog).to_contain_text("A long thought")
+        tab.picture("not-sent")
+        tab.button("Delete").click()
+        expect(tab.button("Show")).to_have_count(0)
+
     def test_a_device_catches_up_with_what_it_missed(self):
         group = self.mara.group("Choir", self.anna)
         self.mara.send_numbered(self.chat, 100)

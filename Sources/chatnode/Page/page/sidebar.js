@@ -8,6 +8,7 @@ import { ChatList, FILTERS } from "./list.js";
 import { counted } from "./names.js";
 import { Search } from "./search.js";
 import { openSettings } from "./settings.js";
+import { unsentLine } from "./status.js";
 
 /** The left column: the user's own menus, search, filters and the chat list. */
 export class Sidebar {
@@ -32,6 +33,7 @@ export class Sidebar {
       element("header", this.#account, element("h1", "Chats"), this.#friends, newChat),
       this.search.box,
       line,
+      unsentLine(client),
       this.search.results,
       element("div.filters", { role: "group", "aria-label": "Show" }, [...this.#filters.values()]),
       this.list.node,

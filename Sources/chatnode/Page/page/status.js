@@ -1,4 +1,6 @@
-import { element, fillIfChanged } from "./elements.js";
+import { openDialog } from "./dialogs.js";
+import { element, fillIfChanged, listen } from "./elements.js";
+import { actionButton, button } from "./forms.js";
 import { counted } from "./names.js";
 
 /** A change of node takes less, and nobody needs to know of it. */
@@ -31,5 +33,36 @@ export function connectionLine(client) {
   client.on("status", follow);
   client.on("outbox", draw);
   follow();
+  return node;
+}
+
+/** The line for refused messages that have no bubble, because the user has left their chat. */
+export function unsentLine(client) {
+  const node = element("div.unsent", { "aria-live": "polite" });
+  const { chats, outbox } = client;
+  const withoutChat = () => outbox.list().filter(({ chat, error }) => error && !chats.get(chat));
+
+  function draw() {
+    const count = chats.isLoaded ? withoutChat().length : 0;
+    const text = `${counted(count, "message")} could not be sent. `;
+    fillIfChanged(node, count, () => count > 0 && [text, button("Show", show, "link")]);
+  }
+
+  function show() {
+    const messages = withoutChat();
+    async function discard() {
+      await Promise.all(messages.map((message) => outbox.discard(message)));
+      dialog.close();
+    }
+    const dialog = openDialog(
+      "Not sent",
+      element("small", "You are no longer in the chat. Copy what you want to keep."),
+      messages.map(({ content }) => element("p.text", { dir: "auto" }, content.text)),
+      element("div.buttons", actionButton("Delete", discard, "plain.danger")),
+    );
+  }
+
+  listen(client, ["chats", "outbox"], draw);
+  draw();
   return node;
 }
