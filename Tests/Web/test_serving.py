@@ -90,6 +90,50 @@ class Serving(Check):
         wait_for(lambda: tab.page.evaluate("window.received"), {"sdp": "v=0"})
 
 
+class Library(Check):
+    def setUp(self):
+        super().setUp()
+        self.tab = self.new_tab()
+
+    def connect(self, variable, user):
+        script = """async ([variable, name, password]) => {
+            const { connect } = await import("./client.js");
+            window[variable] = await connect({ name, password });
+            await window[variable].call("GET", "/v1/users/me");
+        }"""
+        self.tab.page.evaluate(script, [variable, user.name, PASSWORD])
+
+    def test_a_user_does_not_send_the_messages_of_the_next_one(self):
+        page = self.tab.page
+        self.connect("anna", self.anna)
+        page.evaluate("void anna.on('logout', (reason) => { window.reason = reason })")
+        self.connect("mara", self.mara)
+        self.set_offline(self.tab, True)
+        page.evaluate("(chat) => mara.send(chat, 'Mine').then(() => mara.close())", self.chat)
+        self.set_offline(self.tab, False)
+        wait_for(lambda: (page.evaluate("window.reason"), self.senders()), ("erased", []))
+        self.connect("mara", self.mara)
+        wait_for(self.senders, [self.mara.id])
+
+    def senders(self):
+        return [message["from"] for message in self.mara.messages(self.chat)]
+
+    def test_a_closed_client_refuses_messages(self):
+        self.connect("anna", self.anna)
+        self.tab.page.evaluate("anna.close()")
+        send = "(chat) => anna.send(chat, 'Lost').catch((error) => error.code)"
+        self.assertEqual(self.tab.page.evaluate(send, self.chat), "offline")
+
+    def test_a_closed_client_leaves_the_memory(self):
+        def is_collected():
+            self.tab.devtools("HeapProfiler.collectGarbage")
+            return self.tab.page.evaluate("!chats.deref()")
+
+        self.connect("anna", self.anna)
+        self.tab.page.evaluate("window.chats = new WeakRef(anna.chats); anna.close(); anna = null")
+        wait_for(is_collected)
+
+
 class Sources(unittest.TestCase):
     def test_lines_are_short_and_nothing_parses_markup(self):
         for path in PAGE.rglob("*.*"):

@@ -130,6 +130,13 @@ class Sessions(Check):
         self.expect_logged_out(tab)
         expect(tab.alert).to_contain_text("This device was logged out")
 
+    def test_a_deleted_database_ends_the_login(self):
+        tab = self.log_in(self.anna, self.chat)
+        name = f"rookery {self.cluster.url}"
+        tab.page.evaluate("(name) => { indexedDB.deleteDatabase(name) }", name)
+        self.expect_logged_out(tab)
+        expect(tab.alert).to_contain_text("was deleted from this browser")
+
     def test_a_disabled_account_is_told_so(self):
         tab = self.log_in(self.anna, self.chat)
         self.cluster.control("user", "disable", self.anna.name).check_returncode()

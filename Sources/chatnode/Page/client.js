@@ -32,7 +32,7 @@
  *     frame     frame           any frame that is not an answer, such as `signal` and `data`
  *     reset                     the cluster asked the client to discard its chats
  *     error     error           work in the background failed; logged if nothing listens
- *     logout    reason          the log-in ended: "logout", "revoked" or "disabled"
+ *     logout    reason          the log-in ended: "logout", "revoked", "disabled" or "erased"
  */
 import { Account } from "./client/account.js";
 import { Chats } from "./client/chats.js";
@@ -119,6 +119,7 @@ class Client {
     this.typing = new Typing(context);
     this.receipts = new Receipts(context);
     events.on("ended", (reason) => events.background(this.#erase(reason)));
+    store.onErased = () => events.emit("ended", "erased");
   }
 
   get isOnline() {

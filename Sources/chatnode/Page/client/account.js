@@ -34,7 +34,8 @@ export class Account {
     const device = earlier?.name === name ? earlier.device : undefined;
     const body = { name, password, device, cookie: this.#usesCookie };
     const { gateway, ...login } = await fetchJSON("POST", `${this.url}/v1/sessions`, { body });
-    if (earlier?.user !== login.user) await this.#store.clear();
+    if (!earlier) await this.#store.clear();
+    else if (earlier.user !== login.user) await this.#store.recreate();
     this.#state = { ...login, name, refreshedAt: Date.now() };
     await this.#store.put("account", this.#state);
     await this.rememberNodes([gateway?.url, ...(gateway?.others ?? [])]);

@@ -30,7 +30,8 @@ export class Chats {
     this.#saveSoon = coalesced(events, 1000, () => this.#save());
     events.onSession(this.#syncSoon);
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
-    globalThis.addEventListener?.("pagehide", () => events.background(this.#save()));
+    const save = () => events.background(this.#save());
+    globalThis.addEventListener?.("pagehide", save, { signal: context.link.signal });
   }
 
   async restore() {

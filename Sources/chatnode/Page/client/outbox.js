@@ -50,6 +50,7 @@ export class Outbox {
 
   /** See `client.send`. Throws if the store cannot keep the message. */
   async add(chat, content) {
+    if (this.#context.link.isStopped) throw RookeryError.offline("the client is closed");
     // Times order the messages, so they rise even if the clock goes back.
     const time = Math.max(Date.now(), (this.list().at(-1)?.time ?? 0) + 1);
     const message = { key: `outbox/${randomHex(16)}`, chat, time, content };

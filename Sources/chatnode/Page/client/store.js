@@ -2,9 +2,7 @@
 export async function openStore(name) {
   if (name === null || !globalThis.indexedDB) return new MemoryStore();
   try {
-    const request = indexedDB.open(name, 1);
-    request.onupgradeneeded = () => request.result.createObjectStore("values");
-    return new DatabaseStore(await resultOf(request));
+    return await new DatabaseStore(name).open();
   } catch (error) {
     console.warn("IndexedDB is not available, so chats stay in memory.", error);
     return new MemoryStore();
@@ -19,14 +17,32 @@ function resultOf(request) {
 }
 
 class DatabaseStore {
-  #database;
+  /** Called when another page or the browser deletes the database. */
+  onErased = null;
+  #database = null;
   /** The reads that are started together share this transaction. */
   #reading = null;
 
-  constructor(database) {
-    this.#database = database;
-    this.name = database.name;
-    database.onversionchange = () => this.close();
+  constructor(name) {
+    this.name = name;
+  }
+
+  async open() {
+    const request = indexedDB.open(this.name, 1);
+    request.onupgradeneeded = () => request.result.createObjectStore("values");
+    this.#database = await resultOf(request);
+    this.#database.onversionchange = this.#database.onclose = () => {
+      this.close();
+      this.onErased?.();
+    };
+    return this;
+  }
+
+  /** Begins with an empty database, to which other open clients have no access. */
+  async recreate() {
+    this.close();
+    await resultOf(indexedDB.deleteDatabase(this.name));
+    await this.open();
   }
 
   get(key) {
@@ -121,6 +137,10 @@ class MemoryStore {
 
   async delete(key) {
     this.#values.delete(key);
+  }
+
+  recreate() {
+    return this.clear();
   }
 
   async clear() {

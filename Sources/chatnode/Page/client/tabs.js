@@ -40,6 +40,11 @@ export class SharedConnection {
     return this.#lifetime.signal.aborted;
   }
 
+  /** Aborts when the client closes. */
+  get signal() {
+    return this.#lifetime.signal;
+  }
+
   start() {
     const { signal } = this.#lifetime;
     const wake = () => document.hidden || this.#checkHolder();

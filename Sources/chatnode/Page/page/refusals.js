@@ -1,6 +1,7 @@
 const REFUSALS = {
   already_friends: "You are friends already.",
   disabled: "This account is disabled. Ask the operator of this server.",
+  erased: "The data of this site was deleted from this browser. Log in again.",
   limit_reached: "The limit is reached. Remove something first.",
   name_taken: "This name is taken. Choose another one.",
   not_allowed: "You are not allowed to do this.",
