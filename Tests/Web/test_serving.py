@@ -118,6 +118,20 @@ class Library(Check):
     def senders(self):
         return [message["from"] for message in self.mara.messages(self.chat)]
 
+    def test_a_new_session_does_not_displace_what_the_user_reads(self):
+        self.mara.send_numbered(self.chat, 200)
+        self.connect("anna", self.anna)
+        script = """async (chat) => {
+            window.timeline = anna.open(chat);
+            do await timeline.loadOlder(); while (timeline.hasOlder);
+            window.first = new Promise((resolve) => {
+                timeline.onChange(() => resolve(timeline.entries[0].seq));
+            });
+        }"""
+        self.tab.page.evaluate(script, self.chat)
+        self.cluster.cut()
+        self.assertEqual(self.tab.page.evaluate("first"), 1)
+
     def test_a_closed_client_refuses_messages(self):
         self.connect("anna", self.anna)
         self.tab.page.evaluate("anna.close()")

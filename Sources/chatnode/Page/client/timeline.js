@@ -149,7 +149,8 @@ export class Timeline {
     const at = this.isFollowing ? undefined : (this.#wantedSeq ?? this.#lastSeq) || undefined;
     const page = await this.#fetch({ at });
     if (at && this.#wantedSeq) this.#window = page;
-    else this.#extend(page);
+    else if (this.isFollowing) this.#extend(page);
+    else this.#window = (joinEntries(this.#window, page) ?? page).slice(0, WINDOW_ENTRIES_MAXIMUM);
     this.#wantedSeq = undefined;
     this.isLoaded = true;
   }
