@@ -62,6 +62,16 @@ class Input(Check):
         expect(text.locator("*")).to_have_text(["Look", "map.example/a?b=1", "@mara", "*x*"])
         expect(text.locator("a")).to_have_attribute("href", "https://map.example/a?b=1")
 
+    def test_links_and_code_mention_nobody(self):
+        group = self.anna.group("Choir", self.mara)
+        tab = self.log_in(self.anna, group)
+        tab.write(f"https://social.example/@{self.mara.name} `@all`")
+        tab.write(f"*Look, @{self.mara.name}*")
+        wait_for(lambda: len(self.mara.messages(group)), 2)
+        quiet, loud = self.mara.messages(group)
+        self.assertEqual(quiet.keys() & {"mentions", "mention_all"}, set())
+        self.assertEqual(loud["mentions"], [self.mara.id])
+
     def test_a_refused_message_says_why_and_does_not_hold_up_others(self):
         tab = self.log_in(self.anna, self.chat)
         tab.write("long " * 20_001)

@@ -1,20 +1,21 @@
 import { element } from "./elements.js";
 
-const MENTION = /(?<![\w@])@(?<mention>[\w.-]{0,63}\w)/g;
 const MARKUP = new RegExp(
   [
     /```\n?(?<block>[^`]+)```/,
     /`(?<code>[^`\n]+)`/,
     /(?<link>https?:\/\/[^\s<>"\p{Cf}]{1,2000})/u,
     /(?<!\S)\*(?<bold>[^\s*][^*\n]*)(?<!\s)\*(?!\w)/,
-    MENTION,
+    /(?<![\w@])@(?<mention>[\w.-]{0,63}\w)/,
   ].map((pattern) => pattern.source).join("|"),
   "gu",
 );
 
-/** The account names that follow an `@`, in lower case. */
+/** The account names that follow an `@`, in lower case. Links and code mention nobody. */
 export function mentionedNames(text) {
-  return [...text.matchAll(MENTION)].map((match) => match.groups.mention.toLowerCase());
+  return [...text.matchAll(MARKUP)].flatMap(({ groups: { bold, mention } }) =>
+    bold ? mentionedNames(bold) : (mention?.toLowerCase() ?? []),
+  );
 }
 
 /** Turns a text into nodes, with links, mentions, `*bold*` and code. */
