@@ -122,9 +122,7 @@ class People(Check):
         expect(tab.page.locator(".highlighted")).to_contain_text("at nine")
         expect(tab.page.locator(".highlighted")).to_be_in_viewport()
 
-    def test_a_tab_without_focus_notifies_and_does_not_read(self):
-        muted = self.mara.group("Muted", self.anna)
-        self.anna.call("PUT", f"/v1/chats/{muted}/settings", muted_until=2**42)
+    def notified_tab(self):
         tab = self.log_in(self.anna, self.chat, self.new_device(permissions=["notifications"]))
         tab.wait_until_installed()
         tab.button("Settings").click()
@@ -132,6 +130,21 @@ class People(Check):
         expect(tab.page.locator("[aria-busy]")).to_have_count(0)
         tab.press("Escape")
         tab.page.evaluate(WITHOUT_FOCUS)
+        return tab
+
+    def test_a_logout_removes_the_notifications(self):
+        tab = self.notified_tab()
+        self.mara.send(self.chat, "Private")
+        wait_for(lambda: tab.page.evaluate(NOTIFICATIONS), ["Mara Oyelaran: Private"])
+        tab.button("Settings").click()
+        tab.button("Log out").click()
+        expect(tab.button("Log in")).to_be_visible()
+        wait_for(lambda: tab.page.evaluate(NOTIFICATIONS), [])
+
+    def test_a_tab_without_focus_notifies_and_does_not_read(self):
+        muted = self.mara.group("Muted", self.anna)
+        self.anna.call("PUT", f"/v1/chats/{muted}/settings", muted_until=2**42)
+        tab = self.notified_tab()
         self.mara.send(muted, "Quiet")
         self.mara.send(self.chat, "Ring")
         wait_for(lambda: tab.page.evaluate(NOTIFICATIONS), ["Mara Oyelaran: Ring"])

@@ -1,10 +1,12 @@
 import { element, fill } from "./elements.js";
 import { field, form, problem } from "./forms.js";
 import { icon } from "./icons.js";
+import { removeNotifications } from "./notifications.js";
 import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
 
 /** Shows the form until `logIn` succeeds, and resolves to the client. `error` says why it shows. */
 export function showLogIn(logIn, error) {
+  removeNotifications();
   // A browser holds one log-in, so this tab follows when another one logs in.
   const otherTabs = new BroadcastChannel(`login ${location.pathname}`);
   otherTabs.onmessage = () => location.reload();

@@ -22,6 +22,14 @@ export function notificationToggle() {
   });
 }
 
+/** Notifications outlive the page, and hold the texts of its last user. */
+export async function removeNotifications() {
+  if (!canNotify() || Notification.permission !== "granted") return;
+  navigator.clearAppBadge?.();
+  const worker = await navigator.serviceWorker.ready;
+  for (const notification of await worker.getNotifications()) notification.close();
+}
+
 /** Shows one notification for each chat while the page has no focus, until the chat is read. */
 export async function installNotifications(client) {
   if (!canNotify()) return;
