@@ -50,7 +50,8 @@ export class Timeline {
 
   /** The entries in ascending order, including kinds that the app may not know. */
   get entries() {
-    return this.#window.filter((entry) => entry.seq > this.#hiddenThrough);
+    const hiddenThrough = this.#hiddenThrough;
+    return this.#window.filter((entry) => entry.seq > hiddenThrough);
   }
 
   /** The user's messages that are not entries yet. An entry replaces one by its `client_id`. */

@@ -1,5 +1,5 @@
 import { Bubble } from "./bubble.js";
-import { arrange, element, fillIfChanged, walkByKey } from "./elements.js";
+import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
 import { counted, describeChange } from "./names.js";
 import { dayName, isSameDay } from "./times.js";
 
@@ -20,6 +20,8 @@ export class EntryRows {
   #opened;
   /** The last entry at the time of drawing. It may be of a kind that has no row. */
   #lastSeq = 0;
+  /** An entry keeps its item, so a row sees at a glance that it has nothing to draw. */
+  #itemsOfEntries = new WeakMap();
 
   constructor(context) {
     this.#context = context;
@@ -42,17 +44,17 @@ export class EntryRows {
     this.#bubbles.at(-1)?.node.focus();
   }
 
+  /** Makes the next `draw` look at the names, dates and ticks of all rows. */
+  invalidate() {
+    this.#itemsOfEntries = new WeakMap();
+  }
+
   draw() {
     const items = this.#items();
-    const known = new Map(this.#rows.map((row) => [identityOf(row.item), row]));
-    const rows = items.map((item) => {
-      const row = known.get(identityOf(item)) ?? new EntryRow(this.#context, item);
-      known.delete(identityOf(item));
-      return row;
-    });
+    const rows = this.#rowsFor(items);
     // Screen readers announce messages that arrive, and not pages that load.
     const isLive = this.#rows.includes(rows[0]) && this.#context.timeline.isFollowing;
-    this.node.ariaLive = isLive ? "polite" : "off";
+    setAttributes(this.node, { "aria-live": isLive ? "polite" : "off" });
     const { read, unread } = this.#opened;
     const isNew = (item) => item.seq > read && item.kind === "message" && !item.isOwn;
     const firstNew = items[0]?.seq <= read + 1 && items.find(isNew);
@@ -72,6 +74,18 @@ export class EntryRows {
     return this.#rows.map((row) => row.bubble).filter(Boolean);
   }
 
+  #rowsFor(items) {
+    const isKept = (index) => this.#rows[index]?.item === items[index];
+    const others = this.#rows.filter((row, index) => !isKept(index));
+    const known = new Map(others.map((row) => [identityOf(row.item), row]));
+    return items.map((item, index) => {
+      if (isKept(index)) return this.#rows[index];
+      const row = known.get(identityOf(item)) ?? new EntryRow(this.#context, item);
+      known.delete(identityOf(item));
+      return row;
+    });
+  }
+
   /** Entries that have words, and then the unsent messages in the shape of entries. */
   #items() {
     const { client, timeline } = this.#context;
@@ -80,13 +94,17 @@ export class EntryRows {
       return { ...unsent.content, kind: "message", from: client.user, time: unsent.time, unsent };
     };
     const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];
-    const items = [...timeline.entries.filter(hasWords), ...unsent.map(asEntry)];
-    return items.map((item) => ({ ...item, isOwn: item.from === client.user }));
+    const items = this.#itemsOfEntries;
+    return [...timeline.entries.filter(hasWords), ...unsent.map(asEntry)].map((entry) => {
+      if (!items.has(entry)) items.set(entry, { ...entry, isOwn: entry.from === client.user });
+      return items.get(entry);
+    });
   }
 
   #placeTabStop() {
     const bubbles = this.#bubbles;
-    const focused = bubbles.find((bubble) => bubble.node.contains(document.activeElement));
+    const message = document.activeElement.closest(".message");
+    const focused = bubbles.find((bubble) => bubble.node === message);
     for (const bubble of bubbles) bubble.setTabStop(bubble === (focused ?? bubbles.at(-1)));
   }
 }
@@ -95,6 +113,7 @@ export class EntryRows {
 class EntryRow {
   #client;
   #notes = element("div");
+  #drawn = [];
 
   constructor(context, item) {
     this.#client = context.client;
@@ -103,6 +122,9 @@ class EntryRow {
   }
 
   draw(item, { previous, next, newCount }) {
+    const state = [item, previous, next, newCount];
+    if (state.every((value, index) => value === this.#drawn[index])) return;
+    this.#drawn = state;
     this.item = item;
     const day = previous && !isSameDay(previous.time, item.time) && dayName(item.time);
     const change = !this.bubble && describeChange(this.#client, item);

@@ -41,7 +41,10 @@ export class MessageLog {
     this.node = element("div.log", this.#scroller.node, this.#newest);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
-    this.#stopListening = listen(client, ["chats", "people", "receipts", "status"], this.#redraw);
+    this.#stopListening = listen(client, ["chats", "people", "receipts", "status"], () => {
+      this.#rows.invalidate();
+      this.#redraw();
+    });
     this.#drawEnd();
   }
 
@@ -131,7 +134,7 @@ export class MessageLog {
     const { unread } = this.#client.chats.get(timeline.chat);
     const badge = () => unread > 0 && element("span.count", `${unread}`);
     fillIfChanged(this.#newest, unread, () => [icon("down"), badge()]);
-    this.#newest.hidden = timeline.isFollowing;
+    this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     this.#reading.check();
     if (!this.#isPaging) this.#loadNearbyPage();
   }
