@@ -1,14 +1,36 @@
 """Every message arrives once and in order, whatever nodes and networks do."""
 
+import json
 import time
-import unittest
 
 from playwright.sync_api import expect
 
 from harness.check import Check
 from harness.frames import FrameFilter
-from harness.settings import SERVES_SOURCES
 from harness.waiting import wait_for
+
+# The next client id is eight days old, as if its message had waited since its first attempt.
+AGE_NEXT_ID = """() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+        if (value.client_id) {
+            IDBObjectStore.prototype.put = put;
+            const clock = (Date.now() - 8 * 86_400_000).toString(16).padStart(12, "0");
+            value.client_id = clock.slice(0, 8) + value.client_id.slice(8);
+        }
+        return put.call(this, value, key);
+    };
+}"""
+
+FAIL_TO_STORE_NEXT_ID = """() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+        if (!value.client_id) return put.call(this, value, key);
+        IDBObjectStore.prototype.put = put;
+        // The key exists, so this aborts the transaction.
+        return this.add(value, key);
+    };
+}"""
 
 
 def numbered(count):
@@ -64,7 +86,6 @@ class Delivery(Check):
         self.expect_history(tab, numbered(2))
         self.assertIs(self.cluster.connected_node(), new)
 
-    @unittest.skipIf(SERVES_SOURCES, "the service worker stores only the joined files")
     def test_100_messages_typed_offline_outlast_a_night_and_a_reload(self):
         device = self.new_device()
         device.clock.install()
@@ -129,6 +150,78 @@ class Delivery(Check):
         frames.refuse_next_message(**expired)
         tab.write("Again")
         self.expect_history(tab, ["Once", "Again"])
+
+    def test_a_message_does_not_overtake_one_with_an_expired_id(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.set_offline(tab, True)
+        expect(tab.connection_line).to_be_visible()
+        tab.page.evaluate(AGE_NEXT_ID)
+        for text in numbered(3):
+            tab.write(text)
+        self.set_offline(tab, False)
+        self.expect_history(tab, numbered(3))
+
+    def test_a_failure_of_the_store_only_delays_a_message(self):
+        tab = self.log_in(self.anna, self.chat)
+        tab.page.evaluate(FAIL_TO_STORE_NEXT_ID)
+        tab.write("Late")
+        self.expect_history(tab, ["Late"])
+        self.assertIn("ConstraintError", self.errors.pop())
+
+    def test_a_refused_search_for_an_expired_id_is_shown(self):
+        def refuse_search(frame):
+            if frame["op"] != "get" or frame["limit"] != 200:
+                return frame
+            return frames.push(op="error", id=frame["id"], code="not_found", retry="no")
+
+        device = self.new_device()
+        frames = FrameFilter(device)
+        frames.outgoing = refuse_search
+        tab = self.log_in(self.anna, self.chat, device)
+        tab.page.evaluate(AGE_NEXT_ID)
+        tab.write("Old")
+        expect(tab.alert).to_contain_text("Not sent.")
+
+    def test_tabs_without_web_locks_renew_an_expired_id_once(self):
+        searches = []
+
+        def hold_search(frame):
+            if frame["op"] != "get" or frame["limit"] != 200:
+                return frame
+            return searches.append((frames.socket, frame["id"]))
+
+        device = self.new_device()
+        device.add_init_script("delete Navigator.prototype.locks")
+        frames = FrameFilter(device)
+        frames.outgoing = hold_search
+        first = self.log_in(self.anna, self.chat, device)
+        first.page.evaluate(AGE_NEXT_ID)
+        first.write("Once")
+        wait_for(lambda: (first.texts(), len(searches)), (["Once"], 1))
+        second = self.new_tab(device)
+        wait_for(lambda: (second.texts(), len(searches)), (["Once"], 2))
+        ids = []
+        frames.outgoing = lambda frame: (
+            ids.append(frame["client_id"]) if frame["op"] == "send" else frame
+        )
+        for socket, request in searches:
+            socket.send(json.dumps({"op": "ok", "id": request, "entries": []}))
+        wait_for(lambda: (second.texts(), len(ids)), (["Once"], 2))
+        self.assertEqual(ids[0], ids[1])
+
+    def test_a_message_to_a_lost_chat_does_not_vanish(self):
+        group = self.mara.group("Choir", self.anna)
+        tab = self.log_in(self.anna, group)
+        self.set_offline(tab, True)
+        tab.write("A long thought")
+        self.mara.call("DELETE", f"/v1/chats/{group}/members/{self.anna.id}")
+        self.set_offline(tab, False)
+        tab.expect_text("1 message could not be sent.")
+        tab.button("Show").click()
+        expect(tab.dialog).to_contain_text("A long thought")
+        tab.picture("not-sent")
+        tab.button("Delete").click()
+        expect(tab.button("Show")).to_have_count(0)
 
     def test_a_device_catches_up_with_what_it_missed(self):
         group = self.mara.group("Choir", self.anna)

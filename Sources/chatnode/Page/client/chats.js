@@ -30,13 +30,15 @@ export class Chats {
     this.#saveSoon = coalesced(events, 1000, () => this.#save());
     events.onSession(this.#syncSoon);
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
-    globalThis.addEventListener?.("pagehide", () => events.background(this.#save()));
+    const save = () => events.background(this.#save());
+    globalThis.addEventListener?.("pagehide", save, { signal: context.link.signal });
   }
 
   async restore() {
     const saved = await this.#context.store.get("chats");
-    if (!saved) return;
-    this.#rows = saved.rows;
+    if (!saved?.list) return;
+    this.#sorted = JSON.parse(saved.list);
+    this.#sorted.forEach((row) => this.#rows.set(row.chat, row));
     this.#cursor = saved.cursor;
     this.#stale = saved.stale;
     this.#marks.read = saved.marks;
@@ -224,7 +226,8 @@ export class Chats {
     if (this.#isSaved) return;
     this.#isSaved = true;
     await this.#context.store.put("chats", {
-      rows: this.#rows,
+      // Browsers parse JSON faster than they clone objects.
+      list: JSON.stringify(this.list()),
       cursor: this.#cursor,
       stale: this.#stale,
       marks: this.#marks.read,

@@ -50,7 +50,8 @@ export class Timeline {
 
   /** The entries in ascending order, including kinds that the app may not know. */
   get entries() {
-    return this.#window.filter((entry) => entry.seq > this.#hiddenThrough);
+    const hiddenThrough = this.#hiddenThrough;
+    return this.#window.filter((entry) => entry.seq > hiddenThrough);
   }
 
   /** The user's messages that are not entries yet. An entry replaces one by its `client_id`. */
@@ -149,7 +150,8 @@ export class Timeline {
     const at = this.isFollowing ? undefined : (this.#wantedSeq ?? this.#lastSeq) || undefined;
     const page = await this.#fetch({ at });
     if (at && this.#wantedSeq) this.#window = page;
-    else this.#extend(page);
+    else if (this.isFollowing) this.#extend(page);
+    else this.#window = (joinEntries(this.#window, page) ?? page).slice(0, WINDOW_ENTRIES_MAXIMUM);
     this.#wantedSeq = undefined;
     this.isLoaded = true;
   }
