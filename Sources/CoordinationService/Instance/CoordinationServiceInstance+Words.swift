@@ -148,7 +148,6 @@ extension CoordinationServiceInstance {
         let tick = settings.tick.nanoseconds / 1_000_000
         var text = ""
         if let port = vitals.clientPort { text += "clientPort=\(port)\n" }
-        if let port = vitals.secureClientPort { text += "secureClientPort=\(port)\n" }
         text += "tickTime=\(tick)\nmaxClientCnxns=\(settings.connectionsPerHostMaximum)\n"
         text += "minSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMinimum))\n"
         text += "maxSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMaximum))\n"

@@ -19,7 +19,6 @@ public struct CoordinationVitals: Sendable {
     public var syncedObserversCount = 0
     public var quorumSize = 1
     public var clientPort: Int?
-    public var secureClientPort: Int?
     public var quorumPort: Int?
     /// `server.1=host:2888:3888:participant;0.0.0.0:2181`, one line for each server of the
     /// ensemble.
