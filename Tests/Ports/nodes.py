@@ -140,7 +140,7 @@ class User:
         account = {"name": name, "password": "correct horse"}
         self.call("POST", "/v1/users", account)
         self.token = self.call("POST", "/v1/sessions", account)["token"]
-        self.chat = self.call("POST", "/v1/chats", {"kind": "group"})["chat"]
+        self.chat = self.call("POST", "/v1/chats", {"kind": "group", "members": []})["chat"]
         self.messages = f"/v1/chats/{self.chat}/messages"
 
     def call(self, method, path, body=None):
