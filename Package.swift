@@ -127,12 +127,11 @@ let modules: [Module] = [
     Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
-            "ClusterNode", "Configuration", "Gateway", "Peering", "HTTPWire", "LogStorage",
-            "SystemIO",
+            "ClusterNode", "Configuration", "Gateway", "HTTPWire", "LogStorage", "SystemIO",
             "CSystem", "Base", "Settings",
         ],
         embeds: webClientFiles,
-        testUses: ["Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
+        testUses: ["Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire"]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: ["Configuration", "AdminWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
