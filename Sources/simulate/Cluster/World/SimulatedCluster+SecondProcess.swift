@@ -71,7 +71,9 @@ extension SimulatedCluster {
         else {
             return
         }
-        if !consensusSections(in: frame).isEmpty { reportSecond("takes part beside the first") }
+        if sections(in: frame).contains(where: { $0.kind == .consensus }) {
+            reportSecond("takes part beside the first")
+        }
     }
 
     /// It takes a turn every few milliseconds.

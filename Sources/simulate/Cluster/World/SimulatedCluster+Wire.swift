@@ -15,20 +15,33 @@ enum TriggeredFault: Hashable, Sendable {
     case snapshotRecord
 }
 
-/// Reads the votes in the nodes' messages.
+/// Reads the votes, requests and replies in the nodes' messages.
 extension SimulatedCluster {
     /// Inspects a frame that `node` has just sent.
     mutating func inspect(_ frame: Bytes, from node: Int, over connection: ConnectionID) {
         guard let peer = nodes[node].process.first?.peer(over: connection) else { return }
+        let other = Int(peer.rawValue) - 1
         var hasVoted = false
         do throws(DecodeFailure) {
-            for (group, body) in consensusSections(in: frame) where Self.isVote(body) {
-                let envelope = try ReplicaEnvelope<RaftMessage>(decoding: body)
-                raft.votes.note(
-                    envelope.content, group: group, from: node, envelope.from,
-                    to: Int(peer.rawValue) - 1,
-                    into: &violations)
-                hasVoted = true
+            for section in sections(in: frame) {
+                let group = section.group
+                switch section.kind {
+                case .consensus where Self.isVote(section.body):
+                    let envelope = try ReplicaEnvelope<RaftMessage>(decoding: section.body)
+                    raft.votes.note(
+                        envelope.content, group: group, from: node, envelope.from, to: other,
+                        into: &violations)
+                    hasVoted = true
+                case .request:
+                    let id = try RoutedRequest(group: group, decoding: section.body).request
+                    replies.sent(
+                        request(id, group, from: node, to: other), by: nodes[node].processNumber,
+                        into: &violations)
+                case .reply:
+                    let (id, _) = try RequestResult.decode(section.body)
+                    replies.answered(request(id, group, from: other, to: node))
+                default: break
+                }
             }
         } catch {
             violations.append(Violation("FramesAreWellFormed", "n\(node + 1): \(error)"))
@@ -36,17 +49,24 @@ extension SimulatedCluster {
         if hasVoted { endVoter(node) }
     }
 
-    /// The Raft messages in a frame.
-    mutating func consensusSections(in frame: Bytes) -> [(group: ReplicaGroupID, body: Bytes)] {
+    private func request(
+        _ id: RequestID, _ group: ReplicaGroupID, from sender: Int, to receiver: Int
+    ) -> RepliesAreUnambiguous.Request {
+        RepliesAreUnambiguous.Request(
+            id: id, group: group, sender: sender, receiver: receiver,
+            receivingProcess: nodes[receiver].processNumber)
+    }
+
+    mutating func sections(in frame: Bytes) -> [PeerSection] {
         guard frame.count > PeerFrame.headerBytes, frame[5] == PeerFrame.Kind.sections.rawValue
         else { return [] }
-        var sections: [(group: ReplicaGroupID, body: Bytes)] = []
+        var sections: [PeerSection] = []
         do throws(DecodeFailure) {
             var reader = ByteReader(frame.suffix(from: PeerFrame.headerBytes))
             for _ in 0..<(try reader.read(UInt32.self)) {
-                let kind: UInt8 = try reader.read()
-                let section = (ReplicaGroupID(try reader.read()), try reader.readCounted())
-                if kind == PeerSection.Kind.consensus.rawValue { sections.append(section) }
+                let kind = PeerSection.Kind(rawValue: try reader.read())
+                let (group, body) = (ReplicaGroupID(try reader.read()), try reader.readCounted())
+                if let kind { sections.append(PeerSection(kind: kind, group: group, body: body)) }
             }
         } catch {
             violations.append(Violation("FramesAreWellFormed", "\(error)"))

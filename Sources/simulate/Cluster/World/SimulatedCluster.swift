@@ -30,6 +30,7 @@ public struct SimulatedCluster: Sendable {
     var coordination: CoordinationChecker
     var ring: RingChecker
     var raft: RaftChecker
+    var replies = RepliesAreUnambiguous()
     /// Whether something was committed since the last durability check.
     var hasNewCommits = false
     var diskRandom: SeededRandom
