@@ -31,12 +31,16 @@ public struct PasswordHasher: Sendable {
         try Self.hash(password, cost: cost)
     }
 
-    /// Whether `hash` is the hash of `password`. False also for an invalid hash.
+    /// Whether `hash` is the hash of `password`.
     ///
     /// Supports all methods of the system's `crypt`. The time of the comparison does not depend on
     /// where the hashes differ.
-    public static func verify(_ password: Bytes, against hash: String) -> Bool {
-        guard let found = crypt(password, setting: hash) else { return false }
+    ///
+    /// - Throws: if the system lacks the memory or the method, or the hash is invalid.
+    public static func verify(_ password: Bytes, against hash: String) throws(SystemCallFailure)
+        -> Bool
+    {
+        guard let found = try crypt(password, setting: hash) else { return false }
         let expected = Array(hash.utf8)
         let actual = Array(found.utf8)
         guard expected.count == actual.count else { return false }
@@ -53,13 +57,16 @@ public struct PasswordHasher: Sendable {
         guard made != nil else { throw .last("crypt_gensalt_rn") }
         let text = String(
             decoding: setting.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
-        guard let hash = crypt(password, setting: text) else {
+        guard let hash = try crypt(password, setting: text) else {
             throw SystemCallFailure("crypt_r", code: EINVAL)
         }
         return hash
     }
 
-    private static func crypt(_ password: Bytes, setting: String) -> String? {
+    /// Nil for a password that cannot have a hash.
+    private static func crypt(_ password: Bytes, setting: String) throws(SystemCallFailure)
+        -> String?
+    {
         var phrase = password.array.map { CChar(bitPattern: $0) }
         guard (1...passwordBytesMaximum).contains(phrase.count), !phrase.contains(0) else {
             return nil
@@ -72,9 +79,9 @@ public struct PasswordHasher: Sendable {
             memset(data, 0, MemoryLayout<crypt_data>.size)
             data.deallocate()
         }
-        guard let result = crypt_r(phrase, setting, data) else { return nil }
-        let text = String(cString: result)
         // `crypt_r` reports failures as "*0" or "*1".
-        return text.hasPrefix("*") ? nil : text
+        guard let result = crypt_r(phrase, setting, data), result.pointee != UInt8(ascii: "*")
+        else { throw .last("crypt_r") }
+        return String(cString: result)
     }
 }

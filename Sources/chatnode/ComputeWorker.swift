@@ -26,23 +26,22 @@ final class ComputeWorker: ThreadBody {
         while true {
             tasks.receive(into: &batch)
             for task in batch {
-                results.post(.workCompleted(task.work, carryOut(task.request)))
+                do throws(SystemCallFailure) {
+                    results.post(.workCompleted(task.work, try carryOut(task.request)))
+                } catch {
+                    results.post(.hashingFailed(task.work, error))
+                }
             }
             // Frees the states that were released.
             batch.removeAll(keepingCapacity: true)
         }
     }
 
-    private func carryOut(_ request: WorkRequest) -> WorkResult {
+    private func carryOut(_ request: WorkRequest) throws(SystemCallFailure) -> WorkResult {
         switch request {
-        case .hash(let password):
-            do throws(SystemCallFailure) {
-                return .hashed(Bytes(try hasher.hash(password)))
-            } catch {
-                return .failed
-            }
+        case .hash(let password): return .hashed(Bytes(try hasher.hash(password)))
         case .verify(let password, let hash):
-            let isRight = PasswordHasher.verify(
+            let isRight = try PasswordHasher.verify(
                 password, against: hash?.text ?? hasher.decoyHash)
             return .verified(isRight && hash != nil)
         case .encode(let snapshot): return .encoded(snapshot.encode())

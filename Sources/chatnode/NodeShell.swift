@@ -286,6 +286,9 @@ final class NodeShell {
         case .workCompleted(let work, let result):
             hashing.finished(work)
             handle(.workCompleted(work, result))
+        case .hashingFailed(let work, let failure):
+            printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))
+            handle(message: .workCompleted(work, .failed))
         case .lookedUp(let node, .success(let address)):
             peers.lookedUp(node, address, at: SystemClock.instant())
         case .lookedUp(let node, .failure(let failure)):

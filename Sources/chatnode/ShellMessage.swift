@@ -9,6 +9,6 @@ enum ShellMessage: Sendable {
     case storageOutOfSpace(StorageToken)
     case storageFailed(String)
     case workCompleted(WorkID, WorkResult)
+    case hashingFailed(WorkID, SystemCallFailure)
     case lookedUp(NodeConfiguration, Result<SocketAddress, NameFailure>)
-
 }

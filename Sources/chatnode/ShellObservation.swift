@@ -21,6 +21,7 @@ public enum ShellObservation: Loggable {
     case certificatesReloaded
     case certificatesUnusable(reason: String)
     case nameUnknown(NodeID, reason: String)
+    case hashingFailed(reason: String)
     /// The process ends at once.
     case halted(reason: String)
     /// The process starts this program again.
@@ -81,6 +82,12 @@ public enum ShellObservation: Loggable {
         case .nameUnknown(let node, let reason):
             .warn(
                 "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),
+                .reason(reason)
+            ).oncePerMinute
+        case .hashingFailed(let reason):
+            .error(
+                "node.failed_hashing",
+                "cannot hash a password; libcrypt lacks the memory or the method: \(reason)",
                 .reason(reason)
             ).oncePerMinute
         case .halted(let reason): .error("node.halted", "halting: \(reason)", .reason(reason))

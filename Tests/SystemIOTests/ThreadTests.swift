@@ -135,9 +135,9 @@ struct PasswordHasherTests {
         let hasher = try PasswordHasher(cost: 1)
         let hash = try hasher.hash("correct horse")
         #expect(hash.hasPrefix("$y$"))
-        #expect(PasswordHasher.verify("correct horse", against: hash))
-        #expect(!PasswordHasher.verify("correct horsf", against: hash))
-        #expect(!PasswordHasher.verify("", against: hash))
+        #expect(try PasswordHasher.verify("correct horse", against: hash))
+        #expect(try !PasswordHasher.verify("correct horsf", against: hash))
+        #expect(try !PasswordHasher.verify("", against: hash))
         #expect(try hasher.hash("correct horse") != hash)
     }
 
@@ -146,8 +146,8 @@ struct PasswordHasherTests {
         let hash = try hasher.hash("x")
         let prefix = hash.split(separator: "$").prefix(2)
         #expect(hasher.decoyHash.split(separator: "$").prefix(2) == prefix)
-        #expect(!PasswordHasher.verify("x", against: hasher.decoyHash))
-        #expect(!PasswordHasher.verify("", against: hasher.decoyHash))
+        #expect(try !PasswordHasher.verify("x", against: hasher.decoyHash))
+        #expect(try !PasswordHasher.verify("", against: hasher.decoyHash))
     }
 
     @Test func theDefaultCostIsThatOfTheSystem() throws {
@@ -155,17 +155,24 @@ struct PasswordHasherTests {
     }
 
     /// The first test vector of the SHA-crypt specification.
-    @Test func hashesOfOtherMethodsAreSupported() {
+    @Test func hashesOfOtherMethodsAreSupported() throws {
         let hash =
             "$6$saltstring$svn8UoSVapNtMuq1ukKS4tPQd8iKwSMHWjl/O817G3uB"
             + "nIFNjnQJuesI68u4OTLiBFdcbYEdFCoEOfaS35inz1"
-        #expect(PasswordHasher.verify("Hello world!", against: hash))
-        #expect(!PasswordHasher.verify("Hello world", against: hash))
+        #expect(try PasswordHasher.verify("Hello world!", against: hash))
+        #expect(try !PasswordHasher.verify("Hello world", against: hash))
     }
 
-    @Test(arguments: ["", "*0", "*1", "x", "$y$", "$y$j9T$", "$9$abc$def", "plain text", "$6$$"])
-    func invalidHashesMatchNothing(hash: String) {
-        #expect(!PasswordHasher.verify("password", against: hash))
+    @Test(arguments: ["$y$j9T$", "$6$$"])
+    func incompleteHashesMatchNothing(hash: String) throws {
+        #expect(try !PasswordHasher.verify("password", against: hash))
+    }
+
+    @Test(arguments: ["", "*0", "*1", "x", "$y$", "$9$abc$def", "plain text"])
+    func aHashThatCannotBeCheckedIsAFailure(hash: String) {
+        #expect(throws: SystemCallFailure.self) {
+            try PasswordHasher.verify("password", against: hash)
+        }
     }
 
     @Test func invalidPasswordsAndCostsAreRejected() throws {

@@ -105,7 +105,7 @@ struct LogEventTests {
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
-        .nameUnknown(peer, reason: "x"),
+        .nameUnknown(peer, reason: "x"), .hashingFailed(reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 

@@ -75,7 +75,7 @@ struct AccountCommandTests {
         #expect(password.count == 16)
         let body = try #require(cluster.responders.first??.requests.first?.body)
         let hash = try #require(try AccountChange.decode(body).hash)
-        #expect(PasswordHasher.verify(Bytes(password), against: hash))
+        #expect(try PasswordHasher.verify(Bytes(password), against: hash))
     }
 
     @Test("devices are listed with their apps")
