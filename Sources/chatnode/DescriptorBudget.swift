@@ -24,21 +24,34 @@ public struct DescriptorBudget: Hashable, Sendable {
     }
 }
 
-/// The open connections of each port.
+/// The open connections of each port, and of each host on the ports with few descriptors. The
+/// services behind the other ports count addresses themselves.
 public struct ConnectionCounts {
+    private struct Source: Hashable {
+        let port: NodePort
+        let host: String?
+    }
+
     private var counts: [NodePort: Int] = [:]
+    private var hostCounts: [Source: Int] = [:]
 
     public init() {}
 
-    public mutating func change(_ port: NodePort, by difference: Int) {
+    public mutating func change(_ port: NodePort, of host: String?, by difference: Int) {
         counts[port, default: 0] += difference
+        guard port == .peer || port == .admin else { return }
+        let source = Source(port: port, host: host)
+        let count = hostCounts[source, default: 0] + difference
+        hostCounts[source] = count > 0 ? count : nil
     }
 
-    public func hasRoom(on port: NodePort, in budget: DescriptorBudget) -> Bool {
+    public func hasRoom(on port: NodePort, for host: String, in budget: DescriptorBudget) -> Bool {
         let own = counts[port] ?? 0
         switch port {
-        case .peer: return own < budget.peersMaximum
-        case .admin: return own < budget.adminsMaximum
+        case .peer, .admin:
+            let maximum = port == .peer ? budget.peersMaximum : budget.adminsMaximum
+            return own < maximum
+                && hostCounts[Source(port: port, host: host)] ?? 0 < maximum * 3 / 4
         case .client, .coordination:
             let other = counts[port == .client ? .coordination : .client] ?? 0
             let reserved = min(256, budget.clientsMaximum / 8)

@@ -15,7 +15,8 @@ extension NodeShell {
         for _ in 0..<(waiting.isEmpty ? 64 : 8) {
             do throws(SystemCallFailure) {
                 guard let socket = try listener.socket.accept() else { return }
-                guard counts.hasRoom(on: listener.port, in: descriptors) else {
+                let host = socket.peerAddress?.host ?? "?"
+                guard counts.hasRoom(on: listener.port, for: host, in: descriptors) else {
                     printer.print(ShellObservation.connectionRefused(limit: descriptors.limit))
                     continue
                 }
@@ -23,7 +24,7 @@ extension NodeShell {
                 try admit(
                     ShellConnection(
                         id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
-                        phase: .open))
+                        phase: .open), from: host)
             } catch {
                 printer.print(ShellObservation.acceptFailed(error))
                 if error.isOutOfDescriptors { pauseAccepting() }
@@ -32,14 +33,13 @@ extension NodeShell {
         }
     }
 
-    private func admit(_ connection: ShellConnection) throws(SystemCallFailure) {
+    private func admit(_ connection: ShellConnection, from host: String) throws(SystemCallFailure) {
         if certificates != nil { connection.held = [] }
-        connection.tag = waiting.present
+        connection.host = host
         try open(connection)
         switch connection.port {
         case .client:
-            let client = ClientAddress(host: connection.socket.peerAddress?.host ?? "?")
-            handle(.clientConnected(connection.id, .chat(from: client)))
+            handle(.clientConnected(connection.id, .chat(from: ClientAddress(host: host))))
         case .admin: handle(.clientConnected(connection.id, .admin))
         case .coordination:
             let text = Bytes(connection.socket.peerAddress?.description ?? "?")
@@ -55,7 +55,7 @@ extension NodeShell {
         connection.interest = connection.wantedInterest
         try poll.add(connection.socket, key: connection.id.rawValue, for: connection.interest)
         connections[connection.id] = connection
-        counts.change(connection.port, by: 1)
+        counts.change(connection.port, of: connection.host, by: 1)
     }
 
     /// Without free descriptors the listeners stay readable, and the loop would spin.

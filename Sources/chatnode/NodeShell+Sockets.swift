@@ -183,7 +183,7 @@ extension NodeShell {
         let wasOpen = connection.phase == .open
         connection.phase = .closed
         closing.cancel(connection.id)
-        counts.change(connection.port, by: -1)
+        counts.change(connection.port, of: connection.host, by: -1)
         do throws(SystemCallFailure) { try poll.remove(connection.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }

@@ -23,6 +23,8 @@ final class ShellConnection {
     let id: ConnectionID
     let port: NodePort
     let socket: StreamSocket
+    /// Where it came from; nil if this node has dialed.
+    var host: String?
     var phase: Phase
     /// What the poll waits for.
     var interest: EventPoll.Interest = []

@@ -26,7 +26,22 @@ struct DescriptorBudgetTests {
     func reserves(full: NodePort) {
         let budget = DescriptorBudget(limit: 200, otherNodes: 2)
         var counts = ConnectionCounts()
-        while counts.hasRoom(on: full, in: budget) { counts.change(full, by: 1) }
-        #expect(NodePort.allCases.filter { !counts.hasRoom(on: $0, in: budget) } == [full])
+        for host in ["a", "b"] {
+            while counts.hasRoom(on: full, for: host, in: budget) {
+                counts.change(full, of: host, by: 1)
+            }
+        }
+        #expect(
+            NodePort.allCases.filter { !counts.hasRoom(on: $0, for: "c", in: budget) } == [full])
+    }
+
+    @Test("are left for other hosts", arguments: [NodePort.peer, .admin])
+    func hosts(port: NodePort) {
+        let budget = DescriptorBudget(limit: 200, otherNodes: 2)
+        var counts = ConnectionCounts()
+        while counts.hasRoom(on: port, for: "a", in: budget) { counts.change(port, of: "a", by: 1) }
+        #expect(counts.hasRoom(on: port, for: "b", in: budget))
+        counts.change(port, of: "a", by: -1)
+        #expect(counts.hasRoom(on: port, for: "a", in: budget))
     }
 }
