@@ -14,7 +14,8 @@ import tempfile
 import time
 import uuid
 
-PROGRAMS = pathlib.Path(__file__).resolve().parents[2] / ".build/release"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAMS = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release")
 PORTS = ["client", "admin", "coordination", "peer"]
 # ZooKeeper's connect request for a new session.
 CONNECT = struct.pack(">iiqiqi16x", 44, 0, 0, 30_000, 0, 16)
@@ -39,9 +40,9 @@ def message(text):
     return {"client_id": str(uuid.UUID(int=number)), "text": text}
 
 
-def frame(**members):
+def frame(raw=None, **members):
     """A WebSocket text message of less than 64 KiB, masked with zeros."""
-    text = json.dumps(members).encode()
+    text = json.dumps(members).encode() if raw is None else raw
     length = bytes([128 + len(text)]) if len(text) < 126 else struct.pack(">BH", 254, len(text))
     return b"\x81" + length + bytes(4) + text
 
@@ -95,15 +96,15 @@ class Cluster(contextlib.ExitStack):
     def run(self, *command):
         return subprocess.run(self.command(*command), capture_output=True, text=True, timeout=90)
 
-    def launch(self, *options):
-        for node in self.nodes:
+    def launch(self, *options, nodes=None):
+        for node in nodes or self.nodes:
             with open(self.folder / "log", "ab") as log:
                 command = self.command("chatnode", "--node", str(node["id"]), *options)
                 self.processes.append(self.enter_context(subprocess.Popen(command, stderr=log)))
             self.callback(self.processes[-1].kill)
 
-    def start(self, *options):
-        self.launch(*options)
+    def start(self, *options, nodes=None):
+        self.launch(*options, nodes=nodes)
         status = self.run("clusterctl", "status", "--wait", "60")
         assert status.returncode == 0, status.stderr + self.log()
 

@@ -1,9 +1,10 @@
-"""Addresses, and clients that end their direction early."""
+"""Addresses, damaged input, and clients that end their direction early."""
 
 import json
 import socket
 import unittest
 
+from fuzz import fuzzing
 from nodes import Cluster, User, message, read_all
 
 
@@ -22,6 +23,13 @@ class Sockets(unittest.TestCase):
                 connection.sendall(requests)
                 connection.shutdown(socket.SHUT_WR)
                 self.assertEqual(read_all(connection).count(part), count, port)
+
+    def test_nodes_serve_after_mutated_traffic(self):
+        with fuzzing(seed=1) as fuzzer:
+            for _ in range(500):
+                fuzzer.round()
+            fuzzer.check()
+            self.assertEqual([node.poll() for node in fuzzer.cluster.processes], [None, None])
 
     def test_a_cluster_works_over_ipv6(self):
         try:

@@ -67,6 +67,14 @@ class TLS(unittest.TestCase):
                 self.assertNotEqual(cluster.run("clusterctl", "status").returncode, 0)
             self.assertIn("mismatch", cluster.run("clusterctl", "status").stderr)
 
+    def test_status_warns_of_log_ins_in_plain_text(self):
+        for required in [[], ["client"]]:
+            with Cluster(required=required) as cluster:
+                cluster.nodes[0]["bindHost"] = "0.0.0.0"
+                cluster.save()
+                warns = "plain text" in cluster.run("clusterctl", "status").stderr
+                self.assertEqual(warns, not required)
+
     def test_unusable_files_stop_the_start(self):
         with Cluster(required=[]) as cluster:
             for key, cause in [

@@ -152,7 +152,8 @@ struct LogEventTests {
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
-                "node.failed_lookup", "node.failed_peer_tls", "node.failed_reading_usage",
+                "node.failed_hashing", "node.failed_lookup", "node.failed_peer_tls",
+                "node.failed_reading_usage",
                 "node.failed_tls", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
                 "peering.received_invalid_frame", "peering.rejected_connection",
@@ -240,6 +241,7 @@ struct LogEventTests {
         node.failed_accept warn reason
         node.failed_certificates error reason
         node.failed_decoding error znode reason
+        node.failed_hashing error reason
         node.failed_lookup warn peer reason
         node.failed_peer_tls warn reason
         node.failed_reading_usage warn reason
