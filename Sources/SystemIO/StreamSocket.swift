@@ -92,9 +92,13 @@ public struct StreamSocket: ~Copyable, Pollable {
     // MARK: Reading and writing
 
     /// Reads available bytes into a reusable buffer.
-    public func read(into buffer: borrowing ReadBuffer) throws(SystemCallFailure) -> ReadOutcome {
+    public func read(into buffer: borrowing ReadBuffer, bytesMaximum: Int = .max)
+        throws(SystemCallFailure) -> ReadOutcome
+    {
         let space = buffer.space
-        let count = retrying { recv(descriptor, space.baseAddress, space.count, 0) }
+        let count = retrying {
+            recv(descriptor, space.baseAddress, min(space.count, bytesMaximum), 0)
+        }
         if count > 0 { return .read(count: count) }
         if count == 0 { return .ended }
         if errno == EAGAIN { return .wouldBlock }

@@ -2,27 +2,33 @@ public import Base
 
 /// Clients with bytes to read for whom a turn had no time. The one that has used least is next.
 ///
-/// This is start-time fair queueing (Goyal, Vin and Cheng, 1996). Each client has a tag, which
-/// grows by the time that it uses while others wait.
+/// Each client has a tag, which grows by the time that it uses while others wait. The queue's own
+/// clock follows WF²Q+ (Bennett and Zhang, 1997), so it moves even if new clients keep coming.
 public struct FairQueue {
     /// How far a quiet client may fall behind the busy ones, and so come before all of them.
     private static let creditNanoseconds: Int64 = 5_000_000
 
     private var waiting = DeadlineQueue<ConnectionID>()
-    /// The highest tag that was served. A new client begins with it, so it has no credit.
-    public private(set) var present: Int64 = 0
+    /// The tag of a client that has used exactly its share.
+    private var present: Int64 = 0
 
     public init() {}
 
     public var isEmpty: Bool { waiting.isEmpty }
+    var count: Int { waiting.count }
 
-    public mutating func add(_ client: ConnectionID, tag: inout Int64) {
-        tag = max(tag, present - Self.creditNanoseconds)
+    public mutating func add(_ client: ConnectionID, tag: inout Int64, isQuiet: Bool = true) {
+        tag = max(tag, isQuiet ? present - Self.creditNanoseconds : present)
         waiting.set(client, atNanoseconds: tag)
     }
 
     public mutating func next() -> ConnectionID? {
         present = max(present, waiting.earliestNanoseconds ?? present)
         return waiting.popDue(atNanoseconds: .max)
+    }
+
+    public mutating func charge(_ cost: Duration, to tag: inout Int64) {
+        tag += cost.nanoseconds
+        present += cost.nanoseconds / Int64(count + 1)
     }
 }

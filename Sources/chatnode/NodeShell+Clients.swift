@@ -8,21 +8,28 @@ extension NodeShell {
     /// For reading from all clients together. The read that exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The same while clients wait. Short turns keep replication fast for the quiet ones.
-    private static var crowdedTurnNanoseconds: Int64 { 1_000_000 }
+    private static var crowdedTurnNanoseconds: Int64 { 300_000 }
+    /// With so many connections that are ready, wait or rest, the node is crowded.
+    private static var crowdCount: Int { 32 }
 
     func handleClients(_ ready: [EventPoll.Ready]) {
         var now = SystemClock.instant()
+        let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
         let end =
             now.nanoseconds + (waiting.isEmpty ? Self.turnNanoseconds : Self.crowdedTurnNanoseconds)
         for item in ready where item.key < Key.lowest {
             guard let connection = connections[ConnectionID(item.key)], connection.port != .peer,
                 handle(item, of: connection)
             else { continue }
-            if waiting.isEmpty, now.nanoseconds < end {
-                _ = serve(connection, from: &now)
+            if waiting.isEmpty, now.nanoseconds < end, !isCrowded || connection.reads.isQuiet {
+                _ = serve(connection, isCrowded: isCrowded, from: &now)
                 continue
             }
-            if !connection.isQueued { waiting.add(connection.id, tag: &connection.tag) }
+            if !connection.isQueued {
+                waiting.add(
+                    connection.id, tag: &connection.tag,
+                    isQuiet: connection.reads.isQuiet)
+            }
             connection.isQueued = true
             // Waiting clients would fill the poll's result, and keep peers out of it.
             if ready.count >= Self.eventsMaximum / 2 { updateInterest(of: connection) }
@@ -35,22 +42,31 @@ extension NodeShell {
             updateInterest(of: connection)
             guard connection.wantsBytes else { continue }
             now = SystemClock.instant()
-            let cost = serve(connection, from: &now)
-            connection.tag += cost.nanoseconds
+            let cost = serve(connection, isCrowded: isCrowded, from: &now)
+            waiting.charge(cost, to: &connection.tag)
         } while now.nanoseconds < end
     }
 
     /// Reads once, and returns what that has cost.
-    private func serve(_ connection: ShellConnection, from now: inout Instant) -> Duration {
+    private func serve(_ connection: ShellConnection, isCrowded: Bool, from now: inout Instant)
+        -> Duration
+    {
         let start = now
         if connection.port == .admin { readVitals() }
-        read(connection)
+        let hasLimits = configuration.settings.node.gateway.messagesPerSecond > 0
+        let count = read(
+            connection, bytesMaximum: hasLimits && isCrowded ? connection.reads.nextBytes : .max)
         now = SystemClock.instant()
         let cost = min(now - start, TimeBudget.costMaximum)
-        guard configuration.settings.node.gateway.messagesPerSecond > 0 else { return cost }
+        connection.reads.record(bytes: count, cost: cost)
+        guard hasLimits else { return cost }
         // Programs on the other ports often do all their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
-        if let until = connection.budget.spend(cost, percent: percent, at: now) {
+        let until =
+            isCrowded && connection.reads.isFlooding
+            ? floodBudget.spend(cost, percent: 10, at: now)
+            : connection.budget.spend(cost, percent: percent, at: now)
+        if let until {
             connection.isResting = true
             resting.set(connection.id, atNanoseconds: until.nanoseconds)
             updateInterest(of: connection)

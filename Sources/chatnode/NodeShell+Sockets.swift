@@ -19,9 +19,11 @@ extension NodeShell {
         return connection.phase != .closed && (item.isReadable || item.isBroken)
     }
 
-    func read(_ connection: ShellConnection) {
+    /// Returns how many bytes have come.
+    @discardableResult
+    func read(_ connection: ShellConnection, bytesMaximum: Int = .max) -> Int {
         do {
-            switch try connection.socket.read(into: buffer) {
+            switch try connection.socket.read(into: buffer, bytesMaximum: bytesMaximum) {
             case .read(let count) where connection.phase != .lingering:
                 let bytes = try decrypt(buffer.bytes(count), from: connection)
                 if connection.phase == .open, !bytes.isEmpty {
@@ -31,12 +33,15 @@ extension NodeShell {
                             : .clientReceived(connection.id, bytes))
                 }
                 if connection.tls?.isEnded == true { inputEnded(connection) }
-            case .read, .wouldBlock: break
+                return count
+            case .read(let count): return count
+            case .wouldBlock: break
             case .ended: inputEnded(connection)
             }
         } catch {
             fail(connection, error)
         }
+        return 0
     }
 
     private func inputEnded(_ connection: ShellConnection) {

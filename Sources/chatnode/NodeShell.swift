@@ -63,6 +63,8 @@ final class NodeShell {
     /// When connections have time in their budgets again.
     var resting = DeadlineQueue<ConnectionID>()
     var waiting = FairQueue()
+    /// For all connections that flood a crowded node.
+    var floodBudget = TimeBudget(burst: .milliseconds(20))
     var lastAccepted: UInt64 = 1
     /// There was no free descriptor: nothing is accepted before then.
     var acceptsAgainAt: Instant?

@@ -49,7 +49,8 @@ final class ShellConnection {
     var isResting = false
     /// Whether it is in the `FairQueue`, and its tag there.
     var isQueued = false
-    var tag: Int64 = 0
+    var tag = Int64.min
+    var reads = ReadPattern()
 
     init(id: ConnectionID, port: NodePort, socket: consuming StreamSocket, phase: Phase) {
         self.id = id

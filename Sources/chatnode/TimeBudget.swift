@@ -1,18 +1,19 @@
 public import Base
 
-/// The share of the node's thread that one connection may use, with two seconds' worth at once.
+/// A share of the node's thread.
 public struct TimeBudget {
-    private static let burst: Duration = .seconds(2)
     /// A longer read was a pause of the process, which is not the client's fault.
     public static let costMaximum: Duration = .milliseconds(20)
 
+    private let burst: Duration
     private var paidAt = Instant(nanoseconds: .min / 4)
 
-    public init() {}
+    /// - Parameter burst: the share of so much time may be used at once.
+    public init(burst: Duration = .seconds(2)) { self.burst = burst }
 
     /// Returns until when the connection must wait; nil if it has time left.
     public mutating func spend(_ cost: Duration, percent: Int64, at now: Instant) -> Instant? {
-        let paid = max(paidAt.nanoseconds, now.nanoseconds - Self.burst.nanoseconds)
+        let paid = max(paidAt.nanoseconds, now.nanoseconds - burst.nanoseconds)
         paidAt = Instant(nanoseconds: paid + cost.nanoseconds * 100 / percent)
         return paidAt > now ? paidAt : nil
     }

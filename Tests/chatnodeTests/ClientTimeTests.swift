@@ -17,11 +17,36 @@ struct ClientTimeTests {
             let client = Int(id.rawValue)
             #expect((client == 0) == hasSpoken)
             let cost = Int64(20_000 + client * 100_000)
-            tags[client] += cost
+            queue.charge(.nanoseconds(cost), to: &tags[client])
             used[client] += cost
             if client > 0 { queue.add(id, tag: &tags[client]) }
         }
         #expect(used[1...].allSatisfy { abs($0 - used[1]) <= 1_020_000 })
+    }
+
+    @Test func `a stream of new clients does not starve an old one`() {
+        var queue = FairQueue()
+        var tag: Int64 = 1_000_000
+        queue.add(ConnectionID(0), tag: &tag)
+        let served = (1...30 as ClosedRange<UInt64>).map { number in
+            var tag = Int64.min
+            queue.add(ConnectionID(number), tag: &tag, isQuiet: false)
+            defer { queue.charge(.microseconds(100), to: &tag) }
+            return queue.next()
+        }
+        #expect(served.contains(ConnectionID(0)))
+    }
+
+    @Test func `a long message is read in growing pieces, a flood in small ones`() {
+        var (message, flood) = (ReadPattern(), ReadPattern())
+        for _ in 1...4 {
+            message.record(bytes: message.nextBytes, cost: .microseconds(10))
+            flood.record(bytes: flood.nextBytes, cost: .microseconds(100))
+        }
+        #expect(message.nextBytes == 65_536 && !message.isFlooding)
+        #expect(flood.nextBytes == 1_024 && flood.isFlooding)
+        flood.record(bytes: 200, cost: .microseconds(100))
+        #expect(flood.isQuiet && !flood.isFlooding)
     }
 
     @Test func `a connection waits when its share is used up`() {
