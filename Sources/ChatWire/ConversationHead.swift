@@ -19,7 +19,7 @@ public struct ConversationHead: Hashable, Sendable {
     /// Of a group.
     public var membersCount: UInt64?
     /// The newest entry, as a preview if it is long.
-    public var last: EntryFrame?
+    @Indirect public var last: EntryFrame?
     public var membersVersion: UInt64 = 0
     public var settings = ConversationSettings()
 

@@ -44,7 +44,8 @@ struct ChatList: Sendable {
         var bytes = 0
         for row in found.heads {
             bytes += 256 + row.title.utf8.count
-            bytes += min(row.last?.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
+            let last = row.last
+            bytes += min(last?.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
             if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, !shown.isEmpty {
                 break
             }
@@ -53,7 +54,7 @@ struct ChatList: Sendable {
                 head.settings = ConversationSettings(settings)
             }
             for user in head.users { people[user] = true }
-            if let last = row.last {
+            if let last {
                 people[last.from] = true
                 for user in last.users.prefix(4) { people[user] = true }
             }

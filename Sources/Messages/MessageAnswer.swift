@@ -35,7 +35,7 @@ public struct ChatHead: Hashable, Sendable {
     public var ord: UInt64
     public var read: SequenceNumber
     public var unread: UInt64
-    public var last: ChatEntry?
+    @Indirect public var last: ChatEntry?
     public var membersVersion: UInt64
     /// Only in the answer `list`.
     public var details: RowDetails?

@@ -18,6 +18,8 @@ extension MessageMachine {
             guard changedAt > since else { return }
             if before.map({ place < $0 }) ?? true { places.append(place) }
         }
+        // Newer chats tend to have newer entries, and the sort is fastest on such a run.
+        places.reverse()
         places.sort(by: >)
         let heads = heads(of: chats.user, at: places.prefix(limit))
         return .list(
