@@ -11,6 +11,9 @@ extension NodeShell {
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// With so many connections that are ready, wait or rest, the node is crowded.
     private static var crowdCount: Int { 32 }
+    /// With so many that wait or rest, all that flood share one small budget. That also leaves the
+    /// processors free for the node's other threads.
+    private static var overloadCount: Int { 128 }
 
     func handleClients(_ ready: [EventPoll.Ready]) {
         var now = SystemClock.instant()
@@ -62,9 +65,10 @@ extension NodeShell {
         guard hasLimits else { return cost }
         // Programs on the other ports often do all their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
+        let isOverloaded = waiting.count + resting.count >= Self.overloadCount
         let until =
-            isCrowded && connection.reads.isFlooding
-            ? floodBudget.spend(cost, percent: 10, at: now)
+            isOverloaded && connection.reads.isFlooding
+            ? floodBudget.spend(cost, percent: 3, at: now)
             : connection.budget.spend(cost, percent: percent, at: now)
         if let until {
             connection.isResting = true

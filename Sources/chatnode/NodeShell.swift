@@ -63,7 +63,7 @@ final class NodeShell {
     /// When connections have time in their budgets again.
     var resting = DeadlineQueue<ConnectionID>()
     var waiting = FairQueue()
-    /// For all connections that flood a crowded node.
+    /// For all connections that flood an overloaded node.
     var floodBudget = TimeBudget(burst: .milliseconds(20))
     var lastAccepted: UInt64 = 1
     /// There was no free descriptor: nothing is accepted before then.
