@@ -141,7 +141,7 @@ struct RoleTests {
     /// The rows of the table in the reference.
     private static func rows() throws -> [String] {
         let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
-        let file = root.appending(path: "Sources/ChatWire/ChatWire.docc/Roles.md")
+        let file = root.appending(path: "Sources/chatnode/Manual/roles.md")
         return try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
             .filter { $0.hasPrefix("| `") }.map(String.init)
     }

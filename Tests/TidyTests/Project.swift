@@ -45,11 +45,11 @@ struct Project {
         FileManager.default.fileExists(atPath: root + "/" + path)
     }
 
-    /// The manual: all pages of all modules.
+    /// The manual, and all pages of all modules.
     var pages: [String] {
-        modules.flatMap { module -> [String] in
-            let folder = "Sources/\(module.name)/\(module.name).docc"
-            return Self.entries(folder).filter { $0.hasSuffix(".md") }.map { "\(folder)/\($0)" }
+        let folders = modules.map { "Sources/\($0.name)/\($0.name).docc" }
+        return (folders + ["Sources/chatnode/Manual"]).flatMap { folder in
+            Self.entries(folder).filter { $0.hasSuffix(".md") }.map { "\(folder)/\($0)" }
         }
     }
 

@@ -3,7 +3,7 @@ import Gateway
 import Messages
 import Settings
 
-/// The readers of all hooks in the message groups that this node leads. `Hooks.md` describes them.
+/// The readers of all hooks in the message groups that this node leads. `hooks.md` describes them.
 struct HookDispatcher: Sendable {
     /// What a reader of this group wants done. `handle` takes the result.
     struct Directive: Sendable {
