@@ -1,13 +1,13 @@
-import Base
+public import Base
 
 /// The delay after consecutive failures: random between 0 and a bound that doubles (full jitter),
 /// so that clients that lost the same node do not reconnect together.
-struct Backoff: Sendable {
+public struct Backoff: Sendable {
     private let minimum: Duration
     private let maximum: Duration
     private(set) var failuresCount = 0
 
-    init(minimum: Duration, maximum: Duration) {
+    public init(minimum: Duration, maximum: Duration) {
         self.minimum = minimum
         self.maximum = maximum
     }
@@ -15,7 +15,7 @@ struct Backoff: Sendable {
     mutating func reset() { failuresCount = 0 }
 
     /// Counts a failure and returns the delay before the next attempt.
-    mutating func fail(_ random: inout SeededRandom) -> Duration {
+    public mutating func fail(_ random: inout SeededRandom) -> Duration {
         let bound = min(maximum, minimum * (1 << min(failuresCount, 20)))
         failuresCount += 1
         return bound * Int(random.below(UInt64(1_001))) / 1_000
@@ -24,7 +24,7 @@ struct Backoff: Sendable {
 
 extension Duration {
     /// A delay that a server asked for, limited to one hour so that it cannot overflow a clock.
-    static func requested(milliseconds: Int?) -> Duration {
+    public static func requested(milliseconds: Int?) -> Duration {
         .milliseconds(min(max(milliseconds ?? 0, 0), 3_600_000))
     }
 }

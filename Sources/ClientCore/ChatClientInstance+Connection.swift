@@ -11,7 +11,7 @@ extension ChatClientInstance {
         let address = address ?? settings.nodes[nodeIndex]
         self.address = address
         link = .connecting(connection, until: now.monotonic + settings.greetingTimeout)
-        socket = ClientSocket(host: address.description, random: &random)
+        socket = ClientSocket(to: address, random: &random)
         directives.append(.connect(connection, address))
     }
 
@@ -123,7 +123,7 @@ extension ChatClientInstance {
                 .refused(report), wait: .requested(milliseconds: report.afterMilliseconds), at: now,
                 into: &directives)
         case .elsewhere:
-            let address = report.url.flatMap(ServerAddress.init(url:))
+            let address = address?.sibling(at: report.url)
             leave(.refused(report), to: address, at: now, into: &directives)
         }
     }

@@ -30,7 +30,7 @@ extension ChatClientInstance {
         case .presence(let users): directives.append(.report(.presence(users)))
         case .goaway(let goaway):
             let at = now.monotonic + .requested(milliseconds: goaway.afterMilliseconds)
-            self.goaway = (at, goaway.url.flatMap(ServerAddress.init(url:)), goaway.reason)
+            self.goaway = (at, address?.sibling(at: goaway.url), goaway.reason)
         case .pong(let time):
             backoff.reset()
             correctClock(by: time, at: now)

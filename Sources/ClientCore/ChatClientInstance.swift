@@ -41,7 +41,7 @@ public struct ChatClientInstance: Sendable {
         case requested
     }
 
-    let settings: ChatClientSettings
+    var settings: ChatClientSettings
     var random: SeededRandom
     var link = Link.idle
     var socket: ClientSocket?
@@ -100,9 +100,23 @@ public struct ChatClientInstance: Sendable {
         dial(settings.home, at: now, into: &directives)
     }
 
-    /// Closes the connection for good.
+    /// Closes the connection, and opens no other one.
     public mutating func stop(at now: Moment, into directives: inout [ChatClientDirective]) {
         stop(.stopped, at: now, into: &directives)
+    }
+
+    /// Uses another token from the next connection on. A client that has stopped connects again,
+    /// and keeps its pending messages and its positions.
+    public mutating func replaceToken(_ token: Bytes, at now: Moment) {
+        settings.token = token
+        if isStopped { link = .waiting(until: now.monotonic + backoff.fail(&random), address) }
+    }
+
+    /// Replaces the nodes to try after a failure.
+    public mutating func replaceNodes(_ nodes: [ServerAddress]) {
+        invariant(!nodes.isEmpty, "a client needs a node")
+        settings.nodes = nodes
+        nodeIndex %= nodes.count
     }
 
     /// A new message id with the current time of the server's clock, as far as it is known.

@@ -36,7 +36,7 @@ struct ClientSocket: Sendable {
     /// Stands for a close frame without a code (RFC 6455 §7.1.5).
     private static let noCode: UInt16 = 1005
 
-    init(host: String, random: inout SeededRandom) {
+    init(to address: ServerAddress, random: inout SeededRandom) {
         var nonce = ByteWriter(reserving: 16)
         nonce.write(random.next())
         nonce.write(random.next())
@@ -47,13 +47,14 @@ struct ClientSocket: Sendable {
         {
             headers.append(field.name, field.value)
         }
-        request = Self.request(to: host, headers)
+        request = Self.request(to: address, headers)
         state = .upgrading(HTTPResponseDecoder())
     }
 
-    private static func request(to host: String, _ headers: HTTPHeaders) -> Bytes {
+    private static func request(to address: ServerAddress, _ headers: HTTPHeaders) -> Bytes {
         do throws(HTTPFailure) {
-            let target = try HTTPTarget(parsing: APIRoute.socket.target)
+            let target = try address.target(APIRoute.socket.target)
+            let host = address.description
             return HTTPRequest(method: .get, target: target, host: host, headers: headers).encoded()
         } catch {
             unreachable("invalid request target: \(error)")

@@ -37,7 +37,8 @@ public struct HTTPCall: Hashable, Sendable {
         if let idempotencyKey { headers.append("Idempotency-Key", idempotencyKey) }
         if !body.isEmpty { headers.append("Content-Type", "application/json") }
         return HTTPRequest(
-            method: method, target: target, host: host.description, headers: headers, body: body
+            method: method, target: target(at: host), host: host.description, headers: headers,
+            body: body
         ).encoded()
     }
 
@@ -48,9 +49,9 @@ public struct HTTPCall: Hashable, Sendable {
         return method
     }
 
-    private var target: HTTPTarget {
+    private func target(at address: ServerAddress) -> HTTPTarget {
         do throws(HTTPFailure) {
-            return try HTTPTarget(parsing: route.target)
+            return try address.target(route.target)
         } catch {
             unreachable("invalid target of \(route): \(error)")
         }

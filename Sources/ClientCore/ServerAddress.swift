@@ -1,22 +1,39 @@
+import Base
+import HTTPWire
+
 /// The address of a node's port for clients.
 public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     public let host: String
     public let port: UInt16
+    public private(set) var usesTLS = false
+    /// The path under which a proxy serves the node, such as `/chat`. Usually empty.
+    public private(set) var path = ""
+
+    private static let urlBytesMaximum = 2_048
 
     public init(host: String, port: UInt16) {
         self.host = host
         self.port = port
     }
 
-    /// Parses `ws://host:port/...` or `http://host:port/...`, the forms in which nodes name each
-    /// other. Nil for anything else, and for a URL without a port.
+    /// Parses the `http`, `https`, `ws` or `wss` address of a node or of its WebSocket.
     public init?(url: String) {
-        for scheme in ["ws://", "http://"] where url.hasPrefix(scheme) {
-            let rest = url.dropFirst(scheme.count)
-            self.init(String(rest.prefix { $0 != "/" && $0 != "?" && $0 != "#" }))
-            return
+        guard url.utf8.count <= Self.urlBytesMaximum,
+            let scheme = ["http://", "ws://", "https://", "wss://"].first(where: url.hasPrefix)
+        else { return nil }
+        let usesTLS = scheme == "https://" || scheme == "wss://"
+        let rest = url.dropFirst(scheme.count).prefix { $0 != "?" && $0 != "#" }
+        let authority = String(rest.prefix { $0 != "/" })
+        let hasPort = authority.contains(":") && !authority.hasSuffix("]")
+        self.init(hasPort ? authority : authority + (usesTLS ? ":443" : ":80"))
+        self.usesTLS = usesTLS
+        path = String(rest.dropFirst(authority.count))
+        for end in ["/v1/socket", "/"] where path.hasSuffix(end) { path.removeLast(end.count) }
+        do throws(HTTPFailure) {
+            _ = try target("/")
+        } catch {
+            return nil
         }
-        return nil
     }
 
     /// Parses `host:port`, with an IPv6 address in brackets.
@@ -34,6 +51,18 @@ public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
             return nil
         }
         self.init(host: String(host), port: port)
+    }
+
+    /// The address in a `url` that this node has named. Nil if only one of the two uses TLS, so
+    /// that a token never leaves in plain text by surprise.
+    public func sibling(at url: String?) -> ServerAddress? {
+        guard let other = url.flatMap(Self.init(url:)), other.usesTLS == usesTLS else { return nil }
+        return other
+    }
+
+    /// The request target for a path of the API.
+    func target(_ route: Bytes) throws(HTTPFailure) -> HTTPTarget {
+        try HTTPTarget(parsing: path.isEmpty ? route : Bytes(Array(path.utf8) + route.array))
     }
 
     /// `host:port`, as in a `Host` field.

@@ -7,7 +7,7 @@ import Glibc
 /// Calls throw `NameFailure`, `SystemCallFailure` or `TLSFailure`.
 public final class BlockingConnection {
     private let socket: StreamSocket
-    private let deadline: Instant
+    public var deadline: Instant
     private var tls: TLSSession?
     private let buffer = ReadBuffer()
 
@@ -50,9 +50,12 @@ public final class BlockingConnection {
 
     /// The next bytes; nil at their end. With TLS, what was sent leaves during this call at the
     /// latest.
-    public func receive() throws -> Bytes? {
-        guard let tls else { return try read() }
-        while !tls.isEnded, let encrypted = try read() {
+    ///
+    /// - Parameter wakeUp: ends the wait, and the result is empty.
+    public func receive(unless wakeUp: WakeUp? = nil) throws -> Bytes? {
+        guard let tls else { return try read(unless: wakeUp) }
+        while !tls.isEnded, let encrypted = try read(unless: wakeUp) {
+            if encrypted.isEmpty { return encrypted }
             let plain = try tls.receive(encrypted, using: buffer)
             try write(try tls.takeOutgoing(using: buffer))
             if !plain.isEmpty { return plain }
@@ -68,9 +71,9 @@ public final class BlockingConnection {
         }
     }
 
-    private func read() throws(SystemCallFailure) -> Bytes? {
+    private func read(unless wakeUp: WakeUp?) throws(SystemCallFailure) -> Bytes? {
         while true {
-            try wait(for: POLLIN, until: deadline)
+            guard try wait(for: POLLIN, until: deadline, unless: wakeUp) else { return Bytes() }
             switch try socket.read(into: buffer) {
             case .read(let count): return buffer.bytes(count)
             case .ended: return nil
@@ -79,14 +82,22 @@ public final class BlockingConnection {
         }
     }
 
-    private func wait(for event: Int32, until end: Instant) throws(SystemCallFailure) {
-        var wanted = pollfd(fd: socket.descriptor, events: Int16(event), revents: 0)
+    /// - Returns: false if `wakeUp` has ended the wait.
+    @discardableResult
+    private func wait(
+        for event: Int32, until end: Instant, unless wakeUp: WakeUp? = nil
+    ) throws(SystemCallFailure) -> Bool {
+        var wanted = [
+            pollfd(fd: socket.descriptor, events: Int16(event), revents: 0),
+            pollfd(fd: wakeUp?.descriptor ?? -1, events: Int16(POLLIN), revents: 0),
+        ]
         let ready: Int32 = retrying {
             let milliseconds = (end - SystemClock.instant()).nanoseconds / 1_000_000
-            return milliseconds > 0 ? poll(&wanted, 1, Int32(clamping: milliseconds)) : 0
+            return milliseconds > 0 ? poll(&wanted, 2, Int32(clamping: milliseconds)) : 0
         }
         guard ready > 0 else {
             throw ready == 0 ? SystemCallFailure("poll", code: ETIMEDOUT) : .last("poll")
         }
+        return wanted[1].revents == 0
     }
 }

@@ -28,8 +28,8 @@ final class TLSContext {
     }
 }
 
-/// The authorities that a TLS client trusts.
-public struct TLSTrust {
+/// The authorities that a TLS client trusts. They never change, so OpenSSL lets threads share them.
+public struct TLSTrust: @unchecked Sendable {
     let context: TLSContext
 
     /// - Parameter file: certificates in PEM; nil for those of the system, or of `SSL_CERT_FILE`.

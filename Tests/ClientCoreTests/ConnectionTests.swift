@@ -334,11 +334,28 @@ struct ServerAddressTests {
         "URLs and texts name a host and a port",
         arguments: [
             ("ws://h:81/v1/socket", "h:81"), ("http://h:81", "h:81"), ("ws://[::1]:9/x", "[::1]:9"),
-            ("ws://h", nil), ("wss://h:1", nil), ("h:81", nil), ("ws://h:0", nil),
+            ("ws://h", "h:80"), ("wss://h:1", "h:1"), ("https://[::1]/", "[::1]:443"),
+            ("http://h/a b", nil), ("http://", nil), ("ftp://h", nil),
+            ("h:81", nil), ("ws://h:0", nil),
             ("ws://h:65536", nil), ("ws://:80", nil), ("ws://a@b:80", nil), ("ws://::1:9", nil),
             ("ws://a b:80", nil),
         ])
     func reads(url: String, text: String?) {
         #expect(ServerAddress(url: url)?.description == text)
+    }
+
+    @Test("calls go below the path of a proxy")
+    func path() throws {
+        let address = try #require(ServerAddress(url: "https://h/chat/"))
+        let request = HTTPCall(.ownUser).encoded(for: address).text
+        #expect(request?.hasPrefix("GET /chat/v1/users/me ") == true)
+        #expect(ServerAddress(url: "wss://h/chat/v1/socket") == address)
+    }
+
+    @Test("a node with TLS cannot send a client to one without")
+    func siblings() throws {
+        let address = try #require(ServerAddress(url: "https://a"))
+        #expect(address.sibling(at: "https://b")?.host == "b")
+        #expect(address.sibling(at: "http://b") == nil)
     }
 }
