@@ -1,0 +1,33 @@
+/// Why a call or a sequence of a `RookeryClient` has failed.
+public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    /// An argument is wrong. Nothing was sent.
+    case invalid(String)
+    /// The cluster's answer; decide by its `code`.
+    case refused(ErrorReport)
+    /// No node answered, so the outcome is unknown.
+    case unreachable(String)
+    /// The log-in has ended, for example because another device removed this one.
+    case loggedOut
+    /// Too many messages wait for the cluster, or too many events for the app.
+    case overflow
+    /// The task was cancelled. The request may still take effect.
+    case cancelled
+    case closed
+
+    /// That of `refused`.
+    public var code: ErrorCode? {
+        if case .refused(let report) = self { report.code } else { nil }
+    }
+
+    public var description: String {
+        switch self {
+        case .invalid(let reason): reason
+        case .refused(let report): "\(report.code.rawValue): \(report.message)"
+        case .unreachable(let reason): "no node answers: \(reason)"
+        case .loggedOut: "the log-in has ended: log in again"
+        case .overflow: "too many messages or events are waiting"
+        case .cancelled: "the task was cancelled"
+        case .closed: "the client is closed"
+        }
+    }
+}

@@ -1,0 +1,29 @@
+import ClientCore
+
+/// What a `RookeryClient` learns without asking.
+public enum ChatEvent: Hashable, Sendable {
+    case connected(NodeID)
+    /// The client connects again by itself, and then reports the entries that it has missed.
+    case disconnected
+    /// The next entry of a chat, if it is a message. The user's own ones come as well.
+    case message(ChatMessage)
+    /// The next entry of a chat, if it is no message: a change of members or roles.
+    case entry(EntryFrame)
+    /// The user was added to a chat or removed, has read it, or has changed its settings.
+    case chat(ConversationChange)
+    case receipt(Receipt)
+    /// Of the users named by `watch`.
+    case presence([Presence])
+
+    init?(_ report: ChatClientReport) {
+        switch report {
+        case .welcomed(let welcome): self = .connected(welcome.node)
+        case .disconnected, .stopped: self = .disconnected
+        case .entry(let entry): self = ChatMessage(entry).map(Self.message) ?? .entry(entry)
+        case .changed(let change): self = .chat(change)
+        case .receipt(let receipt): self = .receipt(receipt)
+        case .presence(let users): self = .presence(users)
+        case .acknowledged, .refused, .skipped, .caughtUp, .left: return nil
+        }
+    }
+}

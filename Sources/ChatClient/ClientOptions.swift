@@ -1,0 +1,27 @@
+/// Where a `RookeryClient` finds the cluster, and where it keeps its log-in.
+public struct ClientOptions: Sendable {
+    /// Addresses of nodes, such as `https://chat.example`. One is enough: it names others.
+    public var urls: [String]
+    /// A PEM file with the authorities to trust; nil for the system's, or `SSL_CERT_FILE`.
+    public var authorityFile: String?
+    /// Gets the log-in, and each one that replaces it. Only the newest one can be resumed.
+    public var saveLogin: (@Sendable (Login) -> Void)?
+
+    public init(urls: [String]) { self.urls = urls }
+}
+
+/// Lets a device connect again without the password. Keep it as secret as one.
+public struct Login: Codable, Hashable, Sendable {
+    private let userNumber: UInt64
+    private let deviceNumber: UInt64
+    var refreshToken: String
+
+    public var user: UserID { UserID(rawValue: userNumber) }
+    public var device: DeviceID { DeviceID(rawValue: deviceNumber) }
+
+    init(_ answer: SessionAnswer) {
+        userNumber = answer.user.rawValue
+        deviceNumber = answer.device.rawValue
+        refreshToken = answer.refresh?.text ?? ""
+    }
+}

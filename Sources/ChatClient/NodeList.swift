@@ -1,0 +1,136 @@
+import ClientCore
+import SystemIO
+
+/// The known nodes of a cluster. Makes an HTTP call at one after the other until it is answered.
+actor NodeList {
+    /// No attempt begins later than this after the first one.
+    static let retryTimeout = Duration.seconds(30)
+    /// A node answers `timeout` by itself after 10 s.
+    private static let answerTimeout = Duration.seconds(12)
+    private static let learnedMaximum = 8
+
+    let trust: TLSTrust?
+    private let given: [ServerAddress]
+    /// Those that nodes have named, the newest last.
+    private var learned: [ServerAddress] = []
+    private var lastAnswered: ServerAddress?
+
+    init(_ options: ClientOptions) throws(ChatClientFailure) {
+        let given = try options.urls.map { url throws(ChatClientFailure) in
+            guard let address = ServerAddress(url: url) else {
+                throw .invalid("\(url.debugDescription) is no address such as https://chat.example")
+            }
+            return address
+        }
+        guard let first = given.first else { throw .invalid("urls names no node") }
+        guard given.allSatisfy({ $0.usesTLS == first.usesTLS }) else {
+            throw .invalid("urls must be all http or all https")
+        }
+        self.given = given
+        do throws(TLSFailure) {
+            trust = first.usesTLS ? try TLSTrust(OpenSSL(), file: options.authorityFile) : nil
+        } catch {
+            throw .invalid("\(error)")
+        }
+    }
+
+    /// Adds the addresses that a node has named, and returns all.
+    func learn(_ urls: [String]) -> [ServerAddress] {
+        for address in urls.compactMap(given[0].sibling) where !given.contains(address) {
+            learned = (learned.filter { $0 != address } + [address]).suffix(Self.learnedMaximum)
+        }
+        return given + learned
+    }
+
+    /// Repeats the call while the cluster asks for that, and gives up once every node was silent.
+    func perform(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
+        let nodes = given + learned
+        let deadline = SystemClock.instant() + Self.retryTimeout
+        var index = nodes.firstIndex { $0 == lastAnswered } ?? 0
+        var random = SeededRandom(seed: SystemRandom.seed())
+        var backoff = Backoff(minimum: .milliseconds(100), maximum: .seconds(2))
+        var silences: [String] = []
+        while !Task.isCancelled {
+            var delay = Duration.zero
+            let failure: ChatClientFailure
+            do {
+                let answer = try await exchange(call, with: nodes[index])
+                lastAnswered = nodes[index]
+                return answer
+            } catch let report as ErrorReport {
+                failure = .refused(report)
+                guard report.code.retry != .no else { throw failure }
+                silences = []
+                delay = .requested(milliseconds: report.afterMilliseconds) + backoff.fail(&random)
+            } catch {
+                silences.append("\(nodes[index]): \(error)")
+                failure =
+                    Task.isCancelled ? .cancelled : .unreachable(silences.joined(separator: "; "))
+            }
+            guard silences.count < nodes.count, SystemClock.instant() + delay < deadline else {
+                throw failure
+            }
+            index = (index + 1) % nodes.count
+            await pause(for: delay)
+        }
+        throw .cancelled
+    }
+
+    private struct NoAnswer: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    /// - Throws: an `ErrorReport` only if the node has sent it.
+    private func exchange(_ call: HTTPCall, with node: ServerAddress) async throws -> HTTPAnswer {
+        let transport = try Transport(to: node, trusting: trust, silenceMaximum: Self.answerTimeout)
+        defer { transport.close() }
+        let deadline = SystemClock.instant() + Self.retryTimeout
+        var caller = HTTPCaller(to: node)
+        transport.send(caller.write(call))
+        for try await case .received(let bytes) in transport.events {
+            if let answer = try Self.answer(completedBy: bytes, of: &caller) { return answer }
+            if SystemClock.instant() > deadline { break }
+        }
+        throw NoAnswer(description: "no complete answer")
+    }
+
+    private static func answer(
+        completedBy bytes: Bytes, of caller: inout HTTPCaller
+    ) throws -> HTTPAnswer? {
+        let answer: HTTPAnswer?
+        do {
+            answer = try caller.receive(bytes).first
+        } catch {
+            throw NoAnswer(description: error.message)
+        }
+        guard let answer, !answer.isSuccess else { return answer }
+        do {
+            throw try ErrorReport(decoding: answer.body)
+        } catch is FrameFailure {
+            // Such as the page of a proxy whose node is down.
+            let text = String(decoding: answer.body.array.prefix(80), as: UTF8.self)
+            throw NoAnswer(description: "status \(answer.status), \(text.debugDescription)")
+        }
+    }
+}
+
+extension HTTPAnswer {
+    func value<Value: Body>(_ type: Value.Type) throws(ChatClientFailure) -> Value {
+        do {
+            return try decoded()
+        } catch {
+            throw .unreachable("the answer is not that of a node: \(error.message)")
+        }
+    }
+}
+
+/// - Returns: false if the task was cancelled.
+@discardableResult
+func pause(for duration: Duration) async -> Bool {
+    do {
+        try await Task.sleep(for: duration)
+        return true
+    } catch {
+        return false
+    }
+}

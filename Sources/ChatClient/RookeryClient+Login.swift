@@ -1,0 +1,137 @@
+import ClientCore
+
+// Begins, keeps and ends the log-in.
+extension RookeryClient {
+    /// An access token is replaced when a node refuses it, so the device's clock does not matter.
+    /// This interval only keeps the refresh token from expiring during a long session.
+    static let refreshInterval = Duration.seconds(12 * 3_600)
+    private static let refreshRetryInterval = Duration.seconds(2)
+    /// Far below the 60 refusals in a row after which a node closes the connection.
+    private static let sendsOutstandingMaximum = 16
+
+    /// Creates an account and logs in. It may exist already with this password, as it does if an
+    /// answer was lost.
+    public static func register(
+        _ name: String, password: String, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        do {
+            let request = UserRequest(name: name, password: Bytes(password))
+            _ = try await NodeList(options).perform(.createUser(request))
+        } catch let failure {
+            guard failure.code == .nameTaken else { throw failure }
+            do {
+                return try await logIn(name, password: password, options)
+            } catch {
+                throw error.code == .wrongCredentials ? failure : error
+            }
+        }
+        return try await logIn(name, password: password, options)
+    }
+
+    /// - Parameter device: that of an earlier `Login`; nil adds a device to the account.
+    public static func logIn(
+        _ name: String, password: String, device: DeviceID? = nil, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        let nodes = try NodeList(options)
+        let request = SessionRequest(name: name, password: Bytes(password), device: device)
+        let answer = try await nodes.perform(.openSession(request)).value(SessionAnswer.self)
+        options.saveLogin?(Login(answer))
+        return try await connect(
+            Login(answer), token: checked(answer.token), home: answer.gateway, nodes, options)
+    }
+
+    /// Continues the log-in that `saveLogin` got last.
+    public static func resume(
+        _ login: Login, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        let nodes = try NodeList(options)
+        let (login, token) = try await renew(login, nodes, options)
+        return try await connect(login, token: token, home: nil, nodes, options)
+    }
+
+    /// Removes this device from the account, and ends the client with `loggedOut`.
+    public func logOut() async throws(ChatClientFailure) {
+        do {
+            try await perform(APIRoute("DELETE", "/v1/sessions/current"))
+        } catch {
+            guard error == .loggedOut else { throw error }
+        }
+        end(.loggedOut)
+    }
+
+    private static func connect(
+        _ login: Login, token: Bytes, home: HomeNodeAnswer?, _ nodes: NodeList,
+        _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        var settings = ChatClientSettings(nodes: await nodes.learn([]), token: token)
+        settings.sendsOutstandingMaximum = sendsOutstandingMaximum
+        if let home {
+            settings.nodes = await nodes.learn(home.others + [home.url])
+            settings.home = settings.nodes[0].sibling(at: home.url)
+        }
+        let client = RookeryClient(login, settings: settings, nodes: nodes, options: options)
+        try await client.start()
+        return client
+    }
+
+    private static func renew(
+        _ login: Login, _ nodes: NodeList, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> (login: Login, token: Bytes) {
+        let body = RefreshRequest(refresh: Bytes(login.refreshToken)).encoded()
+        let call = HTTPCall(APIRoute("POST", "/v1/sessions/refresh"), body: body)
+        do {
+            let answer = try await nodes.perform(call).value(RefreshAnswer.self)
+            var renewed = login
+            renewed.refreshToken = answer.refresh?.text ?? ""
+            options.saveLogin?(renewed)
+            return (renewed, try checked(answer.token))
+        } catch {
+            throw error.code?.concernsLogin == true ? .loggedOut : error
+        }
+    }
+
+    /// A token goes into a header.
+    private static func checked(_ token: Bytes) throws(ChatClientFailure) -> Bytes {
+        guard !token.isEmpty, token.array.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
+            throw .unreachable("the answer has an invalid token")
+        }
+        return token
+    }
+
+    func scheduleRefresh(after delay: Duration) {
+        refreshTimer?.cancel()
+        refreshTimer = Task {
+            guard await pause(for: delay) else { return }
+            while await refreshToken() != nil {
+                guard await pause(for: Self.refreshRetryInterval) else { return }
+            }
+        }
+    }
+
+    /// - Returns: nil if there is a new token.
+    func refreshToken() async -> ChatClientFailure? {
+        if let ending { return ending }
+        let task = refresh ?? Task { await replaceToken() }
+        refresh = task
+        return await task.value
+    }
+
+    private func replaceToken() async -> ChatClientFailure? {
+        defer { refresh = nil }
+        do {
+            (login, token) = try await Self.renew(login, nodes, options)
+        } catch {
+            if error == .loggedOut { end(error) }
+            return error
+        }
+        if let ending { return ending }
+        step { instance, now, _ in instance.replaceToken(token, at: now) }
+        scheduleRefresh(after: Self.refreshInterval)
+        return nil
+    }
+}
+
+extension ErrorCode {
+    /// As the answer to `hello` or to a refresh, `not_allowed` means a disabled account.
+    var concernsLogin: Bool { status == 401 || self == .notAllowed }
+}

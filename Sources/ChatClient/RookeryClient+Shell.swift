@@ -1,0 +1,128 @@
+import ClientCore
+import SystemIO
+
+// Carries out the directives of the `ChatClientInstance`, and passes on its reports.
+extension RookeryClient {
+    /// Above the interval of pings and their timeout, so the instance notices silence first.
+    private static let silenceMaximum = Duration.seconds(60)
+
+    /// Returns when the client follows all chats, so that it reports every later entry.
+    func start() async throws(ChatClientFailure) {
+        scheduleRefresh(after: Self.refreshInterval)
+        step { $0.start(at: $1, into: &$2) }
+        let timeout = Task {
+            guard await pause(for: NodeList.retryTimeout) else { return }
+            firstSync?.yield(.failure(.unreachable("WebSocket: \(socketFailure)")))
+        }
+        defer { timeout.cancel() }
+        do {
+            try await result { firstSync = $0 }
+        } catch {
+            end(error)
+            throw error
+        }
+    }
+
+    func end(_ reason: ChatClientFailure) {
+        guard ending == nil else { return }
+        ending = reason
+        step { $0.stop(at: $1, into: &$2) }
+        timer?.task.cancel()
+        refreshTimer?.cancel()
+        firstSync?.yield(.failure(reason))
+        for send in sends.values { send.yield(.failure(reason)) }
+        for subscriber in subscribers {
+            subscriber.finish(throwing: reason == .closed ? nil : reason)
+        }
+        (sends, subscribers) = ([:], [])
+    }
+
+    func step<Value>(
+        _ call: (inout ChatClientInstance, Moment, inout [ChatClientDirective]) -> Value
+    ) -> Value {
+        var directives: [ChatClientDirective] = []
+        let value = call(&instance, SystemClock.now(), &directives)
+        for directive in directives {
+            switch directive {
+            case .connect(let id, let address): Task { await connect(id, to: address) }
+            case .send(let id, let bytes): transports[id]?.send(bytes)
+            case .close(let id): transports.removeValue(forKey: id)?.close()
+            case .report(let report): if ending == nil { handle(report) }
+            }
+        }
+        setTimer()
+        return value
+    }
+
+    private func connect(_ id: ConnectionID, to address: ServerAddress) async {
+        guard ending == nil else { return }
+        do {
+            let transport = try Transport(
+                to: address, trusting: nodes.trust, silenceMaximum: Self.silenceMaximum)
+            transports[id] = transport
+            for try await event in transport.events {
+                switch event {
+                case .connected: step { $0.handle(.connected(id), at: $1, into: &$2) }
+                case .received(let bytes):
+                    step { $0.handle(.received(id, bytes), at: $1, into: &$2) }
+                }
+            }
+        } catch {
+            socketFailure = "\(address): \(error)"
+        }
+        transports[id] = nil
+        step { $0.handle(.closed(id), at: $1, into: &$2) }
+    }
+
+    /// A timer that fires too early does no harm, so only an earlier deadline replaces it.
+    private func setTimer() {
+        guard let deadline = instance.nextDeadline else { return }
+        if let timer, timer.deadline <= deadline { return }
+        timer?.task.cancel()
+        let task = Task {
+            await pause(for: max(.zero, deadline - SystemClock.instant()))
+            guard !Task.isCancelled else { return }
+            timer = nil
+            step { $0.timeDidAdvance(to: $1, into: &$2) }
+        }
+        timer = (deadline, task)
+    }
+
+    private func handle(_ report: ChatClientReport) {
+        if let event = ChatEvent(report) { publish(event) }
+        switch report {
+        case .welcomed(let welcome): Task { await didConnect(welcome) }
+        case .caughtUp: firstSync.take()?.yield(.success(()))
+        case .acknowledged(let id, _, let receipt):
+            sends.removeValue(forKey: id)?.yield(.success(receipt))
+        case .refused(let id, _, let report):
+            sends.removeValue(forKey: id)?.yield(.failure(.refused(report)))
+        case .stopped(let reason): didStop(reason)
+        case .disconnected, .entry, .skipped, .left, .changed, .receipt, .presence: break
+        }
+    }
+
+    private func publish(_ event: ChatEvent) {
+        subscribers.removeAll { subscriber in
+            if case .enqueued = subscriber.yield(event) { return false }
+            subscriber.finish(throwing: ChatClientFailure.overflow)
+            return true
+        }
+    }
+
+    private func didConnect(_ welcome: Welcome) async {
+        if !watched.isEmpty {
+            step { instance, _, directives in instance.watch(watched, into: &directives) }
+        }
+        let addresses = await nodes.learn(welcome.others)
+        instance.replaceNodes(addresses)
+    }
+
+    /// The node has refused the token or the session. A refresh tells whether the log-in lasts.
+    private func didStop(_ reason: Disconnection) {
+        if case .refused(let report) = reason, !report.code.concernsLogin {
+            return end(.refused(report))
+        }
+        scheduleRefresh(after: .zero)
+    }
+}
