@@ -1,0 +1,19 @@
+import Base
+
+/// A folder of this module, as the plugin `EmbedFiles` has compiled it in.
+struct EmbeddedFolder {
+    /// By their paths below the folder.
+    let files: [String: [UInt8]]
+
+    init(_ path: String) {
+        files = embeddedTexts.reduce(into: [:]) { files, file in
+            guard file.key.hasPrefix(path + "/") else { return }
+            files[String(file.key.dropFirst(path.count + 1))] = Array(file.value.utf8)
+        }
+    }
+
+    subscript(name: String) -> [UInt8] {
+        guard let file = files[name] else { unreachable("\(name) is not compiled in") }
+        return file
+    }
+}

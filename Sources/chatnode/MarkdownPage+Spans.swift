@@ -1,0 +1,86 @@
+// The markup within a line.
+extension MarkdownPage {
+    mutating func spans(_ text: Text) -> String {
+        var rest = text
+        var html = ""
+        while !rest.isEmpty {
+            if let code = rest.take(between: "`", and: "`") {
+                html += "<code>\(code.escaped)</code>"
+            } else if let bold = rest.take(between: "**", and: "**") {
+                html += "<strong>\(spans(bold))</strong>"
+            } else if rest.begins("<http"), let url = rest.take(between: "<", and: ">") {
+                html += link(url.escaped, to: url)
+            } else if let (label, target) = rest.takeLink() {
+                html += link(spans(label), to: target)
+            } else {
+                let end = rest.dropFirst().firstIndex(where: Self.mayOpenSpan) ?? rest.endIndex
+                html += rest[..<end].escaped
+                rest = rest[end...]
+            }
+        }
+        return html
+    }
+
+    private static func mayOpenSpan(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "`", "*", "<", "[": true
+        default: false
+        }
+    }
+
+    private mutating func link(_ label: String, to target: Text) -> String {
+        var fragment = target
+        let file = fragment.take { $0 != UInt8(ascii: "#") }.escaped
+        guard file.hasSuffix(".md"), !file.contains("/") else {
+            return "<a href=\"\(target.escaped)\">\(label)</a>"
+        }
+        let name = String(file.dropLast(".md".count))
+        links.append(Link(label: label, target: name))
+        return "<a href=\"\(base)\(name)\(fragment.escaped)\">\(label)</a>"
+    }
+}
+
+extension MarkdownPage.Text {
+    func begins(_ text: String) -> Bool { starts(with: text.utf8) }
+
+    var trimmed: Self {
+        var rest = drop { $0 == 0x20 }
+        while rest.last == 0x20 { rest = rest.dropLast() }
+        return rest
+    }
+
+    /// As text or as the value of an attribute in HTML.
+    var escaped: String {
+        var html: [UInt8] = []
+        html.reserveCapacity(count)
+        for byte in self {
+            switch Unicode.Scalar(byte) {
+            case "&": html += "&amp;".utf8
+            case "<": html += "&lt;".utf8
+            case "\"": html += "&quot;".utf8
+            default: html.append(byte)
+            }
+        }
+        return String(decoding: html, as: UTF8.self)
+    }
+
+    /// Removes a span from the beginning and returns its content; nil if none begins here.
+    fileprivate mutating func take(between opening: String, and closing: String) -> Self? {
+        guard begins(opening) else { return nil }
+        let rest = dropFirst(opening.utf8.count)
+        guard let end = rest.indices.first(where: { rest[$0...].begins(closing) }) else {
+            return nil
+        }
+        self = rest[end...].dropFirst(closing.utf8.count)
+        return rest[..<end]
+    }
+
+    fileprivate mutating func takeLink() -> (label: Self, target: Self)? {
+        var rest = self
+        guard let label = rest.take(between: "[", and: "]"),
+            let target = rest.take(between: "(", and: ")")
+        else { return nil }
+        self = rest
+        return (label, target)
+    }
+}

@@ -1,0 +1,136 @@
+/// The Markdown of the manual as HTML: headings, paragraphs, lists, tables, code, links and bold
+/// text. Everything else, also HTML, stays text.
+public struct MarkdownPage {
+    typealias Text = ArraySlice<UInt8>
+
+    struct Link {
+        /// In HTML.
+        let label: String
+        let target: String
+    }
+
+    public private(set) var html = ""
+    private(set) var title = ""
+    /// The headings of the second level.
+    private(set) var sections: [Link] = []
+    /// To other pages of the manual.
+    var links: [Link] = []
+    let base: String
+
+    /// - Parameter base: a link to `NAME.md` leads to this and `NAME`.
+    public init(_ source: [UInt8], base: String = "") {
+        self.base = base
+        let lines = source.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        html = blocks(lines[...])
+    }
+
+    private enum LineKind: Equatable {
+        case blank, fence, indented, row, prose
+        case heading(level: Int)
+        case item(list: String)
+
+        init(_ line: Text) {
+            let hashes = line.prefix { $0 == UInt8(ascii: "#") }.count
+            let digits = line.prefix { (0x30...0x39).contains($0) }.count
+            self =
+                switch line {
+                case _ where line.trimmed.isEmpty: .blank
+                case _ where line.begins("```"): .fence
+                case _ where line.begins("    "): .indented
+                case _ where line.begins("|"): .row
+                case _ where line.begins("- "): .item(list: "ul")
+                case _ where digits > 0 && line.dropFirst(digits).begins(". "): .item(list: "ol")
+                case _ where (1...6).contains(hashes) && line.dropFirst(hashes).begins(" "):
+                    .heading(level: hashes)
+                default: .prose
+                }
+        }
+    }
+
+    private mutating func blocks(_ all: ArraySlice<Text>) -> String {
+        var lines = all
+        var html = ""
+        while let line = lines.first {
+            switch LineKind(line) {
+            case .blank: lines.removeFirst()
+            case .heading(let level): html += heading(lines.removeFirst(), level: level)
+            case .fence:
+                lines.removeFirst()
+                html += Self.code(lines.take { LineKind($0) != .fence })
+                lines = lines.dropFirst()
+            case .indented:
+                html += Self.code(lines.take { LineKind($0) == .indented }.map { $0.dropFirst(4) })
+            case .row: html += table(lines.take { LineKind($0) == .row })
+            case .item(let list):
+                let number = line.prefix { $0 != UInt8(ascii: ".") }
+                html += list == "ol" ? "<ol start=\"\(number.escaped)\">" : "<ul>"
+                while lines.first.map(LineKind.init) == .item(list: list) { html += item(&lines) }
+                html += "</\(list)>\n"
+            case .prose:
+                let text = lines.take { [.prose, .indented].contains(LineKind($0)) }
+                html += "<p>\(spans(Text(text.joined(separator: [0x20]))))</p>\n"
+            }
+        }
+        return html
+    }
+
+    private static func code(_ lines: some Sequence<Text>) -> String {
+        "<pre><code>\(lines.map(\.escaped).joined(separator: "\n"))</code></pre>\n"
+    }
+
+    /// Its id follows GitHub's, so that a link works in the repository as well.
+    private mutating func heading(_ line: Text, level: Int) -> String {
+        let text = line.dropFirst(level).trimmed
+        let id = String(
+            String(decoding: text, as: UTF8.self).lowercased().map { $0 == " " ? "-" : $0 }
+                .filter { $0.isLetter || $0.isNumber || $0 == "-" || $0 == "_" })
+        let label = spans(text)
+        if level == 1 { title = text.escaped }
+        if level == 2 { sections.append(Link(label: label, target: id)) }
+        return "<h\(level) id=\"\(id)\">\(label)</h\(level)>\n"
+    }
+
+    /// Indented lines belong to the item, and may be any blocks.
+    private mutating func item(_ lines: inout ArraySlice<Text>) -> String {
+        let first = lines.removeFirst()
+        let width = first.prefix { $0 != 0x20 }.count + 1
+        let rest = lines.take { $0.isEmpty || $0.begins(" ") }.map { line in
+            line.dropFirst(min(width, line.prefix { $0 == 0x20 }.count))
+        }
+        return "<li>\(blocks([first.dropFirst(width)] + rest))</li>"
+    }
+
+    private mutating func table(_ lines: ArraySlice<Text>) -> String {
+        let rows = lines.map(Self.cells)
+        let isRightAligned = rows.dropFirst().first?.map { $0.last == UInt8(ascii: ":") } ?? []
+        var html = "<table>"
+        for (index, row) in rows.enumerated() where index != 1 {
+            let tag = index == 0 ? "th" : "td"
+            html += "<tr>"
+            for (column, cell) in row.enumerated() {
+                let style = isRightAligned.dropFirst(column).first == true ? " class=\"end\"" : ""
+                html += "<\(tag)\(style)>\(spans(cell))</\(tag)>"
+            }
+            html += "</tr>"
+        }
+        return "<figure>\(html)</table></figure>\n"
+    }
+
+    private static func cells(of line: Text) -> [Text] {
+        var cells: [Text] = []
+        for part in line.trimmed.split(separator: UInt8(ascii: "|")) {
+            let isContinued = cells.last?.last == UInt8(ascii: "\\")
+            cells.append(isContinued ? cells.removeLast().dropLast() + "|".utf8 + part : part)
+        }
+        return cells.map(\.trimmed)
+    }
+}
+
+extension ArraySlice {
+    /// Removes the leading elements that pass the test, and returns them.
+    mutating func take(while test: (Element) -> Bool) -> Self {
+        let taken = prefix(while: test)
+        self = self[taken.endIndex...]
+        return taken
+    }
+}

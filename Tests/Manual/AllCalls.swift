@@ -1,0 +1,88 @@
+// Uses each call of ChatClient as an app would. `package.py` builds and runs it.
+import ChatClient
+import Foundation
+import Synchronization
+
+func expect<Value: Equatable>(_ found: Value, _ wanted: Value, line: Int = #line) {
+    if found != wanted { print("line \(line): \(found), expected \(wanted)") }
+}
+
+@MainActor
+func failure(_ call: () async throws -> some Any) async -> ChatClientFailure? {
+    do {
+        _ = try await call()
+        return nil
+    } catch {
+        return error as? ChatClientFailure
+    }
+}
+
+let saved = Mutex<Login?>(nil)
+let options = ClientOptions(urls: [CommandLine.arguments[1]])
+var saving = options
+saving.saveLogin = { login in saved.withLock { $0 = login } }
+let anna = try await RookeryClient.register("anna", password: "correct horse", options)
+let ben = try await RookeryClient.register("ben", password: "correct horse", saving)
+expect(try await anna.findUser("ben")?.user, ben.user)
+expect(try await anna.profile(of: ben.user).name, "ben")
+
+// More messages at once than the node's rate allows, and more than a page holds.
+let group = try await anna.createGroup("Walk", members: [])
+try await anna.add(ben.user, to: group)
+let live = await ben.messages(in: group)
+let texts = (1...210).map { "\($0)" }
+try await withThrowingDiscardingTaskGroup { tasks in
+    for text in texts { tasks.addTask { try await anna.send(text, to: group) } }
+}
+let history = try await ben.history(of: group, limit: 1_000)
+expect(history.map(\.text).sorted(), texts.sorted())
+var received: [ChatMessage] = []
+for try await message in live.prefix(texts.count) { received.append(message) }
+expect(received, history)
+expect(try await ben.history(of: group, before: history[5].seq, limit: 2), Array(history[3..<5]))
+
+let events = await anna.events()
+try await ben.markRead(group, through: history[199].seq)
+expect(try await ben.chats().map(\.unread), [10])
+for try await case .receipt(let receipt) in events where receipt.read == history[199].seq { break }
+try await ben.send("Yes", to: group, replyTo: history[0].seq, mentions: [anna.user])
+let reply = try await anna.history(of: group, limit: 1)[0]
+expect(reply.replyTo, history[0].seq)
+expect(reply.mentions, [anna.user])
+
+let direct = try await anna.openChat(with: ben.user)
+let presence = await ben.events()
+try await ben.watch([anna.user])
+for try await case .presence(let users) in presence where users.first?.state == .online { break }
+try await anna.call("PATCH", "/v1/users/me", json: #"{"about": "Birds"}"#)
+expect(try await ben.profile(of: anna.user).about, "Birds")
+
+try await anna.remove(ben.user, from: group)
+expect(await failure { try await ben.send("Out", to: group) }?.code, .notFound)
+expect(await failure { try await ben.history(of: group) }?.code, .notFound)
+expect(await failure { try await ben.send("Far", to: ChatID(rawValue: .max)) } != nil, true)
+expect(await failure { try await ben.call("GET", "/v1/a b\n") } != nil, true)
+expect(
+    await failure { try await ben.send(String(repeating: "a", count: 3_000_000), to: direct) },
+    .invalid("3000000 Unicode scalars, at most 100000"))
+expect(
+    await failure { try await RookeryClient.register("ben", password: "other horse", options) }?
+        .code, .nameTaken)
+let cancelled = Task { try await ben.chats() }
+cancelled.cancel()
+expect(await failure { try await cancelled.value }, .cancelled)
+
+let rest = await ben.messages()
+await ben.close()
+for try await message in rest { expect(message.text, "") }
+expect(await failure { try await ben.send("Closed", to: direct) }, .closed)
+let login = try JSONDecoder().decode(Login.self, from: JSONEncoder().encode(saved.withLock { $0 }))
+let resumed = try await RookeryClient.resume(login, saving)
+expect(saved.withLock { $0 } != login, true)
+expect(try await resumed.send("Back", to: direct).ord, 1)
+try await resumed.logOut()
+expect(await failure { try await RookeryClient.resume(login, options) }, .loggedOut)
+expect(
+    await failure { try await RookeryClient.resume(login, ClientOptions(urls: [])) },
+    .invalid("urls names no node"))
+print("done")

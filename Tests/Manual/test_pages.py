@@ -1,0 +1,113 @@
+"""Nodes serve the manual, its links lead somewhere, and its programs and recipes work."""
+
+import functools
+import re
+import shutil
+import unittest
+from urllib.parse import urldefrag, urljoin
+from urllib.request import urlopen
+
+from manual import PAGES, ROOT, Cluster, User, follow, log_in, needs, page, section, url
+
+
+@functools.cache
+def get(address):
+    with urlopen(address, timeout=60) as answer:
+        return answer.headers.get_content_type(), answer.read().decode()
+
+
+class Pages(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Cluster())
+        cls.cluster.start()
+        cls.docs = url(cls.cluster) + "/docs"
+
+    def test_each_page_is_served_as_text_and_as_html(self):
+        for file in PAGES.iterdir():
+            with self.subTest(file.name):
+                self.assertEqual(get(f"{self.docs}/{file.name}"), ("text/plain", file.read_text()))
+                kind, html = get(f"{self.docs}/{file.stem}")
+                self.assertEqual((kind, html.count("<h1")), ("text/html", 1))
+                prose = re.sub(r"<code>.*?</code>", "", html, flags=re.DOTALL)
+                self.assertEqual(re.findall(r".{0,20}(?:`|\*\*|\]\(|\| --|&lt;!--)", prose), [])
+
+    def test_links_lead_to_pages_and_their_headings(self):
+        paths = ["", "/"] + [f"/{file.stem}" for file in PAGES.iterdir()]
+        targets = {
+            urljoin(self.docs + path, link): path
+            for path in paths
+            for link in re.findall(r'(?:href|src)="(?!https?:)(.*?)"', get(self.docs + path)[1])
+        }
+        self.assertGreater(len(targets), 100)
+        for target, path in targets.items():
+            with self.subTest(target, on=path):
+                address, fragment = urldefrag(target)
+                self.assertIn(fragment, ["", *re.findall(r'id="(.*?)"', get(address)[1])])
+
+    def test_the_index_and_the_readme_link_every_page(self):
+        pages = set(PAGES.iterdir()) - {PAGES / "index.md"}
+        for file in [PAGES / "index.md", ROOT / "README.md"]:
+            links = re.findall(r"\]\((?!https?:)([^)#]+)", file.read_text())
+            linked = {file.parent / link for link in links}
+            self.assertEqual(pages - linked, set(), file)
+            self.assertEqual([path for path in linked if not path.exists()], [], file)
+
+    def quick_start(self, language):
+        text = section(page("quick-start", self.cluster), language)
+        self.assertEqual(follow(text, self.cluster), "Hello\n")
+
+    @needs("curl", "jq")
+    def test_two_users_chat_with_curl(self):
+        self.quick_start("curl")
+
+    @needs("curl", "node")
+    def test_two_users_chat_with_javascript(self):
+        self.quick_start("JavaScript")
+
+    def test_two_users_chat_with_python(self):
+        self.quick_start("Python")
+
+
+class Recipes(unittest.TestCase):
+    @needs("curl", "openssl")
+    def test_the_commands_for_accounts_work(self):
+        cluster = self.enterContext(Cluster())
+        cluster.start()
+        anna = User(cluster, "anna")
+        self.assertIn(f'"chat":"{anna.chat}"', follow(page("back-end", cluster), cluster))
+        log_in(anna, "anna")
+        follow(page("import", cluster), cluster)
+        log_in(anna, "ida")
+        follow(page("security", cluster), cluster)
+        self.assertRaisesRegex(AssertionError, "wrong_credentials", log_in, anna, "anna")
+
+    def test_a_backup_of_a_stopped_cluster_is_restored_with_new_secrets(self):
+        cluster = self.enterContext(Cluster(3))
+        state, backup = cluster.folder / "state", cluster.folder / "backup"
+
+        def stop():
+            for process in cluster.processes:
+                process.terminate()
+            for process in cluster.processes:
+                process.wait(60)
+
+        cluster.start()
+        anna = User(cluster, "anna")
+        anna.post("kept")
+        stop()
+        shutil.copytree(state, backup)
+        cluster.start()
+        lost = User(cluster, "ben")
+        stop()
+        shutil.rmtree(state)
+        backup.rename(state)
+        for secret in ["tokens", "cluster", "admin"]:
+            (state / "secrets" / secret).unlink()
+        cluster.run("clusterctl", "secrets", "create").check_returncode()
+        cluster.start()
+        user = User(cluster, "ben")
+        user.token = lost.token
+        self.assertRaisesRegex(AssertionError, "unauthenticated", user.call, "GET", "/v1/chats")
+        user.token = log_in(user, "anna")["token"]
+        self.assertEqual(user.call("GET", anna.messages)["entries"][-1]["text"], "kept")

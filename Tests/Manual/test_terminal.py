@@ -1,0 +1,107 @@
+"""ChatClient against real nodes, through its example."""
+
+import os
+import subprocess
+import threading
+import time
+import unittest
+
+from manual import PASSWORD, PROGRAMS, ROOT, Cluster, User, needs, url
+
+
+class Terminal(subprocess.Popen):
+    def __init__(self, cluster, *arguments, **variables):
+        usual = {"PASSWORD": PASSWORD, "SSL_CERT_FILE": str(cluster.folder / "ca.pem")}
+        super().__init__(
+            [PROGRAMS / "terminalchat", *arguments], env=os.environ | usual | variables, text=True,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        )
+        timeout = threading.Timer(90, self.kill)
+        timeout.start()
+        cluster.enter_context(self)
+        cluster.callback(self.kill)
+        cluster.callback(timeout.cancel)
+        self.lines = []
+
+    def type(self, *lines):
+        print(*lines, sep="\n", file=self.stdin, flush=True)
+
+    def read_until(self, start):
+        while not any(line.startswith(start) for line in self.lines):
+            line = self.stdout.readline()
+            assert line, self.lines[-5:]
+            self.lines.append(line.rstrip("\n"))
+
+    def texts(self, sender):
+        return [line.split(": ", 1)[1] for line in self.lines if line.startswith(sender)]
+
+
+class TerminalChat(unittest.TestCase):
+    def start(self, *size, **settings):
+        cluster = self.enterContext(Cluster(*size, **settings))
+        cluster.start()
+        self.users = [User(cluster, name) for name in ["anna", "ben"]]
+        return cluster
+
+    def open(self, cluster, name, partner, node=0):
+        terminal = Terminal(cluster, url(cluster, node), name, partner)
+        terminal.read_until("* chatting")
+        return terminal
+
+    def test_the_example_is_short(self):
+        self.assertLess((ROOT / "Sources/terminalchat/main.swift").read_text().count("\n"), 60)
+
+    @needs("openssl")
+    def test_messages_arrive_once_and_in_order_while_the_only_given_node_dies(self):
+        cluster = self.start(3, required=["client"])
+        home = self.users[0].call("GET", "/v1/gateway")["node"] - 1
+        anna, ben = self.open(cluster, "anna", "ben", home), self.open(cluster, "ben", "anna", home)
+        texts = [f"{number} ü" for number in range(90)] + ["🐦" * 5_000, "end"]
+        for terminal in [anna, ben]:
+            terminal.type(*texts[:90])
+        anna.read_until("you: 5 ")
+        cluster.processes[home].kill()
+        anna.type(*texts[90:])
+        ben.read_until("anna: end")
+        for line in ["ben: 89", "you: end", "* connected"]:
+            anna.read_until(line)
+        self.assertEqual((ben.texts("anna"), anna.texts("ben")), (texts, texts[:90]))
+        anna.stdin.close()
+        self.assertEqual(anna.wait(), 0, anna.stdout.read())
+
+    def test_the_login_outlasts_its_token_and_ends_with_the_account(self):
+        cluster = self.start(accounts={"passwordHashCost": 1, "tokenLifetimeSeconds": 3})
+        anna, ben = self.open(cluster, "anna", "ben"), self.open(cluster, "ben", "anna")
+        later, deadline = User(cluster, "cleo"), time.monotonic() + 60
+        session = later.call("POST", "/v1/poll", {"op": "hello"})["session"]
+        with self.assertRaisesRegex(AssertionError, "token_expired"):
+            ack = 0
+            while time.monotonic() < deadline:
+                ack = later.call("GET", f"/v1/poll/{session}?ack={ack}&wait_ms=250")["ack"]
+        # The log-out is an HTTP call.
+        self.assertEqual((ben.communicate()[0], ben.returncode), ("", 0))
+        cluster.processes[0].kill()
+        cluster.processes[0].wait()
+        anna.type("written\x1boffline")
+        cluster.start()
+        anna.read_until("you: written offline")
+        cluster.run("clusterctl", "user", "disable", "anna").check_returncode()
+        anna.read_until("terminalchat: the log-in has ended")
+
+    @needs("openssl")
+    def test_mistakes_are_explained(self):
+        cluster = self.start(required=["client"])
+        cluster.make_certificate("other")
+        address, other = url(cluster), str(cluster.folder / "other.pem")
+        for arguments, variables, reason in [
+            ([], {}, "usage"),
+            (["nonsense", "anna", "ben"], {}, '"nonsense" is no address'),
+            ([address, "anna", "cleo"], {}, "there is no user cleo"),
+            ([address, "anna", "ben"], {"PASSWORD": "wrong"}, "wrong_credentials"),
+            ([address, "anna", "ben"], {"SSL_CERT_FILE": other}, "certificate verify failed"),
+            ([address.replace("https", "http"), "anna", "ben"], {}, "requires TLS"),
+        ]:
+            with self.subTest(reason):
+                terminal = Terminal(cluster, *arguments, **variables)
+                self.assertIn(reason, terminal.communicate()[0])
+                self.assertEqual(terminal.returncode, 1)
