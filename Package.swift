@@ -25,39 +25,16 @@ struct Module {
     let layer: Layer
     let kind: Kind
     let uses: [String]
-    /// The client library needs it. Such a module has no unsafe flags, so that packages can depend
-    /// on it.
+    /// The client library needs it. Such a module is built without the `fast` flags.
     var servesClients = false
     var hasTests = true
-    /// Files that are compiled into the module.
-    var embeds: [String] = []
+    /// Its pages, scripts and style sheets are compiled in, see Sources/EmbedFiles.
+    var embedsFiles = false
     /// Modules that only the tests need, such as the other end of a protocol.
     var testUses: [String] = []
     /// Folders beside the tests that they read by themselves.
     var testFiles: [String] = []
 }
-
-/// `ChatPage` joins and serves them. Their names must differ, also across folders.
-let webClientFiles: [String] = [
-    "app.js", "client.js", "icon.svg", "index.html", "manifest.json", "style.css", "worker.js",
-    "client/account.js", "client/answers.js", "client/chats.js", "client/connection.js",
-    "client/contacts.js", "client/drafts.js", "client/errors.js", "client/events.js",
-    "client/history.js", "client/http.js", "client/identifiers.js", "client/marks.js",
-    "client/outbox.js", "client/people.js", "client/presence.js", "client/receipts.js",
-    "client/requests.js", "client/rows.js", "client/session.js", "client/store.js",
-    "client/tabs.js", "client/timeline.js", "client/timing.js", "client/transports.js",
-    "client/typing.js",
-    "page/avatars.js", "page/bubble.js", "page/chat.js", "page/composer.js", "page/creation.js",
-    "page/details.js", "page/devices.js", "page/dialogs.js", "page/elements.js", "page/emoji.js",
-    "page/entries.js", "page/forms.js", "page/friends.js", "page/icons.js", "page/keys.js",
-    "page/list.js", "page/log.js", "page/login.js", "page/members.js", "page/mentions.js",
-    "page/messenger.js", "page/names.js", "page/notifications.js", "page/picker.js",
-    "page/preferences.js", "page/preview.js", "page/reading.js", "page/refusals.js",
-    "page/routes.js", "page/scroller.js", "page/search.js", "page/settings.js", "page/sidebar.js",
-    "page/status.js", "page/times.js", "page/words.js",
-    "styles/base.css", "styles/composer.css", "styles/controls.css", "styles/layout.css",
-    "styles/messages.css", "styles/sidebar.css",
-].map { "Page/\($0)" }
 
 let modules: [Module] = [
     // Base: what the standard library lacks, ids and times, settings.
@@ -123,15 +100,23 @@ let modules: [Module] = [
             "ZooKeeperWire", "Placement", "Credentials", "Raft", "LogStorage", "Base", "Settings",
         ],
         testUses: ["ChatWire"], testFiles: ["Formats"]),
+    Module(
+        name: "ChatClient", layer: .node, kind: .io,
+        uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "Base"], servesClients: true,
+        hasTests: false),
     // Programs.
+    Module(
+        name: "terminalchat", layer: .programs, kind: .io, uses: ["ChatClient"], hasTests: false),
     Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "LogStorage", "SystemIO",
             "CSystem", "Base", "Settings",
         ],
-        embeds: webClientFiles,
-        testUses: ["Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire"]),
+        embedsFiles: true,
+        testUses: [
+            "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",
+        ]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: ["Configuration", "AdminWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
@@ -226,8 +211,8 @@ func target(_ module: Module) -> Target {
     }
     return module.layer == .programs
         ? .executableTarget(
-            name: module.name, dependencies: uses,
-            resources: module.embeds.map { .embedInCode($0) }, swiftSettings: settings)
+            name: module.name, dependencies: uses, swiftSettings: settings,
+            plugins: module.embedsFiles ? ["EmbedFiles"] : [])
         : .target(name: module.name, dependencies: uses, swiftSettings: settings)
 }
 
@@ -240,12 +225,20 @@ func tests(_ module: Module) -> Target {
         swiftSettings: common)
 }
 
+let programs: [Product] = built.filter { $0.layer == .programs }.map {
+    .executable(name: $0.name, targets: [$0.name])
+}
+let libraries: [Product] = built.filter { $0.name == "ChatClient" }.map {
+    .library(name: $0.name, targets: [$0.name])
+}
+let plugins: [Target] =
+    built.contains(where: \.embedsFiles)
+    ? [.plugin(name: "EmbedFiles", capability: .buildTool(), path: "Sources/EmbedFiles")] : []
+
 let package = Package(
     name: "Rookery",
-    products: built.filter { $0.layer == .programs }.map {
-        .executable(name: $0.name, targets: [$0.name])
-    },
-    targets: built.map(target) + tested.map(tests)
+    products: programs + libraries,
+    targets: built.map(target) + plugins + tested.map(tests)
         + (only == nil || only == "Tidy"
             ? [.testTarget(name: "TidyTests", swiftSettings: common)] : [])
 )
