@@ -1,7 +1,8 @@
 extension WallTime {
     /// ISO 8601 in UTC, to the millisecond.
     public var iso8601: String {
-        let (days, milliseconds) = milliseconds.quotientAndRemainder(dividingBy: 86_400_000)
+        var (days, milliseconds) = milliseconds.quotientAndRemainder(dividingBy: 86_400_000)
+        if milliseconds < 0 { (days, milliseconds) = (days - 1, milliseconds + 86_400_000) }
         let (year, month, day) = Self.date(daysSince1970: days)
         let seconds = milliseconds / 1_000
         return "\(Self.padded(year, 4))-\(Self.padded(month, 2))-\(Self.padded(day, 2))T"
@@ -9,8 +10,7 @@ extension WallTime {
             + ":\(Self.padded(seconds % 60, 2)).\(Self.padded(milliseconds % 1_000, 3))Z"
     }
 
-    /// As in HTTP: `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110 private static func padded5.6.7). Not
-    /// before 1970.
+    /// As in HTTP: `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110 §5.6.7). Not before 1970.
     public var httpDate: String {
         let time = WallTime(milliseconds: max(0, milliseconds))
         let days = time.milliseconds / 86_400_000

@@ -40,7 +40,7 @@ struct SessionsCommand: Command {
                 session.session, "\(session.node)",
                 Quantity.seconds(Double(session.timeoutMilliseconds) / 1_000),
                 String(session.ephemerals), Quantity.seconds(max(0, Double(age) / 1_000)),
-                Quantity.date(session.openedAt), session.isClosing ? "closing" : "open",
+                session.openedAt.iso8601, session.isClosing ? "closing" : "open",
             ])
         }
         return table

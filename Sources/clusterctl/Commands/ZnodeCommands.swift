@@ -130,8 +130,8 @@ struct ZnodeStatCommand: Command {
         let stat = found.stat
         return .facts([
             ("path", found.path), ("cZxid", Quantity.zxid(stat.czxid)),
-            ("ctime", Quantity.date(stat.ctime)), ("mZxid", Quantity.zxid(stat.mzxid)),
-            ("mtime", Quantity.date(stat.mtime)), ("pZxid", Quantity.zxid(stat.pzxid)),
+            ("ctime", stat.ctime.iso8601), ("mZxid", Quantity.zxid(stat.mzxid)),
+            ("mtime", stat.mtime.iso8601), ("pZxid", Quantity.zxid(stat.pzxid)),
             ("cversion", String(stat.cversion)), ("dataVersion", String(stat.version)),
             ("aclVersion", String(stat.aversion)),
             ("ephemeralOwner", stat.ephemeralOwner ?? Table.nothing),
