@@ -5,6 +5,7 @@ struct ChaosArguments {
     enum Outcome {
         case run(ChaosArguments)
         case help
+        case version
         case wrong(String)
     }
 
@@ -25,6 +26,7 @@ struct ChaosArguments {
         var rest = arguments[...]
         guard let name = rest.popFirst() else { return .wrong("a suite is missing") }
         guard name != "--help", name != "-h" else { return .help }
+        guard name != "--version" else { return .version }
         guard let suite = Suite(rawValue: name) else { return .wrong("unknown suite \"\(name)\"") }
         var parsed = ChaosArguments(suite: suite, seed: seed)
         while let argument = rest.popFirst() {

@@ -1,3 +1,4 @@
+import Base
 import Configuration
 import Glibc
 import Settings
@@ -12,6 +13,7 @@ enum ChaosCommand {
                chaos ring  [--connections 3000] [--rate 400] [--pace 500]
                            [--config FILE] [--seed N] [--keep]
                chaos rolling [--connections 50] [--rate 600] [--config FILE] [--seed N] [--keep]
+               chaos --version
 
         kills starts a cluster and sends messages over WebSocket connections. Every 3 s it kills the
         leader of a group with SIGKILL and starts it again. At the end it kills all nodes at once
@@ -51,6 +53,7 @@ enum ChaosCommand {
         let arguments = Array(arguments.dropFirst())
         switch ChaosArguments.parse(arguments, seed: SystemRandom.seed() >> 32) {
         case .help: print(help, terminator: "")
+        case .version: print("chaos \(Release.version)")
         case .wrong(let what):
             StandardError.write("chaos: \(what)\n\n\(help)")
             exit(2)

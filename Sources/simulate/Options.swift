@@ -7,6 +7,7 @@ struct Options {
         case table
         case regressions
         case help
+        case version
         case list
     }
 
@@ -74,6 +75,7 @@ struct Options {
           --only NAME        with --planted-faults: only this fault; repeat it for several
           --list             print all nemeses and planted faults
           --help             print this
+          --version          print the version
 
         Planted faults need a build with ROOKERY_PLANTED_FAULTS=1 in its environment.
         Exit code: 0 if all seeds passed (with --plant: if the fault was found), 1 if not, 2 for a
@@ -112,6 +114,7 @@ struct Options {
             case "--only": only.append(try Self.fault(rest.popFirst(), argument))
             case "--list": mode = .list
             case "--help", "-h": mode = .help
+            case "--version": mode = .version
             case "--worker": isWorker = true
             case "--stride": stride = max(1, try Self.number(rest.popFirst(), argument))
             default: throw OptionsFailure(message: "unknown option \(argument); see --help")

@@ -1,3 +1,4 @@
+import Base
 import Glibc
 import Settings
 
@@ -20,6 +21,7 @@ enum Program {
         }
         switch options.mode {
         case .help: print(Options.usage)
+        case .version: print("simulate \(Release.version)")
         case .list: list()
         case .table: return try FaultTable(options).print()
         case .regressions: return try regressions(options)
