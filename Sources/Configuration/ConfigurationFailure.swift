@@ -18,3 +18,9 @@ public struct ConfigurationFailure: Error, Hashable, Sendable, CustomStringConve
     /// One line for each problem.
     public var description: String { problems.map(\.description).joined(separator: "\n") }
 }
+
+extension ConfigurationFailure {
+    init(file: String, line: Int? = nil, _ message: String) {
+        self.init(problems: [Problem(file: file, line: line, message: message)])
+    }
+}

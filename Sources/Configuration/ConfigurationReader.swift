@@ -6,46 +6,41 @@ import Settings
 /// Accesses no file: it only joins the paths in the configuration.
 struct ConfigurationReader {
     private let file: String
-    private let folder: String
+    private let paths: PathResolver
     private var root: ObjectReader
 
     /// - Parameters:
     ///   - file: the path as the operator wrote it, for error messages.
-    ///   - folder: the absolute directory from which relative paths in the file start.
+    ///   - paths: resolves the paths in the file.
     static func read(
-        _ bytes: [UInt8], file: String, folder: String
+        _ bytes: [UInt8], file: String, paths: PathResolver
     ) throws(ConfigurationFailure) -> ClusterConfiguration {
         let value: LocatedValue
         do throws(JSON5Failure) {
             value = try JSON5Reader.read(bytes)
         } catch {
-            throw Self.failure(file, line: error.line, error.message)
+            throw ConfigurationFailure(file: file, line: error.line, error.message)
         }
         guard case .object(let members) = value.content else {
-            throw Self.failure(
-                file, line: value.line, "the file must hold an object, not \(value.content.kind)")
+            throw ConfigurationFailure(
+                file: file, line: value.line,
+                "the file must hold an object, not \(value.content.kind)")
         }
         var reader = ConfigurationReader(
-            file: file, folder: folder,
+            file: file, paths: paths,
             root: ObjectReader(members, name: nil, line: value.line))
         return try reader.cluster()
     }
 
-    private static func failure(
-        _ file: String, line: Int?, _ message: String
-    ) -> ConfigurationFailure {
-        ConfigurationFailure(problems: [.init(file: file, line: line, message: message)])
-    }
-
     private mutating func cluster() throws(ConfigurationFailure) -> ClusterConfiguration {
         let cluster = root.plainName("cluster") ?? ""
-        let state = Path.join(folder, root.text("stateDirectory") ?? ".")
-        let secrets = root.textIfAny("secretDirectory").map { Path.join(folder, $0) }
+        let state = paths.resolve(root.text("stateDirectory") ?? ".")
+        let secrets = root.textIfAny("secretDirectory").map { paths.resolve($0) }
         let shards = root.integerIfAny(
             "shards", 1...Int64(Limits.partitionsCount), unit: "groups")
         let replicas = root.integerIfAny(
             "replicas", 1...Int64(Limits.votersMaximum), unit: "replicas")
-        let tls = TLSConfiguration(from: &root, folder: folder)
+        let tls = TLSConfiguration(from: &root, paths: paths)
         var nodes = nodes(state: state)
         for index in nodes.indices { nodes[index].hasTLS = tls != nil }
         var settings = ClusterSettings()
@@ -68,7 +63,7 @@ struct ConfigurationReader {
 
     private mutating func nodes(state: String) -> [NodeConfiguration] {
         guard let list = root.list("nodes") else { return [] }
-        var reader = NodeListReader(folder: folder, state: state, line: list.line)
+        var reader = NodeListReader(paths: paths, state: state, line: list.line)
         let nodes = reader.read(list.elements)
         for problem in reader.problems { root.report(problem.line, problem.message) }
         return nodes

@@ -18,6 +18,12 @@ enum FileAccess {
         return String(cString: buffer)
     }
 
+    /// Nil if neither the environment nor the user's account names one.
+    static func homeFolder() -> String? {
+        if let home = getenv("HOME"), home.pointee != 0 { return String(cString: home) }
+        return getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) }
+    }
+
     /// The absolute path without symbolic links; nil if the file cannot be found.
     static func target(of path: String) -> String? {
         guard let buffer = realpath(path, nil) else { return nil }
@@ -96,7 +102,7 @@ enum FileAccess {
         var status = stat()
         guard stat(path, &status) == 0 else { throw .last("cannot be examined") }
         guard status.st_uid == geteuid() else {
-            throw Failure(message: "belongs to another user")
+            throw Failure(message: "belongs to another user: run this program as its owner")
         }
         guard status.st_mode & 0o077 == 0 else {
             throw Failure(message: "is accessible to others: run chmod go-rwx \(path)")

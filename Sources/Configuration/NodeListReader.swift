@@ -4,7 +4,7 @@ import Base
 struct NodeListReader {
     static let nodesMaximum = 100
 
-    let folder: String
+    let paths: PathResolver
     let state: String
     /// The line of the key `nodes`.
     let line: Int
@@ -15,8 +15,8 @@ struct NodeListReader {
         let line: Int
     }
 
-    init(folder: String, state: String, line: Int) {
-        self.folder = folder
+    init(paths: PathResolver, state: String, line: Int) {
+        self.paths = paths
         self.state = state
         self.line = line
     }
@@ -60,7 +60,7 @@ struct NodeListReader {
                 .map { UInt16($0) },
             adminPort: port(reader.integer("adminPort", ports, unit: "")),
             adminHost: host("adminHost", &reader) ?? "127.0.0.1",
-            dataDirectory: reader.textIfAny("dataDirectory").map { Path.join(folder, $0) }
+            dataDirectory: reader.textIfAny("dataDirectory").map { paths.resolve($0) }
                 ?? Path.join(state, "n\(id)"),
             roles: roles(&reader), publicURL: url(&reader), bindHost: host("bindHost", &reader))
     }

@@ -55,6 +55,7 @@ public enum ReferenceText {
         // All keys of a configuration, with unit, range, default and effect. Keys that are left out
         // have their default. Nodes do not start with an unknown key or an invalid value. Relative
         // paths start from the directory of this file, also if it is reached by a symbolic link.
+        // "~/" is the home directory of the user that runs the program.
         {
           // The name of the cluster: 1 to 64 of a-z, 0-9 and "-". Nodes reject peers of other
           // clusters.

@@ -9,11 +9,11 @@ public struct TLSConfiguration: Hashable, Sendable {
     public var required: Set<NodePort> = []
 
     /// Nil if the file has no valid section `tls`.
-    init?(from root: inout ObjectReader, folder: String) {
+    init?(from root: inout ObjectReader, paths: PathResolver) {
         guard var section = root.object("tls") else { return nil }
-        certificate = Path.join(folder, section.text("certificate") ?? "")
-        key = Path.join(folder, section.text("key") ?? "")
-        authority = section.textIfAny("authority").map { Path.join(folder, $0) }
+        certificate = paths.resolve(section.text("certificate") ?? "")
+        key = paths.resolve(section.text("key") ?? "")
+        authority = section.textIfAny("authority").map { paths.resolve($0) }
         for element in section.listIfAny("required")?.elements ?? [] {
             if case .text(let name) = element.content, let port = NodePort(rawValue: name) {
                 required.insert(port)

@@ -400,7 +400,9 @@ private func problems(_ text: String) -> [String] {
         defer {
             unlink(file)
             unlink(link)
-            for path in ["/left/state", "/left", "/right", ""] { rmdir(folder + path) }
+            for path in ["/left/state/n1", "/left/state", "/left", "/right", ""] {
+                rmdir(folder + path)
+            }
         }
         for path in ["/left", "/right"] { mkdir(folder + path, 0o700) }
         let stream = try #require(fopen(file, "w"))
@@ -413,7 +415,7 @@ private func problems(_ text: String) -> [String] {
         #expect(symlink(file, link) == 0)
         #expect(try ClusterConfiguration.load(link).stateDirectory == folder + "/right/state")
         #expect(try ClusterConfiguration.load(file).stateDirectory == folder + "/right/state")
-        mkdir(folder + "/left/state", 0o700)
+        for path in ["/left/state", "/left/state/n1"] { mkdir(folder + path, 0o700) }
         #expect(try ClusterConfiguration.load(link).stateDirectory == folder + "/left/state")
     }
 

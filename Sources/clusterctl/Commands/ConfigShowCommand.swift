@@ -8,16 +8,19 @@ struct ConfigShowCommand: Command {
         operands: [
             .init(
                 "KEY", isOptional: true,
-                help: "print only this value: \(keys.joined(separator: ", "))")
+                help: "print only this value")
         ],
         details: """
+            Keys: \(keys.joined(separator: ", ")).
             For scripts, "config show nodes" prints a line for each node, with tabs between the
             fields: id, host, peer port, client port, admin host, admin port, client URL, data
-            directory. The other keys print one line with the value.
+            directory. The other keys print one line with the value. stopSeconds is how long a node
+            with the most clients may take to stop.
             """)
 
     private static let keys = [
         "cluster", "stateDirectory", "secretDirectory", "shards", "replicas", "nodes",
+        "stopSeconds",
     ]
 
     private let key: String?
@@ -53,6 +56,7 @@ struct ConfigShowCommand: Command {
             ("secretDirectory", configuration.secretDirectory),
             ("shards", String(configuration.shardsCount)),
             ("replicas", String(configuration.replicas)),
+            ("stopSeconds", String(configuration.stopSeconds)),
         ]
     }
 
@@ -88,6 +92,7 @@ struct ConfigShowCommand: Command {
         json.member("secretDirectory", configuration.secretDirectory)
         json.member("shards", Int64(configuration.shardsCount))
         json.member("replicas", Int64(configuration.replicas))
+        json.member("stopSeconds", Int64(configuration.stopSeconds))
         json.key("nodes")
         json.beginArray()
         for node in nodes { write(node, into: &json) }

@@ -25,7 +25,7 @@ struct SecretsCreateCommand: Command {
         let directory: String
         var hooks: [HookSettings] = []
         if let given = self.directory {
-            directory = given
+            directory = PathResolver.current.resolve(given)
         } else {
             let configuration = try options.configuration()
             (directory, hooks) = (configuration.secretDirectory, configuration.settings.node.hooks)
