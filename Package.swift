@@ -139,7 +139,7 @@ let modules: [Module] = [
         name: "chatbench", layer: .programs, kind: .io,
         uses: [
             "Configuration", "ClientCore", "ChatWire", "HTTPWire", "AdminWire", "ZooKeeperWire",
-            "SystemIO", "Base",
+            "LogStorage", "Placement", "SystemIO", "Base",
         ]),
     Module(
         name: "simulate", layer: .programs, kind: .test,
