@@ -27,7 +27,8 @@ public struct ProcessUsage: Hashable, Sendable {
             residentBytesPeak: kibibytes("VmHWM:", in: status) << 10)
     }
 
-    private static func text(
+    /// The first 16 KiB of a file below `/proc`.
+    public static func text(
         of name: String, in folder: Folder
     ) throws(SystemCallFailure) -> String {
         let file = try OpenFile(folder.path(of: name), .read)

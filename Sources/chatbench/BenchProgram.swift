@@ -41,6 +41,10 @@ enum BenchProgram {
         case .lists(let settings): return try run(ReadingRuns.measureLists, settings, invocation)
         case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)
         case .crowd(let settings): return try run(CrowdRun.measure, settings, invocation)
+        case .planCosts(let settings): return try run(PlanCostsRun.measure, settings, invocation)
+        case .version:
+            print("chatbench \(Release.version)")
+            return true
         case .help(let topic):
             print(topic.text, terminator: "")
             return true
@@ -116,7 +120,7 @@ enum BenchProgram {
         }
     }
 
-    private static func ownProcessorTime() throws(BenchFailure) -> Duration {
+    static func ownProcessorTime() throws(BenchFailure) -> Duration {
         do throws(SystemCallFailure) {
             return try ProcessUsage.read().processorTime
         } catch {

@@ -199,7 +199,7 @@ public struct BenchReport: Sendable {
     }
 
     private var verdictText: String {
-        let all = Figure.grouped(verdict.acknowledged)
+        let all = verdict.acknowledged.groupedDigits
         guard !isGood || verdict.unanswered > 0 else { return "all \(all), each once" }
         return "\(all) acknowledged: \(verdict.lost) lost, \(verdict.doubled) doubled,"
             + " \(verdict.changed) changed, \(holesCount) holes;"

@@ -21,15 +21,4 @@ public enum Figure {
         default: "\(hundredths(Double(count) / 1_000_000)) s"
         }
     }
-
-    /// In groups of three digits.
-    public static func grouped(_ count: Int) -> String {
-        var digits = String(count)
-        var groups: [String] = []
-        while digits.utf8.count > 3 {
-            groups.append(String(digits.suffix(3)))
-            digits.removeLast(3)
-        }
-        return ([digits] + groups.reversed()).joined(separator: ",")
-    }
 }

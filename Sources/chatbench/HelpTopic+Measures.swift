@@ -81,6 +81,17 @@ extension HelpTopic {
 
         """
 
+    static let planCostsText = """
+        usage: chatbench [--config FILE] [--json] plan-costs [OPTIONS]
+
+        Measures what an account, a chat, a connection, a message, a delivery and a log-in cost.
+        "clusterctl plan --costs FILE" reads the JSON. Use a new cluster on this machine, and run
+        nothing else: all traffic on the loopback interface counts.
+
+          --seconds S          messages are sent for 8 times S (10); the rest takes about a minute
+
+        """
+
     static let ceilingText = """
         usage: chatbench [--json] ceiling [fan-out|sync] [OPTIONS]
 

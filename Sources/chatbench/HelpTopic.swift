@@ -9,6 +9,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case lists
     case search
     case crowd
+    case planCosts
     case ceiling
     case failover
     case compare
@@ -24,6 +25,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: "lists"
         case .search: "search"
         case .crowd: "crowd"
+        case .planCosts: "plan-costs"
         case .ceiling: "ceiling"
         case .failover: "failover"
         case .compare: "compare"
@@ -38,6 +40,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: ["--chats", "--connections", "--seconds", "--warm-up"]
         case .search: ["--chats", "--count", "--seconds"]
         case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]
+        case .planCosts: ["--seconds"]
         case .program, .send, .latency, .deliver, .ceiling, .failover, .compare: nil
         }
     }
@@ -54,6 +57,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: Self.listsText
         case .search: Self.searchText
         case .crowd: Self.crowdText
+        case .planCosts: Self.planCostsText
         case .ceiling: Self.ceilingText
         case .failover: Self.failoverText
         case .compare: Self.compareText
@@ -74,6 +78,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           lists      one user's chat list, again and again: lists a second
           search     look for a word that no message has: how long that takes
           crowd      many idle sockets: their cost, and how they fare when a node dies
+          plan-costs what accounts, sockets and messages cost, for "clusterctl plan"
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing
           failover   kill the leader of a coordination service: how long it accepts no write
           compare    compare figures of Rookery with those of other systems
@@ -82,6 +87,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
                                (default: \(Invocation.configDefault))
           --json               print the figures as one JSON object
           --help               print help; after a command, on that command
+          --version            print the version
 
         It leaves its accounts and chats behind, so use a cluster only for measurements, as
         cluster-configs/bench.json5 describes. That file turns off the limits that protect a

@@ -4,6 +4,7 @@ import Base
 public struct Invocation: Hashable, Sendable {
     public enum Command: Hashable, Sendable {
         case help(HelpTopic)
+        case version
         case send(LoadSettings)
         case latency(LoadSettings)
         case deliver(LoadSettings)
@@ -12,6 +13,7 @@ public struct Invocation: Hashable, Sendable {
         case lists(LoadSettings)
         case search(LoadSettings)
         case crowd(LoadSettings)
+        case planCosts(LoadSettings)
         case ceiling(CeilingSettings)
         case failover(FailoverSettings)
         case compare(CompareSettings)
@@ -37,6 +39,9 @@ public struct Invocation: Hashable, Sendable {
         while let argument = rest.popFirst() {
             switch argument {
             case "--help", "-h": wantsHelp = true
+            case "--version":
+                command = .version
+                return
             case "--json": isJSON = true
             case "--config": config = try Self.value(of: argument, &rest)
             case _ where topic == .compare: try compare.take(argument)
@@ -66,6 +71,7 @@ public struct Invocation: Hashable, Sendable {
         case .lists: command = .lists(settings)
         case .search: command = .search(settings)
         case .crowd: command = .crowd(settings)
+        case .planCosts: command = .planCosts(settings)
         case .ceiling: command = .ceiling(ceiling)
         case .failover: command = .failover(try failover.checked())
         case .compare: command = .compare(try compare.checked())

@@ -124,7 +124,7 @@ public struct ComparisonReport: Sendable {
     }
 
     private static func whole(_ value: Double) -> String {
-        0..<1e15 ~= value ? Figure.grouped(Int(value + 0.5)) : "-"
+        0..<1e15 ~= value ? Int(value + 0.5).groupedDigits : "-"
     }
 
     private static func time(_ microseconds: Double) -> String {

@@ -1,3 +1,5 @@
+import Base
+
 /// What is wanted against what was measured, case by case.
 struct TargetReport {
     struct Line {
@@ -112,7 +114,7 @@ extension Target {
         if figure.hasSuffix("_percent") { return Figure.hundredths(value) }
         if figure.hasSuffix("_us") { return Figure.microseconds(UInt64(value + 0.5)) }
         return figure == "ops_s" || figure.hasSuffix("_bytes")
-            ? Figure.grouped(Int(value + 0.5)) : "\(Figure.hundredths(value)) s"
+            ? Int(value + 0.5).groupedDigits : "\(Figure.hundredths(value)) s"
     }
 }
 

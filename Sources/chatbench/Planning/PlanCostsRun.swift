@@ -1,0 +1,174 @@
+import AdminWire
+import Base
+import Configuration
+import LogStorage
+import Placement
+import SystemIO
+
+/// Measures the costs for `clusterctl plan`, one kind of load after the other.
+struct PlanCostsRun {
+    /// What the cluster used for one message, with all its replicas and deliveries.
+    private struct MessageUsage {
+        let microseconds: Double
+        let memoryBytes: Double
+        let networkBytes: Double
+    }
+
+    private let cluster: BenchCluster
+    private let settings: LoadSettings
+    private let servers: ServerProcesses
+    private var costs = PlanCosts()
+
+    private var replicas: Double { Double(servers.processes.count) }
+    private var textBytes: Double { Double(settings.textBytes) }
+
+    static func measure(
+        _ settings: LoadSettings, _ cluster: BenchCluster
+    ) throws(BenchFailure) -> FigureLine {
+        var run = try PlanCostsRun(settings, cluster)
+        // Small things first: they would fit into the memory that a large load has freed.
+        try run.measureConnections()
+        try run.measureMembership()
+        try run.measureMessages()
+        try run.measureLogIns()
+        let values = PlanCosts.Cost.allCases.map { ($0.rawValue, run.costs[$0]) }
+        return FigureLine(
+            peer: Comparison.ourName, caseName: "plan_costs",
+            values: Dictionary(uniqueKeysWithValues: values))
+    }
+
+    private init(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure) {
+        let nodes = cluster.configuration.nodes
+        guard nodes.count <= cluster.configuration.replicas else {
+            throw .usage("plan-costs needs a cluster with a replica of each group on every node")
+        }
+        var builder = try PopulationBuilder(cluster, settings, seed: SystemRandom.seed())
+        (self.cluster, self.settings) = (cluster, settings)
+        servers = ServerProcesses(try builder.nodeStatuses())
+        guard servers.processes.count == nodes.count else {
+            throw .unreachable("not every node responds. Is the cluster running?")
+        }
+    }
+
+    private mutating func measureConnections() throws(BenchFailure) {
+        var crowd = settings
+        // Each client sends one heartbeat in 30 seconds.
+        (crowd.connections, crowd.seconds) = (4_000, 30)
+        crowd.place = .node(cluster.configuration.nodes[0].id)
+        let figures = try CrowdRun.measure(crowd, cluster)
+        costs[.connectionMemory] = try Self.figure("socket_bytes", of: figures)
+        costs[.connectionTime] =
+            try Self.figure("idle_cpu_percent", of: figures) * 10_000 / Double(crowd.connections)
+    }
+
+    private mutating func measureMembership() throws(BenchFailure) {
+        var shape = settings
+        (shape.accounts, shape.chats, shape.connections) = (30_000, 100, 1)
+        let rounds = 100
+        var builder = try PopulationBuilder(cluster, shape, seed: SystemRandom.seed())
+        let before = try usage()
+        for _ in 0..<rounds { _ = try builder.populate() }
+        let grown = Double(try usage().residentBytes - before.residentBytes) / replicas
+        shape.connections = settings.connections
+        costs[.accountMemory] = try Self.figure(
+            "account_bytes", of: try AccountsRun.measure(shape, cluster))
+        // Each chat came with a new account.
+        costs[.chatMemory] = grown / Double(rounds * shape.chats) - costs[.accountMemory]
+    }
+
+    private mutating func measureMessages() throws(BenchFailure) {
+        var shape = settings
+        shape.warmUpSeconds = 1
+        let single = try send(shape)
+        costs[.messageTime] = single.microseconds / replicas
+        costs[.messageNetwork] = single.networkBytes / replicas - textBytes
+
+        var fanOut = shape
+        fanOut.prepareFanOut()
+        fanOut.connections = fanOut.chats
+        let (all, audience) = (try send(fanOut), Double(fanOut.audience))
+        costs[.deliveryTime] = (all.microseconds - single.microseconds) / audience
+        costs[.deliveryNetwork] = (all.networkBytes - single.networkBytes) / audience - textBytes
+
+        // As many messages as possible. The warm-up fills the logs, which then stop growing.
+        (shape.connections, shape.inFlight) = (8, 32)
+        (shape.warmUpSeconds, shape.seconds) = (2 * settings.seconds, 4 * settings.seconds)
+        costs[.messageMemory] = try send(shape).memoryBytes / replicas - textBytes
+        costs[.messageDisk] = try snapshotBytesPerEntry() - textBytes
+    }
+
+    /// Hashing is nearly all of a log-in.
+    private mutating func measureLogIns() throws(BenchFailure) {
+        let (count, before) = (20, try BenchProgram.ownProcessorTime())
+        for _ in 0..<count { _ = try BenchPassword() }
+        let time = try BenchProgram.ownProcessorTime() - before
+        costs[.logInTime] = time / .microseconds(count)
+    }
+
+    private func send(_ shape: LoadSettings) throws(BenchFailure) -> MessageUsage {
+        let seed = SystemRandom.seed()
+        var builder = try PopulationBuilder(cluster, shape, seed: seed)
+        var run = try LoadRun.prepare(cluster, shape, try builder.populate(), seed: seed)
+        try run.connect()
+        try run.load(
+            until: SystemClock.instant() + .seconds(shape.warmUpSeconds), isMeasured: false)
+        let (before, sentBefore) = (try usage(), try Self.loopbackBytes())
+        try run.load(until: SystemClock.instant() + .seconds(shape.seconds), isMeasured: true)
+        let (after, sent) = (try usage(), try Self.loopbackBytes())
+        try run.drain()
+        let count = Double(run.tally.latencies.count)
+        guard count > 0 else { throw .answer("the cluster acknowledged no message") }
+        return MessageUsage(
+            microseconds: (after.processorTime - before.processorTime) / .microseconds(1) / count,
+            memoryBytes: Double(after.residentBytes - before.residentBytes) / count,
+            networkBytes: (sent - sentBefore) / count)
+    }
+
+    /// Nearly every log entry of a message group is one message.
+    private func snapshotBytesPerEntry() throws(BenchFailure) -> Double {
+        let folder = Folder(cluster.configuration.nodes[0].dataDirectory)
+        let groups = cluster.configuration.partitions.messageGroups
+        var (bytes, entries) = (0.0, 0.0)
+        do throws(SystemCallFailure) {
+            for name in try folder.names() {
+                guard let (group, index) = FileName(name).flatMap(SnapshotFile.identify),
+                    groups.contains(group)
+                else { continue }
+                let file = try OpenFile(folder.path(of: name), .read)
+                bytes += Double(try file.byteCount)
+                entries += Double(index.rawValue)
+            }
+        } catch {
+            throw .unreachable("\(error)")
+        }
+        guard entries > 0 else { throw .usage("too few messages for a snapshot: raise --seconds") }
+        return bytes / entries
+    }
+
+    private func usage() throws(BenchFailure) -> ServerProcesses.Usage {
+        guard let usage = servers.usage() else {
+            throw .unreachable("not every node runs on this machine")
+        }
+        return usage
+    }
+
+    /// All traffic on the loopback interface, with the headers of its packets.
+    private static func loopbackBytes() throws(BenchFailure) -> Double {
+        let text: String
+        do throws(SystemCallFailure) {
+            text = try ProcessUsage.text(of: "dev", in: Folder("/proc/net"))
+        } catch {
+            throw .unreachable("\(error)")
+        }
+        let words = text.split(whereSeparator: \.isWhitespace).drop { $0 != "lo:" }
+        guard let bytes = words.dropFirst().first.flatMap({ Double($0) }) else {
+            throw .unreachable("/proc/net/dev does not list the loopback interface")
+        }
+        return bytes
+    }
+
+    private static func figure(_ name: String, of line: FigureLine) throws(BenchFailure) -> Double {
+        guard let value = line.values[name] else { throw .unreachable("cannot measure \(name)") }
+        return value
+    }
+}
