@@ -53,6 +53,8 @@ public struct ArgumentParser: Sendable {
             }
             if word == "--help" || word == "-h" {
                 wantsHelp = true
+            } else if word == "--version", path.isEmpty {
+                try readWord("version")
             } else if word.hasPrefix("-"), word != "-" {
                 try readOption(word, &rest)
             } else {

@@ -53,7 +53,7 @@ public struct CommandDescription: Hashable, Sendable {
     public var name: String { path.joined(separator: " ") }
 
     var synopsis: String {
-        (path + operands.map(\.synopsis) + options.map { "[\($0.synopsis)]" })
-            .joined(separator: " ")
+        let options = options.count > 5 ? ["[OPTIONS]"] : options.map { "[\($0.synopsis)]" }
+        return (path + operands.map(\.synopsis) + options).joined(separator: " ")
     }
 }

@@ -1,5 +1,6 @@
 import Base
 import Configuration
+import Glibc
 
 /// The options that every command accepts.
 struct GlobalOptions {
@@ -11,7 +12,13 @@ struct GlobalOptions {
         .init("--json", help: "print JSON"),
         .init("--help", help: "print this help"),
     ]
-    static let defaultConfig = "cluster-configs/three-nodes.json5"
+    /// The example in a checkout; elsewhere the installed cluster, if there is one.
+    static let defaultConfig = {
+        let example = "cluster-configs/three-nodes.json5"
+        let isInstalled =
+            access(example, F_OK) != 0 && access(NewCluster.installedFolder, F_OK) == 0
+        return isInstalled ? "\(NewCluster.installedFolder)/\(NewCluster.fileName)" : example
+    }()
 
     let config: String
     let node: NodeID?

@@ -15,14 +15,16 @@ enum Quantity {
         "0x" + String(UInt64(bitPattern: zxid), radix: 16)
     }
 
-    static func bytes(_ bytes: UInt64) -> String {
+    static func bytes(_ bytes: UInt64) -> String { Self.bytes(estimated: Double(bytes)) }
+
+    static func bytes(estimated bytes: Double) -> String {
         let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]
-        var (value, unit) = (Double(bytes), 0)
+        var (value, unit) = (bytes, 0)
         while value >= 1_024, unit + 1 < units.count {
             value /= 1_024
             unit += 1
         }
-        return unit == 0 ? "\(bytes)B" : "\(oneDecimal(value))\(units[unit])"
+        return unit == 0 ? "\(Int(bytes))B" : "\(oneDecimal(value))\(units[unit])"
     }
 
     static func microseconds(_ microseconds: UInt64) -> String {

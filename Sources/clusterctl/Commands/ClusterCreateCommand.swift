@@ -1,0 +1,68 @@
+import Base
+import Configuration
+
+/// `clusterctl cluster create`
+struct ClusterCreateCommand: Command {
+    static let description = CommandDescription(
+        path: ["cluster", "create"], summary: "Writes the files of a new cluster.",
+        operands: [
+            .init("NAME", help: "the cluster's name, of a-z, 0-9 and \"-\""),
+            .init("HOSTS", help: "a name or address for each node: 10.0.0.1,10.0.0.2,10.0.0.3"),
+        ],
+        options: [
+            .init("--directory", "DIR", help: "where (default: NAME)"),
+            .init("--shards", "N", help: "message groups (default: two for each node)"),
+        ],
+        details: """
+            Writes a configuration and new secrets. All machines get the same files. Never replaces
+            a file. JSON: {file, secretDirectory}.
+            """)
+
+    private let cluster: NewCluster
+    private let folder: String
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let name = arguments.operands[0]
+        let hosts = arguments.operands[1].split(separator: ",", omittingEmptySubsequences: false)
+        guard hosts.count <= ClusterConfiguration.nodesMaximum else {
+            throw .usage("a cluster has at most \(ClusterConfiguration.nodesMaximum) nodes")
+        }
+        let shards = arguments.options["--shards"] ?? String(2 * hosts.count)
+        guard let shardsCount = Int(shards) else {
+            throw .usage("--shards \(shards): it must be a whole number")
+        }
+        folder = PathResolver.current.resolve(arguments.options["--directory"] ?? name)
+        do throws(ConfigurationFailure) {
+            cluster = try NewCluster(
+                name: name, hosts: hosts.map(String.init), shardsCount: shardsCount, folder: folder)
+        } catch {
+            throw .usage(Table.printable(error.problems[0].message))
+        }
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let secrets = cluster.configuration.secretDirectory
+        do {
+            try cluster.save()
+            _ = try Secrets.create(secrets)
+        } catch {
+            throw .bad("\(error)")
+        }
+        let json: JSONValue = ["file": .text(cluster.file), "secretDirectory": .text(secrets)]
+        console.write(options.printsJSON ? json.encoded().line : text)
+        return .good
+    }
+
+    private var text: String {
+        let starts = cluster.configuration.nodes.map {
+            ("  on \($0.host):", "systemctl enable --now rookery@\($0.id.digits)")
+        }
+        return """
+            Wrote \(NewCluster.fileName) and secrets to \(folder).
+            Copy both to \(NewCluster.installedFolder) on each machine, owned by the user rookery. Then:
+            \(Table.facts(starts).text)
+            """
+    }
+}

@@ -1,0 +1,114 @@
+import AdminWire
+import Base
+import Configuration
+import SystemIO
+
+/// `clusterctl plan`
+struct PlanCommand: Command {
+    static let description = CommandDescription(
+        path: ["plan"], summary: "Estimates nodes, memory, disks and bandwidth.",
+        options: Workload.options + [
+            .init("--costs", "FILE", help: "from \"chatbench plan-costs --json\" on your machine")
+        ],
+        details: """
+            Queries no node. Numbers may end in k, M or B (thousand, million, billion):
+              clusterctl plan --users 500M --messages 40 --years 5
+            Exits with 0 also if the workload does not fit; JSON then has "fits": false.
+            """)
+
+    private static let costsBytesMaximum = 65_536
+
+    private let plan: CapacityPlan
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let costs = try arguments.options["--costs"].map(Self.costs) ?? .measured
+        plan = CapacityPlan(load: try Workload(arguments), costs: costs)
+    }
+
+    func run(_ options: GlobalOptions, _ console: inout some Console) -> ControlStatus {
+        console.write(options.printsJSON ? json : [load, needs, verdict].joined(separator: "\n"))
+        return .good
+    }
+
+    private static func costs(in path: String) throws(ControlFailure) -> PlanCosts {
+        do {
+            let file = try OpenFile(PathResolver.current.resolve(path), .read)
+            if try file.byteCount <= costsBytesMaximum { return try .decode(file.readAll()) }
+        } catch {
+            throw .usage("--costs \(path): \(error)")
+        }
+        throw .usage("--costs \(path): it is larger than \(costsBytesMaximum) bytes")
+    }
+
+    private var load: String {
+        let (users, daily) = (count(plan.load[.users]), count(plan.messagesPerDay))
+        return Table.facts([
+            ("users", "\(users), \(count(plan.connections)) of them connected"),
+            ("messages", "\(daily) a day, \(count(plan.messagesPerSecond)) a second at the peak"),
+            ("texts alone", "\(size(plan.textBytesPerDay)) a day, \(size(plan.textBytes)) in all"),
+        ]).text
+    }
+
+    private var needs: String {
+        let reasons = CapacityPlan.Limit.allCases.map { "\($0) \(count(plan.nodes(for: $0)))" }
+        let (cores, memory) = (plan.load[.machineCores], plan.load[.machineGibibytes])
+        return Table.facts([
+            ("nodes", "\(count(plan.nodes)) (for \(reasons.joined(separator: ", ")))"),
+            ("limit", plan.limit.rawValue),
+            ("machines", "\(count(plan.machines)) with \(count(cores)) cores, \(count(memory))GiB"),
+            ("shards", count(plan.messageGroups)),
+            ("memory", shared(plan.memoryBytes)),
+            ("disks", shared(plan.diskBytes)),
+            ("growth", "\(size(plan.diskBytesPerYear)) of snapshots a year"),
+            ("bandwidth", "\(size(plan.networkBytesPerSecond)) a second at the peak"),
+            ("busy cores", "\(count(plan.busyCores)) at the peak"),
+        ]).text
+    }
+
+    private var verdict: String {
+        let history =
+            "Nodes keep all history in memory: \(size(plan.historyMemoryBytes)) with its replicas."
+        let result =
+            plan.obstacles.isEmpty
+            ? "This is within Rookery's limits. It is an estimate: test it with chatbench."
+            : "Rookery cannot serve this today:"
+        return ([history, result] + plan.obstacles.map { "- " + $0 } + [""]).joined(separator: "\n")
+    }
+
+    private var json: String {
+        let figures: [(StaticString, Double)] = [
+            ("messages_per_day", plan.messagesPerDay), ("connections", plan.connections),
+            ("peak_messages_per_second", plan.messagesPerSecond),
+            ("text_bytes_per_day", plan.textBytesPerDay), ("text_bytes", plan.textBytes),
+            ("nodes", plan.nodes), ("machines", plan.machines), ("shards", plan.messageGroups),
+            ("memory_bytes", plan.memoryBytes), ("history_memory_bytes", plan.historyMemoryBytes),
+            ("disk_bytes", plan.diskBytes), ("disk_bytes_per_year", plan.diskBytesPerYear),
+            ("peak_network_bytes_per_second", plan.networkBytesPerSecond),
+            ("peak_cores", plan.busyCores),
+        ]
+        var json = JSONWriter()
+        json.beginObject()
+        for (key, figure) in figures {
+            json.key(key)
+            json.value(
+                Int64(exactly: figure.rounded(.up)).map(JSONValue.integer) ?? .number(figure))
+        }
+        json.member("limit", plan.limit.rawValue)
+        json.member("fits", plan.obstacles.isEmpty)
+        json.key("obstacles")
+        json.value(JSONValue.array(plan.obstacles.map(JSONValue.text)))
+        json.key("costs")
+        plan.costs.write(into: &json)
+        json.endObject()
+        return json.take().line
+    }
+
+    private func shared(_ bytes: Double) -> String {
+        "\(size(bytes)), \(size(bytes / plan.machines)) a machine"
+    }
+
+    private func size(_ bytes: Double) -> String { Quantity.bytes(estimated: bytes) }
+
+    /// The bounds of the inputs and costs keep every count below 2^63.
+    private func count(_ number: Double) -> String { Int(number.rounded(.up)).groupedDigits }
+}

@@ -1,0 +1,119 @@
+import AdminWire
+import Base
+import Configuration
+
+/// What a workload needs at given costs. Figures are for the whole cluster, rates for the peak.
+struct CapacityPlan {
+    enum Limit: String, CaseIterable { case replicas, memory, processors, connections }
+
+    /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
+    private static let reserveFactor = 2.0
+    /// The node's own thread, and its workers.
+    private static let coresPerNode = 2.0
+    private static let daysBetweenLogIns = 30.0
+    /// An allowance for a socket in the kernel, which a node's resident memory does not show.
+    private static let socketBytes = 4_096.0
+    /// An allowance for the write-ahead log, on disk and in memory.
+    private static let logBytesPerNode = Double(256 << 20)
+
+    let load: Workload
+    let costs: PlanCosts
+
+    // MARK: Load
+
+    var messagesPerDay: Double { load[.users] * load[.messagesPerUserAndDay] }
+    var messagesPerSecond: Double { messagesPerDay / 86_400 * load[.peakFactor] }
+    var connections: Double { load[.users] * load[.onlinePercent] / 100 }
+    var textBytesPerDay: Double { messagesPerDay * load[.textBytes] }
+    var textBytes: Double { textBytesPerDay * 365 * load[.years] }
+
+    // MARK: Resources
+
+    var historyMemoryBytes: Double { bytesPerYear(.messageMemory) * load[.years] }
+    var diskBytesPerYear: Double { bytesPerYear(.messageDisk) }
+    var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * Self.logBytesPerNode }
+
+    /// A new snapshot is written beside the old one.
+    var diskBytes: Double {
+        2 * (diskBytesPerYear * load[.years] + membershipBytes * load[.replicas])
+            + nodes * Self.logBytesPerNode
+    }
+
+    var networkBytesPerSecond: Double {
+        messagesPerSecond
+            * (load[.replicas] * withText(.messageNetwork)
+                + load[.deliveriesPerMessage] * withText(.deliveryNetwork))
+    }
+
+    var busyCores: Double { nodeCores + logInCores }
+
+    /// Of one replica. A part of each chat is in a message group, so this is an upper bound.
+    private var membershipBytes: Double {
+        load[.users] * (costs[.accountMemory] + load[.chatsPerUser] * costs[.chatMemory])
+    }
+
+    private var stateBytes: Double {
+        historyMemoryBytes + membershipBytes * load[.replicas]
+            + connections * (costs[.connectionMemory] + Self.socketBytes)
+    }
+
+    private var nodeCores: Double {
+        let message =
+            load[.replicas] * costs[.messageTime]
+            + load[.deliveriesPerMessage] * costs[.deliveryTime]
+        return (messagesPerSecond * message + connections * costs[.connectionTime]) / 1e6
+    }
+
+    private var logInCores: Double {
+        load[.users] / Self.daysBetweenLogIns / 86_400 * load[.peakFactor] * costs[.logInTime] / 1e6
+    }
+
+    private func withText(_ cost: PlanCosts.Cost) -> Double { costs[cost] + load[.textBytes] }
+
+    private func bytesPerYear(_ cost: PlanCosts.Cost) -> Double {
+        messagesPerDay * 365 * load[.replicas] * withText(cost)
+    }
+
+    // MARK: Nodes and machines
+
+    func nodes(for limit: Limit) -> Double {
+        let count =
+            switch limit {
+            case .replicas: load[.replicas]
+            case .memory: stateBytes / usableBytes
+            case .processors: busyCores * Self.reserveFactor
+            case .connections: connections / Double(NewCluster.connectionsMaximum)
+            }
+        return count.rounded(.up)
+    }
+
+    var limit: Limit { Limit.allCases.max { nodes(for: $0) < nodes(for: $1) } ?? .replicas }
+    var nodes: Double { nodes(for: limit) }
+
+    var machines: Double {
+        let nodesPerMachine = (load[.machineCores] / Self.coresPerNode).rounded(.down)
+        return max(load[.replicas], memoryBytes / machineBytes, nodes / nodesPerMachine)
+            .rounded(.up)
+    }
+
+    /// Two for each node: all get the same share, and the cluster can grow.
+    var messageGroups: Double { min(2 * nodes, Double(Limits.partitionsCount)) }
+
+    /// Why today's product cannot serve the workload.
+    var obstacles: [String] {
+        var found: [String] = []
+        if nodes > Double(ClusterConfiguration.nodesMaximum) {
+            found.append("A cluster has at most \(ClusterConfiguration.nodesMaximum) nodes.")
+        }
+        if membershipBytes > usableBytes {
+            found.append(
+                "One group holds all accounts and members, up to"
+                    + " \(Quantity.bytes(estimated: membershipBytes)). A machine can hold"
+                    + " \(Quantity.bytes(estimated: usableBytes)).")
+        }
+        return found
+    }
+
+    private var machineBytes: Double { load[.machineGibibytes] * Double(1 << 30) }
+    private var usableBytes: Double { (machineBytes - Self.logBytesPerNode) / Self.reserveFactor }
+}

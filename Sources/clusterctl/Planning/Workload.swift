@@ -1,0 +1,63 @@
+/// What a cluster must serve, and the machines that it runs on.
+struct Workload {
+    enum Input: String, CaseIterable {
+        case users = "--users"
+        case messagesPerUserAndDay = "--messages"
+        case years = "--years"
+        case onlinePercent = "--online"
+        case peakFactor = "--peak"
+        case textBytes = "--text-bytes"
+        case deliveriesPerMessage = "--deliveries"
+        case chatsPerUser = "--chats"
+        case replicas = "--replicas"
+        case machineGibibytes = "--memory"
+        case machineCores = "--cores"
+
+        var rule: (usual: Double, range: ClosedRange<Double>, help: String) {
+            switch self {
+            case .users: (10_000, 1...1e10, "active users")
+            case .messagesPerUserAndDay: (40, 0...1e4, "messages that each user sends in a day")
+            case .years: (1, 0...100, "years of history")
+            case .onlinePercent: (10, 0...100, "percent of the users who are connected at once")
+            case .peakFactor: (5, 1...100, "the highest rate, as a multiple of the average")
+            case .textBytes: (100, 1...1e5, "bytes of an average text")
+            case .deliveriesPerMessage: (2, 0...1e4, "connected devices that receive a message")
+            case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
+            case .replicas: (3, 1...7, "replicas of each group")
+            case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
+            case .machineCores: (8, 2...1_024, "cores of a machine")
+            }
+        }
+
+        var isWhole: Bool { [.users, .replicas, .machineCores].contains(self) }
+    }
+
+    static let options = Input.allCases.map {
+        CommandDescription.Option(
+            $0.rawValue, "N", help: "\($0.rule.help) (default: \(Int($0.rule.usual)))")
+    }
+
+    private var given: [Input: Double] = [:]
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        for input in Input.allCases {
+            guard let text = arguments.options[input.rawValue] else { continue }
+            let range = input.rule.range
+            guard let number = Self.number(text), range.contains(number),
+                !input.isWhole || number == number.rounded()
+            else {
+                throw .usage(
+                    "\(input.rawValue) \(text): it must be a \(input.isWhole ? "whole " : "")number"
+                        + " from \(Int(range.lowerBound)) to \(Int(range.upperBound))")
+            }
+            given[input] = number
+        }
+    }
+
+    subscript(input: Input) -> Double { given[input] ?? input.rule.usual }
+
+    private static func number(_ text: String) -> Double? {
+        let exponent = ["k": "e3", "M": "e6", "B": "e9"][text.suffix(1)]
+        return Double(exponent.map { text.dropLast() + $0 } ?? text)
+    }
+}
