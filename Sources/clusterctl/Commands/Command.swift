@@ -27,6 +27,7 @@ enum CommandTable {
         ZnodeWatchCommand.self, SessionsCommand.self,
         ConfigCheckCommand.self, ConfigShowCommand.self, SecretsCreateCommand.self,
         SecretsRotateCommand.self,
+        ClusterCreateCommand.self, PlanCommand.self, CompletionsCommand.self, VersionCommand.self,
     ]
 
     static var descriptions: [CommandDescription] { commands.map { $0.description } }
