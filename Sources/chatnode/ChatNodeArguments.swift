@@ -5,6 +5,7 @@ struct ChatNodeArguments {
     enum Outcome {
         case run(ChatNodeArguments)
         case help
+        case version
         case wrong(String)
     }
 
@@ -25,6 +26,7 @@ struct ChatNodeArguments {
         while let argument = rest.popFirst() {
             switch argument {
             case "--help", "-h": return .help
+            case "--version": return .version
             case "--json": log.isJSON = true
             case "--test-echo": servesEcho = true
             case "--log-level":

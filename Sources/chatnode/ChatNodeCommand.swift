@@ -14,11 +14,12 @@ enum ChatNodeCommand {
 
         Runs one node of the cluster that FILE describes, until SIGTERM.
 
-          --config FILE      the cluster's configuration (see cluster-configs/reference.json5)
+          --config FILE      the cluster's configuration (reference.json5 explains all keys)
           --node ID          the id of this node in that file
           --json             print the log as JSON, one object a line
           --log-level LEVEL  leave out lines below debug, info, warn or error (default: info)
           --test-echo        for WebSocket test suites: /echo sends every message back
+          --version          print the version
 
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
@@ -35,7 +36,7 @@ enum ChatNodeCommand {
         "clusterctl group recover --all". Given again, the option does nothing: the term is another.
 
         exit status: 0 after a graceful stop; 2 for wrong arguments; 78 when the configuration,
-        the secrets or the data directory do not allow a start; 70 when the disk failed.
+        the secrets or the data directory do not allow a start; 70 when the disk or the system failed.
 
         """
 
@@ -43,6 +44,8 @@ enum ChatNodeCommand {
         switch ChatNodeArguments.parse(Array(arguments.dropFirst())) {
         case .help:
             print(help, terminator: "")
+        case .version:
+            print("chatnode \(Release.version)")
         case .wrong(let what):
             StandardError.write("chatnode: \(what)\n\n\(help)")
             exit(2)
@@ -96,7 +99,8 @@ enum ChatNodeCommand {
             try shell.run()
         } catch {
             shell.printer.print(ShellObservation.halted(reason: "\(error)"))
-            exit(78)
+            // Not 78: another start may well succeed, so a supervisor should try it.
+            exit(70)
         }
     }
 

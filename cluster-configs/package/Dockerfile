@@ -1,0 +1,14 @@
+# In the unpacked archive: docker build --tag rookery .
+# The base needs a C library at least as new as that of the machine that made the archive.
+ARG BASE=debian:bookworm-slim
+FROM $BASE
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends ca-certificates openssl \
+    && rm --recursive /var/lib/apt/lists \
+    && useradd --uid 7081 --home-dir /var/lib/rookery rookery \
+    && install --directory --owner rookery --mode 700 /var/lib/rookery
+COPY bin /usr/local/bin
+USER 7081
+VOLUME /var/lib/rookery
+EXPOSE 7081 8081 9081
+ENTRYPOINT ["chatnode", "--config", "/etc/rookery/cluster.json5"]
