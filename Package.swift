@@ -59,6 +59,10 @@ let webClientFiles: [String] = [
     "styles/messages.css", "styles/sidebar.css",
 ].map { "Page/\($0)" }
 
+let operatorPageFiles: [String] = [
+    "ops.html", "ops.css", "ops.js", "charts.js", "formats.js", "panels.js",
+].map { "OperatorPage/\($0)" }
+
 let modules: [Module] = [
     // Base: what the standard library lacks, ids and times, settings.
     Module(
@@ -77,7 +81,7 @@ let modules: [Module] = [
         name: "HTTPWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
     Module(
         name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
-    Module(name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
+    Module(name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
     Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
@@ -130,11 +134,13 @@ let modules: [Module] = [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "LogStorage", "SystemIO",
             "CSystem", "Base", "Settings",
         ],
-        embeds: webClientFiles,
+        embeds: webClientFiles + operatorPageFiles,
         testUses: ["Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire"]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
-        uses: ["Configuration", "AdminWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+        uses: [
+            "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
+        ]),
     Module(
         name: "chatbench", layer: .programs, kind: .io,
         uses: [

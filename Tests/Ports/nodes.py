@@ -14,7 +14,8 @@ import tempfile
 import time
 import uuid
 
-PROGRAMS = pathlib.Path(__file__).resolve().parents[2] / ".build/release"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAMS = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release")
 PORTS = ["client", "admin", "coordination", "peer"]
 # ZooKeeper's connect request for a new session.
 CONNECT = struct.pack(">iiqiqi16x", 44, 0, 0, 30_000, 0, 16)

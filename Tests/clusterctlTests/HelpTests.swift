@@ -10,6 +10,7 @@ struct HelpTests {
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
         "ring", "ring owner", "placement",
+        "problems", "explain", "top", "events", "page", "metrics",
     ]
 
     @Test("every level has help that fits a terminal", arguments: levels)

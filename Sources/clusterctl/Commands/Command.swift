@@ -13,7 +13,9 @@ protocol Command: SendableMetatype {
 /// All commands, in the order in which help lists them.
 enum CommandTable {
     static let commands: [any Command.Type] = [
-        StatusCommand.self, NodesCommand.self, GroupsCommand.self, GroupListCommand.self,
+        StatusCommand.self, ProblemsCommand.self, ExplainCommand.self, TopCommand.self,
+        EventsCommand.self, PageCommand.self, MetricsCommand.self,
+        NodesCommand.self, GroupsCommand.self, GroupListCommand.self,
         GroupTransferCommand.self, GroupAddLearnerCommand.self, GroupPromoteCommand.self,
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
         ShardsCommand.self,
