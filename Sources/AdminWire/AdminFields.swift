@@ -50,6 +50,17 @@ struct AdminFields {
         return double
     }
 
+    func time(_ name: StaticString) throws(AdminFailure) -> WallTime {
+        guard let milliseconds = value(name)?.integer, (0..<1 << 53).contains(milliseconds) else {
+            throw .invalidField("\(name)", expected: "milliseconds since 1970")
+        }
+        return WallTime(milliseconds: milliseconds)
+    }
+
+    func shape<Shape: AdminShape>(_ name: StaticString) throws(AdminFailure) -> Shape {
+        try Shape(from: value(name) ?? .null)
+    }
+
     /// An id encoded as a number: of a node, a group or a shard.
     func numbered<ID: Identifier>(
         _ name: StaticString, _ type: ID.Type = ID.self
@@ -161,6 +172,11 @@ extension JSONWriter {
 
     mutating func member(_ key: StaticString, named id: some Identifier) {
         member(key, id.digits)
+    }
+
+    mutating func member(_ key: StaticString, shape: some AdminShape) {
+        self.key(key)
+        shape.write(into: &self)
     }
 
     mutating func member(_ key: StaticString, nodes: [NodeID]) {

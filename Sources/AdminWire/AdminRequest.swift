@@ -7,6 +7,7 @@ public enum AdminRequest: Hashable, Sendable {
     /// Whether the node serves clients.
     case readiness
     case metrics
+    case monitor(MonitorRequest)
     case status
     case nodes
     /// The replicas on this node. With `digests`, the node reads the whole state of each.
@@ -62,7 +63,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .health, .readiness: true
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
             .ring, .ringOwner, .placement, .importUser, .issueToken, .changeGroup, .upgrade,
-            .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser:
+            .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser, .monitor:
             false
         }
     }
@@ -72,7 +73,8 @@ public enum AdminRequest: Hashable, Sendable {
         case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser:
             .post
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
-            .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .settings, .userDevices:
+            .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .settings, .userDevices,
+            .monitor:
             .get
         }
     }
@@ -83,6 +85,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .health: "/healthz"
         case .readiness: "/readyz"
         case .metrics: "/metrics"
+        case .monitor(let request): request.target
         case .status: "/admin/v1/status"
         case .nodes: "/admin/v1/nodes"
         case .groups(let digests): "/admin/v1/groups" + (digests ? "?digests=true" : "")
@@ -117,7 +120,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .changeUser(_, let change): change.encoded()
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
             .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .finishUpgrade, .settings,
-            .userDevices:
+            .userDevices, .monitor:
             Bytes()
         }
     }
@@ -157,7 +160,19 @@ public enum AdminRequest: Hashable, Sendable {
         case "/admin/v1/users" where isPost: return .importUser(try shape(of: body))
         case "/admin/v1/users":
             return .user(.name(try name(in: query)))
-        default: return try readIdentified(path, body)
+        default:
+            if let request = try readMonitor(path, query: query) { return .monitor(request) }
+            return try readIdentified(path, body)
+        }
+    }
+
+    private static func readMonitor(
+        _ path: String, query: String
+    ) throws(Refusal) -> MonitorRequest? {
+        do throws(AdminFailure) {
+            return try MonitorRequest.read(path: path, query: query)
+        } catch {
+            throw .malformed(error)
         }
     }
 

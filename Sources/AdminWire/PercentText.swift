@@ -38,4 +38,18 @@ enum PercentText {
         }
         return Bytes(result).text
     }
+
+    /// The decoded values of a query, by name. Leaves out those that cannot be decoded.
+    static func parameters(in query: String) -> [String: String] {
+        let fields = query.split(separator: "&", omittingEmptySubsequences: false)
+        var texts: [String: String] = [:]
+        for field in fields {
+            let sides = field.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            guard sides.count == 2, let text = decode(String(sides[1])) else {
+                continue
+            }
+            texts[String(sides[0])] = text
+        }
+        return texts
+    }
 }

@@ -5,6 +5,8 @@ public struct StatusReport: AdminShape {
     public var cluster: String
     public var node: NodeStatus
     public var groups: [GroupStatus]
+    /// Nil from nodes of an earlier version.
+    public var health: NodeHealth?
 
     public init(cluster: String, node: NodeStatus, groups: [GroupStatus]) {
         self.cluster = cluster
@@ -18,6 +20,7 @@ public struct StatusReport: AdminShape {
         json.key("node")
         node.write(into: &json)
         json.member("groups", groups)
+        if let health { json.member("health", shape: health) }
         json.endObject()
     }
 
@@ -29,5 +32,6 @@ public struct StatusReport: AdminShape {
         }
         node = try NodeStatus(from: status)
         groups = try fields.list("groups")
+        health = try fields.value("health").map(NodeHealth.init)
     }
 }

@@ -20,15 +20,7 @@ public struct ZnodeRequest: Hashable, Sendable {
     var query: String { "show=\(part.rawValue)&path=\(PercentText.encode(path))" }
 
     init(query: String) throws(AdminFailure) {
-        let fields = query.split(separator: "&", omittingEmptySubsequences: false)
-        var texts: [String: String] = [:]
-        for field in fields {
-            let sides = field.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            guard sides.count == 2, let text = PercentText.decode(String(sides[1])) else {
-                continue
-            }
-            texts[String(sides[0])] = text
-        }
+        let texts = PercentText.parameters(in: query)
         guard let path = texts["path"] else {
             throw .invalidField("path", expected: "in the query")
         }

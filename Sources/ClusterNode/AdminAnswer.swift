@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Gateway
+import HTTPWire
 import Membership
 import Messages
 
@@ -24,6 +25,7 @@ enum AdminOperation: Sendable {
 struct AdminAnswer: Sendable {
     var status: Int
     var body: Bytes
+    var headers = HTTPHeaders()
 
     init(status: Int, body: Bytes) {
         self.status = status

@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Credentials
 import HTTPWire
@@ -42,6 +43,9 @@ struct AdminServer: Sendable {
     private static let idleTimeout: Duration = .seconds(75)
 
     var date = HTTPDate()
+    /// The first one has the earliest deadline.
+    var gatherings = SortedMap<RequestID, Gathering>()
+    var lastGathering: UInt64 = 0
     private let token: Bytes
     private var timeouts = DeadlineQueue<ConnectionID>()
     private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
@@ -113,7 +117,8 @@ struct AdminServer: Sendable {
 
     var nextDeadline: Instant? {
         Instant.earliest(
-            chatReads.first?.due, treeReads.nextDeadline,
+            Instant.earliest(chatReads.first?.due, gatherings.first?.value.deadline),
+            treeReads.nextDeadline,
             timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))
     }
 
@@ -166,10 +171,13 @@ struct AdminServer: Sendable {
 
     // MARK: Authorization
 
-    /// Whether the request has the admin token. The comparison takes the same time for every wrong
-    /// token.
-    func admits(_ request: HTTPRequest) -> Bool {
-        guard let given = request.bearerToken else { return false }
-        return !token.isEmpty && ConstantTime.equal(Bytes(given), token)
+    /// Whether the request has the admin token, or a page's token that permits it. The comparison
+    /// takes the same time for every wrong token.
+    func admits(_ request: HTTPRequest, _ asked: AdminRequest, at now: WallTime) -> Bool {
+        guard let given = request.bearerToken, !token.isEmpty else { return false }
+        if ConstantTime.equal(Bytes(given), token) { return true }
+        guard case .monitor = asked, let page = PageToken(claimedBy: given), now < page.expires
+        else { return false }
+        return ConstantTime.equal(Bytes(given), Bytes(page.text(signedWith: token)))
     }
 }

@@ -11,6 +11,9 @@ import Settings
 
 /// Requests of operators to this node.
 extension NodeInstance {
+    private static let pagePolicy =
+        "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         admin.date.advance(to: moment.wall)
         sendAdminResponses(into: &directives)
@@ -30,6 +33,15 @@ extension NodeInstance {
         _ connection: ConnectionID, _ request: HTTPRequest, at moment: Moment,
         into directives: inout [NodeDirective]
     ) {
+        if request.method == .get || request.method == .head,
+            let page = monitor.pages.first(where: { $0.path == request.path })
+        {
+            // The files hold nothing about the cluster, so they need no token.
+            let headers: HTTPHeaders = [
+                "Content-Type": page.contentType, "Content-Security-Policy": Self.pagePolicy,
+            ]
+            return respond(connection, 200, page.body, headers, into: &directives)
+        }
         let asked: AdminRequest
         do throws(AdminRequest.Refusal) {
             asked = try AdminRequest(
@@ -41,7 +53,7 @@ extension NodeInstance {
             if case .otherMethod(let method) = error { headers.append("Allow", method.rawValue) }
             return respond(connection, status, answer.encoded(), headers, into: &directives)
         }
-        guard asked.isOpen || admin.admits(request) else {
+        guard asked.isOpen || admin.admits(request, asked, at: agreed(moment).wall) else {
             let error = AdminError(
                 code: "unauthenticated", message: "this request needs the cluster's admin token")
             return respond(
@@ -61,20 +73,15 @@ extension NodeInstance {
             respond(
                 connection, isReady ? 200 : 503, Bytes("{\"status\":\"\(state.rawValue)\"}"),
                 into: &directives)
-        case .metrics:
-            respond(
-                connection, 200, metrics(at: moment), ["Content-Type": MetricsText.contentType],
-                into: &directives)
-        case .status:
-            let report = StatusReport(
-                cluster: plan.cluster, node: status(at: moment),
-                groups: groups(digests: false, at: moment.monotonic))
-            respond(connection, 200, report.encoded(), into: &directives)
+        case .metrics: gather(nil, for: connection, at: moment)
+        case .monitor(let request): gather(request, for: connection, at: moment)
+        case .status: respond(connection, 200, report(at: moment).encoded(), into: &directives)
         case .nodes:
             respond(
                 connection, 200, NodeStatus.encodeList([status(at: moment)]), into: &directives)
         case .groups(let digests):
             let list = groups(digests: digests, at: moment.monotonic)
+            if digests { monitor.digested = list }
             respond(connection, 200, GroupStatus.encodeList(list), into: &directives)
         case .shards: respond(connection, 200, ShardStatus.encodeList(shards), into: &directives)
         case .chat(let chat): read(chat, for: connection, at: moment.monotonic, into: &directives)
@@ -207,7 +214,7 @@ extension NodeInstance {
     /// Sends the responses that became ready while directives were carried out.
     private mutating func sendAdminResponses(into directives: inout [NodeDirective]) {
         for (connection, answer) in admin.takeResponses() {
-            respond(connection, answer.status, answer.body, into: &directives)
+            respond(connection, answer.status, answer.body, answer.headers, into: &directives)
         }
     }
 

@@ -32,6 +32,8 @@ struct PeerClocks: Sendable {
         return abs(offset - earlier) > Self.jumpMinimumMilliseconds
     }
 
+    func lastReceived(from node: NodeID) -> Instant? { readings[node]?.receivedAt }
+
     /// The time that this node may put into the log of a group with these voters.
     func clock(for voters: [NodeID], own: NodeID, at moment: Moment) -> WallTime {
         let median = medianOffset(of: voters, own: own, at: moment)

@@ -55,6 +55,14 @@ package struct PeerLinks: Sendable {
     /// The format that both ends of an open connection know; nil without one.
     func format(of node: NodeID) -> ClusterFormat? { instance.format(of: node) }
 
+    /// How long the node has sent nothing; nil if it is connected and lively. The connections to a
+    /// process that hangs stay open, but from format 2 on a node sends something every second.
+    func silence(of node: NodeID, at now: Instant) -> Duration? {
+        guard isOpen(node, .consensus), isOpen(node, .bulk) else { return .zero }
+        let silence = now - (clocks.lastReceived(from: node) ?? now)
+        return silence > .seconds(2) ? silence : nil
+    }
+
     // MARK: Processes
 
     func process(of node: NodeID) -> Incarnation? { instance.process(of: node) }

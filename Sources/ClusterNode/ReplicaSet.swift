@@ -217,6 +217,24 @@ package struct ReplicaSet: Sendable {
         }
     }
 
+    func lastIndex(of group: ReplicaGroupID) -> LogIndex {
+        switch slots[group] {
+        case .coordination: coordination?.raft.lastIndex ?? .zero
+        case .membership: membership?.raft.lastIndex ?? .zero
+        case .messages(let index): messages.span[index].raft.lastIndex
+        case nil: .zero
+        }
+    }
+
+    func stateBytes(of group: ReplicaGroupID) -> Int {
+        switch slots[group] {
+        case .coordination: coordination?.stateBytes ?? 0
+        case .membership: membership?.stateBytes ?? 0
+        case .messages(let index): messages.span[index].stateBytes
+        case nil: 0
+        }
+    }
+
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
     func loggedRules(of group: ReplicaGroupID) -> MachineRules? {
         switch slots[group] {

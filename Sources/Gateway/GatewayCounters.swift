@@ -14,8 +14,6 @@ public struct GatewayCounters: Hashable, Sendable {
     public var delivered: UInt64 = 0
     /// Entries that were replaced by a `gap`.
     public var collapsed: UInt64 = 0
-    /// Requests answered with an error.
-    public var refused: UInt64 = 0
     /// Requests and connections refused because of a limit.
     public var limited: UInt64 = 0
     /// Clients that were sent to their home node.

@@ -5,7 +5,7 @@ enum PendingOperation: Sendable {
     // Indirect, so that the cases of the busy path are small and quick to copy.
     indirect case operation(any Operation, RequestContext)
     /// A message on the busy path. It needs no operation, only the context for the answer.
-    case post(RequestContext)
+    case post(RequestContext, since: Instant)
     /// Nobody waits for the answer.
     case unanswered
 

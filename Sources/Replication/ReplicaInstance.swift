@@ -83,6 +83,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var hasQueued: Bool { !queuedCommands.isEmpty || !queuedQueries.isEmpty }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
     public var leader: NodeID? { isStopped ? nil : raft.leader }
+    /// Of the last snapshot and the commands since.
+    public var stateBytes: Int { snapshots.lastBytes + snapshots.bytesSince }
     public var term: Term { raft.term }
     /// The term of the last entry applied; nil before the first.
     public var appliedTerm: Term? { raft.term(at: applied) }

@@ -18,6 +18,9 @@ public struct OpenSSL: Sendable {
     let useCertificates: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
     let useKey: @convention(c) (Object, UnsafePointer<CChar>, Int32) -> Int32
     let checkKey: @convention(c) (Object) -> Int32
+    let certificate: @convention(c) (Object) -> Object
+    let notAfter: @convention(c) (Object) -> Object
+    let splitTime: @convention(c) (Object, UnsafeMutablePointer<tm>) -> Int32
     let trustSystem: @convention(c) (Object) -> Int32
     let trustFile: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
     let new: @convention(c) (Object) -> Object
@@ -61,6 +64,9 @@ public struct OpenSSL: Sendable {
         useCertificates = try find("SSL_CTX_use_certificate_chain_file")
         useKey = try find("SSL_CTX_use_PrivateKey_file")
         checkKey = try find("SSL_CTX_check_private_key")
+        certificate = try find("SSL_CTX_get0_certificate")
+        notAfter = try find("X509_get0_notAfter")
+        splitTime = try find("ASN1_TIME_to_tm")
         trustSystem = try find("SSL_CTX_set_default_verify_paths")
         trustFile = try find("SSL_CTX_load_verify_file")
         new = try find("SSL_new")

@@ -27,7 +27,7 @@ public struct ProcessUsage: Hashable, Sendable {
             residentBytesPeak: kibibytes("VmHWM:", in: status) << 10)
     }
 
-    private static func text(
+    static func text(
         of name: String, in folder: Folder
     ) throws(SystemCallFailure) -> String {
         let file = try OpenFile(folder.path(of: name), .read)

@@ -1,3 +1,6 @@
+public import Base
+import Glibc
+
 /// What TLS sessions share, because reading certificates is slow. A session outlives it.
 final class TLSContext {
     // Source: the macros of openssl/ssl.h.
@@ -49,6 +52,8 @@ public struct TLSIdentity {
     private static let noPassphrase: StaticString = ""
 
     let context: TLSContext
+    /// The end of the server's certificate.
+    public let expires: WallTime
 
     /// - Parameter certificate: a file with the server's certificate, then the intermediate ones.
     public init(_ library: OpenSSL, certificate: String, key: String) throws(TLSFailure) {
@@ -63,5 +68,10 @@ public struct TLSIdentity {
             "cannot read certificates in PEM from \(certificate)")
         try context.expect(
             library.checkKey(context.object), "\(key) is not the key of \(certificate)")
+        var end = tm()
+        try context.expect(
+            library.splitTime(library.notAfter(library.certificate(context.object)), &end),
+            "cannot read when \(certificate) ends")
+        expires = WallTime(milliseconds: Int64(timegm(&end)) * 1_000)
     }
 }

@@ -56,7 +56,7 @@ enum ChatPage {
         "messages.css": Files.messages_css, "sidebar.css": Files.sidebar_css,
     ])
 
-    private static func text(_ path: String, type: String, _ body: Bytes) -> StaticPage {
+    static func text(_ path: String, type: String, _ body: Bytes) -> StaticPage {
         StaticPage(path: path, contentType: "text/\(type); charset=utf-8", body: body)
     }
 }

@@ -30,6 +30,8 @@ struct DiskScheduler: ~Copyable {
         inlineLane = DiskLane(folder: folder)
     }
 
+    var syncs: Histogram { policy.times }
+
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
         _ = try WorkerThread.start(name: "bulk", urgency: .patient, bulk)

@@ -8,6 +8,8 @@ public struct InlineSyncPolicy: Sendable {
     private var startTimes: [Instant] = []
     /// Fast batches that are missing until this thread writes again.
     private var fastBatchesNeeded = 0
+    /// How long all batches took.
+    private(set) var times = Histogram()
 
     /// A batch that takes longer is slow. Most take 0.1 ms.
     public static let fastBatchMaximum: Duration = .milliseconds(4)
@@ -29,6 +31,7 @@ public struct InlineSyncPolicy: Sendable {
 
     /// A batch was written and synced.
     public mutating func completed(in time: Duration) {
+        times.record(microseconds: UInt64(clamping: time.nanoseconds / 1_000))
         fastBatchesNeeded =
             time > Self.fastBatchMaximum
             ? Self.fastBatchesRequired : max(0, fastBatchesNeeded - 1)

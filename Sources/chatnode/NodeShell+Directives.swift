@@ -47,16 +47,15 @@ extension NodeShell {
         }
     }
 
-    /// Reads the process's use of processor and memory, for reports to operators. That costs
+    /// Reads the process's use of memory, for reports to operators. That costs
     /// more than the import of an account, so requests share a reading for 100 ms.
     func readVitals() {
-        defer { node.vitals = vitals }
+        defer { passVitals() }
         let now = SystemClock.instant()
         guard nextVitalsReading <= now else { return }
         nextVitalsReading = now + .milliseconds(100)
         do throws(SystemCallFailure) {
             let usage = try ProcessUsage.read()
-            vitals.cpu = usage.processorTime
             vitals.residentBytes = UInt64(usage.residentBytes)
         } catch {
             printer.print(ShellObservation.usageUnreadable(error))

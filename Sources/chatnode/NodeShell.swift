@@ -73,6 +73,8 @@ final class NodeShell {
     private var nextMeasurement = Instant(nanoseconds: 0)
     var nextVitalsReading = Instant(nanoseconds: 0)
     var vitals = NodeVitals()
+    /// Of the monotonic clock.
+    var sampledSecond = Int64.min
 
     /// Opens everything and recovers the node from its data directory. Call it on the first thread,
     /// before any other is started.
@@ -180,6 +182,7 @@ final class NodeShell {
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         _ = try WorkerThread.start(name: "names", peers.worker)
         try disk.start()
+        beginMonitoring()
         perform()
         deadline = Self.deadline(of: &node)
     }
@@ -247,6 +250,7 @@ final class NodeShell {
         perform()
         closeDrained(at: now.monotonic)
         wakeRested(at: now.monotonic)
+        sampleIfDue(at: now)
         deadline = Self.deadline(of: &node)
     }
 

@@ -14,6 +14,7 @@ struct ObservationPrinter {
     private let format: Format
     private var repeats = RepeatedLogLines()
     private var lines: [LogLine] = []
+    private var printed: [(time: WallTime, line: LogLine)] = []
 
     init(node: NodeID, format: Format) {
         self.node = node
@@ -36,11 +37,18 @@ struct ObservationPrinter {
         write(at: now.wall)
     }
 
+    /// The lines since the last call.
+    mutating func takePrinted() -> [(time: WallTime, line: LogLine)] {
+        defer { printed = [] }
+        return printed
+    }
+
     private mutating func write(at time: WallTime) {
         for line in lines {
             let text =
                 format.isJSON ? line.json(from: node, at: time) : line.plain(from: node, at: time)
             StandardError.write(text + "\n")
+            printed.append((time, line))
         }
         lines.removeAll(keepingCapacity: true)
     }

@@ -78,6 +78,8 @@ struct AdminEndpoints {
             } catch {
                 // Show the most informative failure. That a node is down says least.
                 if error.weight >= worst.weight { worst = error }
+                // A node of an earlier version does not know these paths.
+                if case .monitor = request, case .refused(status: 404, _) = error { continue }
                 let mayContinue =
                     error.canTryAnotherNode
                     || error.isUnreachable && request.method == .get
@@ -86,6 +88,18 @@ struct AdminEndpoints {
         }
         return .failure(worst)
     }
+
+    /// What the first node that can answer has collected from all.
+    func read<Shape: AdminShape>(_ request: MonitorRequest) throws(ControlFailure) -> Shape {
+        var quick = self
+        quick.timeout = timeout ?? Self.nodeTimeout
+        switch try quick.askAny(.monitor(request), for: Shape.self) {
+        case .success(let shape): return shape
+        case .failure(let failure): throw failure.asControlFailure()
+        }
+    }
+
+    func sign(_ page: PageToken) -> String { page.text(signedWith: Bytes(token)) }
 }
 
 /// Blocks this thread for `duration`.

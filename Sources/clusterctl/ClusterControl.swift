@@ -48,7 +48,9 @@ public enum ClusterControl {
         guard let type else { unreachable("no command has the path \(arguments.path)") }
         do throws(ControlFailure) {
             let options = try GlobalOptions(arguments)
-            return try type.init(arguments).run(options, &console)
+            let command = try type.init(arguments)
+            if arguments.has("--watch") { return try Watch.run(command, options, &console) }
+            return try command.run(options, &console)
         } catch {
             console.writeError(error.message)
             return error.status

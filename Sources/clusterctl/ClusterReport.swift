@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Configuration
 import Settings
+import SystemIO
 
 /// The state of the whole cluster at about one moment, as the nodes report it.
 struct ClusterReport {
@@ -10,8 +11,8 @@ struct ClusterReport {
     let nodes: [NodeStatus]
     let groups: [GroupSummary]
     let responses: NodeResponses<StatusReport>
-    /// What an operator should repair although everything is served, a sentence for each.
-    let problems: [String]
+    /// Including pending ones.
+    private let diagnosis: [Problem]
 
     init(_ endpoints: AdminEndpoints) throws(ControlFailure) {
         let responses = NodeResponses(try endpoints.askAll(.status)) {
@@ -22,44 +23,25 @@ struct ClusterReport {
         self.responses = responses
         cluster = endpoints.configuration.cluster
         nodes = (responses.answered.map(\.value.node) + down).sorted { $0.node < $1.node }
-        groups = GroupSummary.summarize(
-            responses.answered.flatMap(\.value.groups), planned: endpoints.plannedGroups,
-            queried: endpoints.nodes.map(\.id))
-        problems =
-            nodes.flatMap { node in
-                node.obstacles.map { "\(node.node): \(Table.printable($0))" }
-            } + Self.fullDisks(nodes) + Self.missingVoters(groups, endpoints.configuration)
+        var survey = ClusterSurvey(time: SystemClock.now().wall, planned: endpoints.plannedGroups)
+        survey.reports = responses.answered.map(\.value)
+        survey.silent = down.map(\.node)
+        groups = survey.groups
+        diagnosis = Diagnosis.problems(in: survey)
     }
 
-    private static func fullDisks(_ nodes: [NodeStatus]) -> [String] {
-        nodes.filter { $0.disk == .full }.map {
-            "\($0.node) rejects writes: \(Quantity.bytes($0.diskFreeBytes)) are free on its disk"
-        }
-    }
-
-    /// The voters that a group lacks, also while it gets a new one.
-    private static func missingVoters(
-        _ groups: [GroupSummary], _ configuration: ClusterConfiguration
-    ) -> [String] {
-        groups.compactMap { group in
-            guard group.leader != nil,
-                let plan = configuration.groups.first(where: { $0.id == group.group })
-            else { return nil }
-            let wanted = min(plan.voters.count, configuration.replicas)
-            let voters = group.votersCount
-            return voters < wanted ? "\(group.group) has \(voters) of \(wanted) voters" : nil
-        }
-    }
-
-    /// Why the loss of one more node could stop something: a sentence for each node that is not
-    /// ready, each group without a leader, and each voter that lags or does not answer.
+    /// Why the loss of one more node could stop something, as far as waiting may help.
     var exceptions: [String] {
-        nodes.filter { $0.state != .ready }.map { "\($0.node) is \($0.state.rawValue)" }
-            + groups.flatMap { group -> [String] in
-                guard group.leader != nil else { return ["\(group.group) has no leader"] }
-                return group.members.filter { $0.standing != .learner && $0.isInStep == false }
-                    .map { "\(group.group): the replica on \($0.node) is not in step" }
-            }
+        sentences(.nodeSilent, .nodeFenced, .nodeNotReady, .groupLeaderless, .replicaBehind)
+    }
+
+    /// The same, where an operator should repair something.
+    private var problems: [String] {
+        sentences(.replicaDamaged, .replicasDiffer, .diskFull, .votersMissing)
+    }
+
+    private func sentences(_ codes: ProblemCode...) -> [String] {
+        diagnosis.filter { codes.map(\.rawValue).contains($0.code) }.map(\.what)
     }
 
     /// Every group has a leader and no node is down.
@@ -90,20 +72,7 @@ struct ClusterReport {
             + " \(withLeader) of \(groups.count) groups have a leader\n"
         return [line, NodeTable.table(nodes).text, GroupSummary.table(groups).text]
             .joined(separator: "\n") + GroupSummary.remarks(groups)
-            + exceptionsText + remarks
-    }
-
-    private var exceptionsText: String {
-        let lines = exceptions + problems
-        return lines.isEmpty ? "" : "\n" + lines.joined(separator: "\n") + "\n"
-    }
-
-    /// What does not keep the cluster from serving.
-    private var remarks: String {
-        let lines = nodes.flatMap { node in
-            node.problems.map { "\(node.node): \(Table.printable($0))\n" }
-        }
-        return lines.isEmpty ? "" : "\n" + lines.joined()
+            + (diagnosis.isEmpty ? "" : "\n" + diagnosis.text)
     }
 
     var json: String {
@@ -122,6 +91,8 @@ struct ClusterReport {
         json.beginArray()
         for problem in problems { json.value(problem) }
         json.endArray()
+        json.key("diagnosis")
+        json.raw(Problem.encodeList(diagnosis))
         json.key("nodes")
         json.beginArray()
         for node in nodes { node.write(into: &json) }
@@ -135,9 +106,9 @@ struct ClusterReport {
 
 extension AdminEndpoints {
     /// Groups of the configuration with a voter among the queried nodes.
-    var plannedGroups: [GroupPlan] {
+    var plannedGroups: [PlannedGroup] {
         configuration.groups.filter { group in
             group.voters.contains { voter in nodes.contains { $0.id == voter } }
-        }
+        }.map { PlannedGroup($0, replicasCount: configuration.replicas) }
     }
 }

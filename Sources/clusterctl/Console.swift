@@ -6,6 +6,15 @@ public protocol Console {
     mutating func write(_ text: String)
     /// Writes a line to standard error.
     mutating func writeError(_ line: String)
+    /// Whether standard output is a terminal.
+    var isTerminal: Bool { get }
+    /// Whether output was lost.
+    var hasFailed: Bool { get }
+}
+
+extension Console {
+    public var isTerminal: Bool { false }
+    public var hasFailed: Bool { false }
 }
 
 extension Bytes {

@@ -9,6 +9,7 @@ struct GlobalOptions {
         .init(
             "--timeout", "SECONDS", help: "how long a node may take to answer (default: 5 or 12)"),
         .init("--json", help: "print JSON"),
+        .init("--watch", help: "repeat a command that only reads, every 2 seconds"),
         .init("--help", help: "print this help"),
     ]
     static let defaultConfig = "cluster-configs/three-nodes.json5"

@@ -5,6 +5,7 @@ import SystemIO
 struct ProcessConsole: Console {
     /// Whether output could not be written completely, for example because a disk is full.
     private(set) var hasFailed = false
+    let isTerminal = isatty(STDOUT_FILENO) == 1
 
     mutating func write(_ text: String) {
         var text = text

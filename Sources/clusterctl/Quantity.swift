@@ -67,7 +67,7 @@ enum Quantity {
         return oneDecimal(share * 100) + "%"
     }
 
-    private static func oneDecimal(_ value: Double) -> String {
+    static func oneDecimal(_ value: Double) -> String {
         let tenths = Int((value * 10).rounded())
         return "\(tenths / 10).\(tenths % 10)"
     }

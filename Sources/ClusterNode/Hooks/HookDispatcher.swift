@@ -43,11 +43,16 @@ struct HookDispatcher: Sendable {
 
     var nextDeadline: Instant? { running.indices.lazy.compactMap { running[$0].deadline }.min() }
 
+    var readers: [HookReader] { running.map(\.reader) }
+
     /// For operators; one line for what several groups have in common.
-    var problems: [String] {
+    var problems: [String] { problems { _ in true } }
+    var parked: [String] { problems { if case .parked = $0 { true } else { false } } }
+
+    private func problems(where isWanted: (HookObservation) -> Bool) -> [String] {
         Set(
-            running.map(\.reader).flatMap { reader in
-                reader.problems.map { $0.logLine(ofHook: reader.hook.name).text }
+            readers.flatMap { reader in
+                reader.problems.filter(isWanted).map { $0.logLine(ofHook: reader.hook.name).text }
             }
         ).sorted()
     }

@@ -85,7 +85,7 @@ struct HookReader: Sendable {
     }
 
     /// Its positions are stored under this.
-    private var name: Bytes { Bytes("\(hook.name)/\(subject.rawValue)") }
+    var name: Bytes { Bytes("\(hook.name)/\(subject.rawValue)") }
 
     mutating func next(_ event: Event, at now: Moment) -> Step {
         switch (phase, event) {

@@ -9,6 +9,8 @@ public struct DiskSpace: Hashable, Sendable {
         self.totalBytes = totalBytes
     }
 
+    var usedBytes: Int { max(0, totalBytes - freeBytes) }
+
     /// An operator should make room below this: a twentieth of the disk, at most 1 GiB, and at
     /// least some segments of the log.
     func lowLimit(segmentBytes: Int) -> Int {

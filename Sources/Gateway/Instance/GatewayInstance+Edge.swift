@@ -41,7 +41,11 @@ extension GatewayInstance {
     mutating func forget(_ connection: ConnectionID) {
         guard let state = connections[connection] else { return }
         if !sessions.suspended.contains(connection) { removeSession(connection) }
-        if state.isOpen { counters.sessions -= 1 }
+        if state.isOpen {
+            counters.sessions -= 1
+            traffic.sessionClosed(of: state.identity.user)
+            if isAway(connection) { traffic.sessionsAway -= 1 }
+        }
         if state.scheduled != nil { deadlines.cancel(connection) }
         connections.remove(connection)
         clients[connection] = nil

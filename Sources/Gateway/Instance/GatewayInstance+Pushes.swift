@@ -68,6 +68,7 @@ extension GatewayInstance {
         _ push: ClientSession.Push, _ number: UInt64, to connection: ConnectionID
     ) {
         guard case .entry(_, _, let tail) = push else {
+            if case .gap = push { traffic.gaps += 1 }
             return sendText(push.text(number), to: connection)
         }
         counters.delivered += 1

@@ -14,6 +14,11 @@ extension GatewayInstance {
         reschedule(connection)
     }
 
+    /// Whether the connection has an open session whose home node is another one.
+    func isAway(_ connection: ConnectionID) -> Bool {
+        connections[connection]?.isOpen == true && sockets[connection]?.home != node
+    }
+
     /// Finds clients whose home node has changed with the ring: some at once, the others in later
     /// turns.
     mutating func reviewHomes(from start: Int) {
@@ -37,7 +42,9 @@ extension GatewayInstance {
         }
         let home = ring.owner(of: user)
         guard home != socket.home else { return }
+        if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
+        if isAway(connection) { traffic.sessionsAway += 1 }
         if socket.home != node, !connected.isLinked(socket.home) { tellRecent(to: user) }
         guard settings.goawayPerSecondMaximum > 0 else { return }
         switch socket.relocation {

@@ -24,7 +24,7 @@ extension GatewayInstance {
                 status: status, headers: ["Content-Type": "application/json"],
                 body: ErrorReport(.malformed, what).encodedDocument())
             for field in fields { response.headers.append(field.name, field.value) }
-            counters.refused += 1
+            traffic.refused(.malformed)
             self.answer(exchange, with: response, on: connection)
         case .accepted(_, let fields):
             if let report = admitSession() { return .refused(report) }
@@ -133,7 +133,7 @@ extension GatewayInstance {
         id: FrameID? = nil
     ) {
         if let report {
-            counters.refused += 1
+            traffic.refused(report.code)
             send(.error(id: id, report), to: connection)
         }
         if code == .tooSlow { counters.tooSlow += 1 }

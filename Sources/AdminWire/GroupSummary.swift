@@ -1,0 +1,117 @@
+public import Base
+
+/// A replica group as its leader reports it, or as the most advanced replica does if none leads.
+public struct GroupSummary: Hashable {
+    public var group: ReplicaGroupID
+    public var kind: GroupStatus.Kind
+    /// Nil if no replica leads. A node that was queried counts as the leader only if it says so
+    /// itself.
+    public var leader: NodeID?
+    public var term: Term
+    public var commit: LogIndex
+    public var applied: LogIndex
+    /// The last index in the reporting replica's log.
+    public var last: LogIndex
+    /// The voters and learners.
+    public var members: [GroupMember]
+    public var isJoint: Bool
+    public var holdsLease: Bool
+    public var preferred: NodeID?
+    /// Initial voters that must be reachable once before the group can be bootstrapped.
+    public var waitsFor: [NodeID]
+    /// All reported replicas, ascending by node.
+    public var replicas: [GroupStatus]
+
+    /// - Parameters:
+    ///   - planned: groups of the configuration; those without a replica are listed, too.
+    ///   - queried: all nodes that were queried, so that a missing report means something.
+    public static func summarize(
+        _ replicas: [GroupStatus], planned: [PlannedGroup], queried: [NodeID]
+    ) -> [GroupSummary] {
+        var groups: SortedMap<ReplicaGroupID, [GroupStatus]> = SortedMap()
+        for replica in replicas {
+            groups[replica.group] = (groups[replica.group] ?? []) + [replica]
+        }
+        var summaries = groups.map { group, replicas in
+            summary(of: replicas.sorted { $0.node < $1.node }, group, queried: queried)
+        }
+        for plan in planned where groups[plan.group] == nil {
+            summaries.append(GroupSummary(absent: plan))
+        }
+        return summaries.sorted { $0.group < $1.group }
+    }
+
+    /// A group that no node reported.
+    private init(absent plan: PlannedGroup) {
+        group = plan.group
+        kind = plan.kind
+        leader = nil
+        term = .zero
+        commit = .zero
+        applied = .zero
+        last = .zero
+        members = []
+        isJoint = false
+        holdsLease = false
+        preferred = nil
+        waitsFor = []
+        replicas = []
+    }
+
+    private init(_ replica: GroupStatus, leader: NodeID?, replicas: [GroupStatus]) {
+        group = replica.group
+        kind = replica.kind
+        self.leader = leader
+        term = replica.term
+        commit = replica.commit
+        applied = replica.applied
+        last = replica.last
+        members = replica.members
+        isJoint = replica.isJoint
+        holdsLease = replica.holdsLease
+        preferred = replica.preferred
+        waitsFor = leader == nil ? Set(replicas.flatMap(\.waitsFor)).sorted() : []
+        self.replicas = replicas
+    }
+
+    private static func summary(
+        of replicas: [GroupStatus], _ group: ReplicaGroupID, queried: [NodeID]
+    ) -> GroupSummary {
+        let leading = replicas.filter { $0.role == .leader }.max { $0.term < $1.term }
+        if let leading { return GroupSummary(leading, leader: leading.node, replicas: replicas) }
+        guard let best = replicas.max(by: isLess) else {
+            unreachable("group \(group) has no reported replica")
+        }
+        // No queried node says that it leads, so a report that names one of them is out of date.
+        let claimed = best.leader.flatMap { queried.contains($0) ? nil : $0 }
+        return GroupSummary(best, leader: claimed, replicas: replicas)
+    }
+
+    private static func isLess(_ left: GroupStatus, _ right: GroupStatus) -> Bool {
+        (left.term, left.commit, left.applied) < (right.term, right.commit, right.applied)
+    }
+
+    /// Replicas with the same applied index but different digests.
+    public var differing: [GroupStatus] {
+        replicas.filter { replica in
+            replicas.contains {
+                $0.applied == replica.applied && $0.digest != nil && replica.digest != nil
+                    && $0.digest != replica.digest
+            }
+        }
+    }
+
+    /// The nodes whose votes count; while joint, the old and the new ones decide separately.
+    public var electorates: [[GroupMember]] {
+        let new = members.filter { [.voter, .incoming].contains($0.standing) }
+        let old = members.filter { [.voter, .outgoing].contains($0.standing) }
+        return isJoint ? [old, new] : [new]
+    }
+
+    /// While joint, those that remain.
+    public var voters: [NodeID] { nodes(.voter, .incoming) }
+
+    public func nodes(_ standings: GroupMember.Standing...) -> [NodeID] {
+        members.filter { standings.contains($0.standing) }.map(\.node)
+    }
+}

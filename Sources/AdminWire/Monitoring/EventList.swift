@@ -1,0 +1,51 @@
+public import Base
+
+/// The response to `/admin/v1/events`.
+public struct EventList: AdminShape {
+    /// A line of a node's log.
+    public struct Event: AdminShape {
+        public let time: WallTime
+        public let node: NodeID
+        public let level: String
+        public let text: String
+        /// With all its fields, as the JSON log has it.
+        private let line: JSONValue
+
+        public func write(into json: inout JSONWriter) { json.value(line) }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "event")
+            time = try fields.time("time")
+            node = try fields.numbered("node")
+            level = try fields.text("level")
+            text = try fields.text("text")
+            line = value
+        }
+    }
+
+    /// The oldest first.
+    public var events: [Event]
+    /// Nodes whose events are not included.
+    public var missing: [NodeID] = []
+
+    public init(events: [Event]) { self.events = events }
+
+    /// Keeps the newest `limit` of both.
+    public mutating func add(_ other: EventList, limit: Int) {
+        events = (events + other.events).sorted { ($0.time, $0.node) < ($1.time, $1.node) }
+            .suffix(limit)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("events", events)
+        json.member("missing", nodes: missing)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "events")
+        events = try fields.list("events")
+        missing = try fields.nodesIfAny("missing")
+    }
+}

@@ -1,0 +1,53 @@
+public import Base
+
+/// The response to `/admin/v1/history`.
+public struct FigureHistory: AdminShape {
+    /// The end of the last point.
+    public var time: WallTime
+    public var stepSeconds: UInt32
+    /// The oldest first; nil where no node has samples.
+    public var points: [Figures?]
+    /// Nodes whose figures are not included.
+    public var missing: [NodeID] = []
+
+    public init(time: WallTime, stepSeconds: UInt32, points: [Figures?]) {
+        self.time = time
+        self.stepSeconds = stepSeconds
+        self.points = points
+    }
+
+    /// Adds another node's answer to the same request.
+    public mutating func add(_ other: FigureHistory) {
+        for case (let index, var sum?) in zip(points.indices, other.points) {
+            if let own = points[index] { sum.add(own) }
+            points[index] = sum
+        }
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("time", time.milliseconds)
+        json.member("step_seconds", UInt64(stepSeconds))
+        json.member("missing", nodes: missing)
+        json.key("points")
+        json.beginArray()
+        for point in points {
+            if let point { point.write(into: &json) } else { json.null() }
+        }
+        json.endArray()
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "history")
+        time = try fields.time("time")
+        stepSeconds = try fields.number("step_seconds")
+        missing = try fields.nodesIfAny("missing")
+        guard let given = fields.value("points")?.array else {
+            throw .invalidField("points", expected: "a list")
+        }
+        points = try given.map { point throws(AdminFailure) in
+            point.isNull ? nil : try Figures(from: point)
+        }
+    }
+}

@@ -1,0 +1,118 @@
+public import Base
+
+/// Rates and levels over a period. Those of several nodes add up to those of the cluster.
+public struct Figures: AdminShape {
+    /// A rate is per second.
+    public enum Series: Int, CaseIterable, Sendable {
+        // Rates. `failed` are the refusals with status 429 or 5xx.
+        case messages, requests, refused, failed, pushes, reconnects, cpuSeconds, syncs, syncSeconds
+        // Levels.
+        case users, sessions, memoryBytes, diskFreeBytes, diskUsedBytes
+
+        fileprivate var isRate: Bool { rawValue < Self.users.rawValue }
+
+        fileprivate var key: StaticString {
+            switch self {
+            case .messages: "messages"
+            case .requests: "requests"
+            case .refused: "refused"
+            case .failed: "failed"
+            case .pushes: "pushes"
+            case .reconnects: "reconnects"
+            case .cpuSeconds: "cpu_seconds"
+            case .syncs: "syncs"
+            case .syncSeconds: "sync_seconds"
+            case .users: "users"
+            case .sessions: "sessions"
+            case .memoryBytes: "memory_bytes"
+            case .diskFreeBytes: "disk_free_bytes"
+            case .diskUsedBytes: "disk_used_bytes"
+            }
+        }
+    }
+
+    private static let seriesCount = Series.allCases.count
+    private static let valueRange = 0.0...1e18
+
+    /// The series, then the sends within each of `Metric.boundsMicroseconds`.
+    private var values = [Double](
+        repeating: 0, count: seriesCount + Metric.boundsMicroseconds.count)
+
+    public init() {}
+
+    public subscript(series: Series) -> Double {
+        get { values[series.rawValue] }
+        set { values[series.rawValue] = newValue }
+    }
+
+    public mutating func count(sends: Histogram) {
+        self[.messages] = Double(sends.count)
+        for (index, bound) in zip(Self.seriesCount..., Metric.boundsMicroseconds) {
+            values[index] = Double(sends.count(withinMicroseconds: bound))
+        }
+    }
+
+    /// Turns two readings with totals since the start into the rates between them.
+    public func rates(since earlier: Figures, seconds: Double) -> Figures {
+        var rates = self
+        for index in values.indices where Series(rawValue: index)?.isRate != false {
+            rates.values[index] = max(0, values[index] - earlier.values[index]) / seconds
+        }
+        return rates
+    }
+
+    public mutating func add(_ other: Figures) {
+        for index in values.indices { values[index] += other.values[index] }
+    }
+
+    /// The time within which `share` of the sends were answered, interpolated between bounds; nil
+    /// without sends.
+    public func sendSeconds(share: Double) -> Double? {
+        let rank = share * self[.messages]
+        guard rank > 0 else { return nil }
+        var lower = (seconds: 0.0, count: 0.0)
+        for (count, bound) in zip(values[Self.seriesCount...], Metric.boundsMicroseconds) {
+            let seconds = Double(bound) / 1e6
+            if count >= rank {
+                let part = (rank - lower.count) / (count - lower.count)
+                return lower.seconds + (seconds - lower.seconds) * part
+            }
+            lower = (seconds, count)
+        }
+        return lower.seconds
+    }
+
+    /// Nil without syncs.
+    public var meanSyncSeconds: Double? {
+        self[.syncs] > 0 ? self[.syncSeconds] / self[.syncs] : nil
+    }
+
+    public func write(into json: inout JSONWriter) {
+        func member(_ key: StaticString, _ number: Double?) {
+            json.key(key)
+            if let number { json.value(number) } else { json.null() }
+        }
+        json.beginObject()
+        for series in Series.allCases { member(series.key, self[series]) }
+        member("send_p50_seconds", sendSeconds(share: 0.5))
+        member("send_p99_seconds", sendSeconds(share: 0.99))
+        json.key("send_buckets")
+        json.beginArray()
+        for count in values[Self.seriesCount...] { json.value(count) }
+        json.endArray()
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "figures")
+        let given =
+            Series.allCases.map { fields.value($0.key) ?? 0 }
+            + (fields.value("send_buckets")?.array ?? [])
+        for (index, value) in zip(values.indices, given) {
+            guard let number = value.double, Self.valueRange.contains(number) else {
+                throw .invalidField("figures", expected: "numbers from 0 to 1e18")
+            }
+            values[index] = number
+        }
+    }
+}

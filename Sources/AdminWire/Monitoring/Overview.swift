@@ -1,0 +1,30 @@
+public import Base
+
+/// The response to `/admin/v1/overview`: the present state of the cluster, as one node collects it.
+public struct Overview: AdminShape {
+    /// Without pending ones.
+    public var problems: [Problem]
+    public var survey: ClusterSurvey
+    public var ring: RingStatus
+
+    public init(survey: ClusterSurvey, ring: RingStatus) {
+        problems = Diagnosis.problems(in: survey).filter { !$0.isPending }
+        self.survey = survey
+        self.ring = ring
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("problems", problems)
+        json.member("survey", shape: survey)
+        json.member("ring", shape: ring)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "overview")
+        problems = try fields.list("problems")
+        survey = try fields.shape("survey")
+        ring = try fields.shape("ring")
+    }
+}

@@ -1,0 +1,49 @@
+public import Base
+
+/// What the nodes report at about one moment, and what the configuration expects of them.
+public struct ClusterSurvey: AdminShape {
+    public var time: WallTime
+    public var planned: [PlannedGroup]
+    public var reports: [StatusReport] = []
+    /// Nodes that did not answer.
+    public var silent: [NodeID] = []
+    /// Nodes that answered without a report, as those of an earlier version do.
+    public var unreported: [NodeID] = []
+
+    public init(time: WallTime, planned: [PlannedGroup]) {
+        self.time = time
+        self.planned = planned
+    }
+
+    /// Leaves out groups that only nodes without a report may know.
+    public var groups: [GroupSummary] {
+        GroupSummary.summarize(
+            reports.flatMap(\.groups), planned: unreported.isEmpty ? planned : [],
+            queried: reports.map(\.node.node) + silent)
+    }
+
+    /// Of all nodes together.
+    public var figures: Figures {
+        reports.compactMap(\.health).reduce(into: Figures()) { $0.add($1.figures) }
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("time", time.milliseconds)
+        json.member("planned", planned)
+        json.member("reports", reports)
+        json.member("silent", nodes: silent)
+        json.member("unreported", nodes: unreported)
+        json.member("figures", shape: figures)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "survey")
+        time = try fields.time("time")
+        planned = try fields.list("planned")
+        reports = try fields.list("reports")
+        silent = try fields.nodesIfAny("silent")
+        unreported = try fields.nodesIfAny("unreported")
+    }
+}

@@ -1,0 +1,210 @@
+import Base
+
+/// Turns the nodes' reports into the list of problems. Whatever shows problems shows this list.
+public struct Diagnosis {
+    /// A longer list of names ends with a count.
+    private static let namesMaximum = 6
+
+    private let survey: ClusterSurvey
+    private let groups: [GroupSummary]
+    private let nodes: [NodeStatus]
+    private let symptoms: [Symptom]
+
+    /// The most severe first, including pending ones.
+    public static func problems(in survey: ClusterSurvey) -> [Problem] {
+        let diagnosis = Diagnosis(
+            survey: survey, groups: survey.groups, nodes: survey.reports.map(\.node),
+            symptoms: survey.reports.flatMap { $0.health?.symptoms ?? [] })
+        return ProblemCode.allCases.flatMap(diagnosis.problems)
+    }
+
+    private func problems(_ code: ProblemCode) -> [Problem] {
+        switch code {
+        case .nodeSilent: survey.silent.map(silent)
+        case .groupLeaderless: leaderless
+        case .replicaBehind: behind
+        case .votersMissing: missingVoters
+        case .replicasDiffer: differing
+        case .nodeNotReady: notReady
+        case .nodeNotice: notices
+        case .replicaDamaged:
+            nodes.flatMap { node in
+                node.obstacles.map { problem(code, "\(node.node): \($0)", on: node.node) }
+            }
+        case .diskFull:
+            nodes.filter { $0.disk == .full }.map {
+                let free = "\($0.diskFreeBytes >> 20) MiB are free on its disk"
+                return problem(code, "\($0.node) rejects writes: \(free)", on: $0.node)
+            }
+        case .versionsMixed, .hookParked:
+            Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
+        case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
+            .clientsRefused:
+            seen(code).compactMap { symptom in
+                symptom.node.map { problem(code, "\($0): \(symptom.detail)", on: $0) }
+            }
+        }
+    }
+
+    // MARK: Nodes
+
+    private func silent(_ node: NodeID) -> Problem {
+        var found = problem(.nodeSilent, "\(node) does not answer", on: node)
+        let own = groups.filter { $0.voters.contains(node) }
+        guard let weakest = own.min(by: { spareVoters($0) < spareVoters($1) }) else { return found }
+        let left = "\(answering(weakest)) of \(weakest.voters.count) voters"
+        let weak = names(own.filter { spareVoters($0) == spareVoters(weakest) }.map(\.group))
+        found.means =
+            switch spareVoters(weakest) {
+            case ..<0: "Without a majority, \(weak) cannot work: \(left) left."
+            case 0:
+                "Its groups keep a majority, with \(left). One more lost node can stop \(weak)."
+            default: "Its groups keep \(left) or more, and survive the loss of another node."
+            }
+        return found
+    }
+
+    /// Unless another problem gives the reason.
+    private var notReady: [Problem] {
+        let fenced = seen(.nodeFenced).map(\.node)
+        return nodes.filter {
+            $0.state != .ready && $0.obstacles.isEmpty && !fenced.contains($0.node)
+        }.map { problem(.nodeNotReady, "\($0.node) is \($0.state.rawValue)", on: $0.node) }
+    }
+
+    private var notices: [Problem] {
+        let parked = seen(.hookParked).map(\.detail)
+        return nodes.flatMap { node in
+            node.problems.filter { !parked.contains($0) }.map {
+                problem(.nodeNotice, "\(node.node): \($0)", on: node.node)
+            }
+        }
+    }
+
+    // MARK: Groups
+
+    private var leaderless: [Problem] {
+        let stopped = groups.filter { $0.leader == nil }
+        guard !stopped.isEmpty else { return [] }
+        let ids = stopped.map(\.group)
+        // No node watches a group whose voters are all silent.
+        let isUnwatched = stopped.contains { answering($0) == 0 }
+        let lost = isUnwatched ? survey.silent.compactMap { age(.nodeSilent, on: $0) }.min() : nil
+        var found = problem(
+            .groupLeaderless, "\(names(ids)) \(ids.count == 1 ? "has" : "have") no leader",
+            on: nil, seconds: age(.groupLeaderless, in: ids) ?? lost)
+        found.means =
+            if stopped.contains(where: { $0.kind == .coordination }) {
+                "Without g0, all nodes reject clients."
+            } else if stopped.contains(where: { $0.kind == .membership }) {
+                "Without g1, users cannot log in, connect or change chats."
+            } else {
+                "Users can neither read nor write the chats that are stored there."
+            }
+        let needed = survey.silent.filter { node in
+            stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
+        }
+        if !needed.isEmpty { found.todo = "Missing: \(names(needed)). \(found.todo)" }
+        return [found]
+    }
+
+    private var behind: [Problem] {
+        var lagging = SortedMap<NodeID, [ReplicaGroupID]>()
+        for group in groups where group.leader != nil {
+            for member in group.members where member.standing != .learner {
+                guard member.isInStep == false, !survey.silent.contains(member.node) else {
+                    continue
+                }
+                lagging[member.node, default: []].append(group.group)
+            }
+        }
+        return lagging.map { node, ids in
+            problem(
+                .replicaBehind, "\(names(ids)): the replica on \(node) is not in step", on: node,
+                seconds: age(.replicaBehind, on: node, in: ids))
+        }
+    }
+
+    private var missingVoters: [Problem] {
+        groups.compactMap { group in
+            guard group.leader != nil,
+                let wanted = survey.planned.first(where: { $0.group == group.group })?.votersCount,
+                group.voters.count < wanted
+            else { return nil }
+            return problem(
+                .votersMissing, "\(group.group) has \(group.voters.count) of \(wanted) voters",
+                on: nil, seconds: age(.votersMissing, in: [group.group]))
+        }
+    }
+
+    private var differing: [Problem] {
+        let digested = survey.reports.flatMap { $0.health?.digested ?? [] }
+        return GroupSummary.summarize(digested, planned: [], queried: []).compactMap { group in
+            let nodes = group.differing.map(\.node)
+            return nodes.isEmpty
+                ? nil
+                : problem(.replicasDiffer, "\(group.group): the replicas on \(names(nodes)) differ")
+        }
+    }
+
+    private func answering(_ group: GroupSummary) -> Int {
+        group.voters.count { !survey.silent.contains($0) }
+    }
+
+    /// How many more voters the group may lose.
+    private func spareVoters(_ group: GroupSummary) -> Int {
+        answering(group) - group.voters.count / 2 - 1
+    }
+
+    // MARK: Ages and sentences
+
+    private func seen(_ code: ProblemCode) -> [Symptom] {
+        symptoms.filter { $0.code == code.rawValue }
+    }
+
+    /// The longest, since a node that has just started has seen little.
+    private func age(
+        _ code: ProblemCode, on node: NodeID? = nil, in groups: [ReplicaGroupID] = []
+    ) -> UInt32? {
+        seen(code).filter { $0.node == node && $0.group.map(groups.contains) != false }
+            .map(\.seconds).max()
+    }
+
+    private func problem(_ code: ProblemCode, _ what: String, on node: NodeID? = nil) -> Problem {
+        problem(code, what, on: node, seconds: age(code, on: node))
+    }
+
+    private func problem(
+        _ code: ProblemCode, _ what: String, on node: NodeID?, seconds: UInt32?
+    ) -> Problem {
+        Problem(
+            code: code.rawValue, severity: code.severity.rawValue,
+            since: seconds.map {
+                WallTime(milliseconds: max(0, survey.time.milliseconds - Int64($0) * 1_000))
+            }, isPending: seconds ?? 0 < code.delaySeconds, node: node, what: what,
+            means: code.means, todo: code.todo, command: code.command(on: node))
+    }
+
+    private func names(_ ids: [some Identifier]) -> String {
+        let rest = ids.count - Self.namesMaximum
+        return ids.prefix(Self.namesMaximum).map { "\($0)" }.joined(separator: ", ")
+            + (rest > 0 ? " and \(rest) more" : "")
+    }
+}
+
+extension ProblemCode {
+    fileprivate func command(on node: NodeID?) -> String? {
+        switch self {
+        case .nodeSilent, .memoryFullSoon: node.map { "systemctl status rookery@\($0.digits)" }
+        case .replicaDamaged, .nodeNotReady: node.map { "journalctl -u rookery@\($0.digits)" }
+        case .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing: "clusterctl groups"
+        case .replicasDiffer: "clusterctl groups --digests"
+        case .diskFull, .diskFullSoon: "df -h"
+        case .diskSlow, .clientsRefused: "clusterctl top"
+        case .clockOff: "timedatectl"
+        case .versionsMixed: "clusterctl upgrade"
+        case .hookParked: "clusterctl events --level warn"
+        case .certificateEnds, .nodeNotice: nil
+        }
+    }
+}

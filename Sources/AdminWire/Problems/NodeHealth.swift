@@ -1,0 +1,34 @@
+public import Base
+
+/// What a node knows from watching itself over time.
+public struct NodeHealth: AdminShape {
+    public var version = Release.version
+    public var symptoms: [Symptom] = []
+    /// Of the last 10 seconds.
+    public var figures = Figures()
+    /// The error codes that clients got in that time.
+    public var refusals: [String] = []
+    /// The replicas as they were when an operator last asked for digests.
+    public var digested: [GroupStatus] = []
+
+    public init() {}
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("version", version)
+        json.member("symptoms", symptoms)
+        json.member("figures", shape: figures)
+        json.member("refusals", texts: refusals)
+        json.member("digested", digested)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "health")
+        version = try fields.text("version")
+        symptoms = try fields.list("symptoms")
+        figures = try fields.shape("figures")
+        refusals = try fields.textsIfAny("refusals")
+        digested = try fields.listIfAny("digested")
+    }
+}

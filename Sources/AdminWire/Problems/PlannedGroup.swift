@@ -1,0 +1,41 @@
+public import Base
+public import Settings
+
+/// A group of the configuration file.
+public struct PlannedGroup: AdminShape {
+    public var group: ReplicaGroupID
+    public var kind: GroupStatus.Kind
+    /// With fewer voters it lacks some.
+    public var votersCount: UInt16
+
+    public init(_ plan: GroupPlan, replicasCount: Int) {
+        group = plan.id
+        kind = GroupStatus.Kind(plan.kind)
+        votersCount = UInt16(clamping: min(plan.voters.count, replicasCount))
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("group", numbered: group)
+        json.member("kind", kind.rawValue)
+        json.member("voters", UInt64(votersCount))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "planned group")
+        group = try fields.numbered("group")
+        kind = try fields.choice("kind")
+        votersCount = try fields.number("voters")
+    }
+}
+
+extension GroupStatus.Kind {
+    public init(_ kind: GroupPlan.Kind) {
+        switch kind {
+        case .coordination: self = .coordination
+        case .membership: self = .membership
+        case .messages: self = .messages
+        }
+    }
+}

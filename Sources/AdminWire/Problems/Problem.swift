@@ -1,0 +1,48 @@
+public import Base
+
+/// Something that an operator should know, in sentences. They are text, never markup.
+public struct Problem: AdminShape {
+    /// A `ProblemCode`, or one that a later version adds.
+    public var code: String
+    public var severity: String
+    /// Nil if no node knows it.
+    public var since: WallTime?
+    /// It has not lasted long enough to count. Only `clusterctl status` shows it.
+    public var isPending: Bool
+    public var node: NodeID?
+    public var what: String
+    public var means: String
+    public var todo: String
+    /// A first step, for a shell.
+    public var command: String?
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("code", code)
+        json.member("severity", severity)
+        json.key("since")
+        if let since { json.value(since.milliseconds) } else { json.null() }
+        if isPending { json.member("pending", true) }
+        json.member("node", numbered: node)
+        json.member("what", what)
+        json.member("means", means)
+        json.member("todo", todo)
+        json.member("command", ifAny: command)
+        json.endObject()
+    }
+}
+
+extension Problem {
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "problem")
+        code = try fields.text("code")
+        severity = try fields.text("severity")
+        since = fields.value("since") == nil ? nil : try fields.time("since")
+        isPending = try fields.flagIfAny("pending")
+        node = try fields.numberedIfAny("node")
+        what = try fields.text("what")
+        means = try fields.text("means")
+        todo = try fields.text("todo")
+        command = try fields.textIfAny("command")
+    }
+}

@@ -1,0 +1,151 @@
+/// The kinds of problems. Causes come before their effects.
+public enum ProblemCode: String, CaseIterable, Sendable {
+    case nodeSilent = "node_silent"
+    case groupLeaderless = "group_leaderless"
+    case nodeFenced = "node_fenced"
+    case replicaDamaged = "replica_damaged"
+    case replicasDiffer = "replicas_differ"
+    case diskFull = "disk_full"
+    case nodeNotReady = "node_not_ready"
+    case replicaBehind = "replica_behind"
+    case votersMissing = "voters_missing"
+    case diskFullSoon = "disk_full_soon"
+    case diskSlow = "disk_slow"
+    case memoryFullSoon = "memory_full_soon"
+    case clockOff = "clock_off"
+    case versionsMixed = "versions_mixed"
+    case certificateEnds = "certificate_ends"
+    case clientsRefused = "clients_refused"
+    case hookParked = "hook_parked"
+    case nodeNotice = "node_notice"
+
+    public enum Severity: String, Sendable {
+        /// Act now.
+        case critical
+        /// Act today.
+        case warning
+        /// Raises no alert.
+        case notice
+    }
+
+    public var severity: Severity {
+        switch self {
+        case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
+            .diskFull:
+            .critical
+        case .nodeNotReady, .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
+            .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
+            .hookParked:
+            .warning
+        case .nodeNotice: .notice
+        }
+    }
+
+    /// How long the problem is pending.
+    var delaySeconds: UInt32 {
+        switch self {
+        case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
+            .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice:
+            0
+        case .groupLeaderless: 2
+        case .nodeSilent, .clockOff: 5
+        case .nodeNotReady: 10
+        case .replicaBehind: 30
+        case .diskSlow, .clientsRefused: 60
+        case .versionsMixed: 86_400
+        }
+    }
+
+    public var when: String {
+        switch self {
+        case .nodeSilent: "A node has not answered for 5 s."
+        case .groupLeaderless: "A group has had no leader for 2 s."
+        case .nodeFenced: "A node cannot confirm its registration."
+        case .replicaDamaged:
+            "A replica has stopped, or a node's log does not fit those of the others."
+        case .replicasDiffer:
+            "The last `clusterctl groups --digests` found different states at the same index."
+        case .diskFull: "A node rejects writes because its disk is full."
+        case .nodeNotReady: "A node has been starting or stopping for 10 s."
+        case .replicaBehind:
+            "A voter is not in step with its leader, and its lag has not shrunk for 30 s."
+        case .votersMissing: "A group has fewer voters than `replicas` in the configuration."
+        case .diskFullSoon:
+            "A disk is nearly full, or will be in 24 hours at the rate of the last hour."
+        case .diskSlow: "Syncs of the log have taken over 20 ms on average for a minute."
+        case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
+        case .clockOff:
+            "A node's clock has been more than 1 s from the median of all clocks for 5 s."
+        case .versionsMixed: "Nodes have run different versions for 24 hours."
+        case .certificateEnds: "A node's TLS certificate ends within 14 days, or has ended."
+        case .clientsRefused:
+            "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
+        case .hookParked: "A hook has failed for 10 minutes."
+        case .nodeNotice:
+            "A node ignores a limit in its file, or has left out an event that a hook refused."
+        }
+    }
+
+    public var means: String {
+        switch self {
+        case .nodeSilent: "Its users move to other nodes. Each of its groups has one replica fewer."
+        case .groupLeaderless: "The group takes no writes and answers no reads."
+        case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
+        case .replicaDamaged:
+            "The node takes no part in some groups or in all. It does not recover by itself."
+        case .replicasDiffer: "Users may read different data after a change of leader."
+        case .diskFull:
+            "The node serves reads. Groups need a majority of nodes with space to take writes."
+        case .nodeNotReady: "Load balancers send it no clients."
+        case .replicaBehind: "The group may stall if it loses another voter."
+        case .votersMissing: "The group survives fewer failures than planned."
+        case .diskFullSoon: "On a full disk the node rejects writes."
+        case .diskSlow: "Messages wait longer for their answers."
+        case .memoryFullSoon: "The kernel ends a node that runs out of memory."
+        case .clockOff:
+            "The times in its log are wrong. If most clocks are off, so are those of messages."
+        case .versionsMixed: "What needs the new version stays off."
+        case .certificateEnds: "From its end on, new TLS connections to the node fail."
+        case .clientsRefused: "Clients wait and try again, so users see delays."
+        case .hookParked: "Its events wait, and its notifications are late."
+        case .nodeNotice: "The cluster works, but perhaps not as you expect."
+        }
+    }
+
+    public var todo: String {
+        switch self {
+        case .nodeSilent: "Check its process, its machine and its network, and start it again."
+        case .groupLeaderless:
+            "Start a majority of its voters. If their disks are lost, use `clusterctl group"
+                + " recover`."
+        case .nodeFenced: "Check that g0 has a leader, then the network between the nodes."
+        case .replicaDamaged:
+            "Read the errors in its log. If the other nodes are sound, stop it, move its data"
+                + " directory away and start it."
+        case .replicasDiffer:
+            "Stop the node that differs from the majority, move its data directory away and"
+                + " start it. Check its memory and disk."
+        case .diskFull: "Free or add space. The node notices it within a second."
+        case .nodeNotReady: "Check that g1 has a leader, then read the node's log."
+        case .replicaBehind:
+            "Wait if the node receives a snapshot. Otherwise check its disk and network."
+        case .votersMissing:
+            "Wait for the controller, or use `clusterctl group add-learner` and `group"
+                + " promote`."
+        case .diskFullSoon: "Free or add space."
+        case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."
+        case .memoryFullSoon: "Add memory or raise the limit."
+        case .clockOff: "Repair the time service of its machine."
+        case .versionsMixed: "Install the same version on all nodes, then see `clusterctl upgrade`."
+        case .certificateEnds:
+            "Replace the certificate and key files. The node reads them within a second."
+        case .clientsRefused:
+            "Solve other problems first. Then raise the limits in `gateway`, or add nodes."
+        case .hookParked:
+            "Repair the service at the hook's URL. The node tries again every 5 minutes."
+        case .nodeNotice:
+            "Make the file agree with `clusterctl settings`, or repair the hook. Then restart"
+                + " the node."
+        }
+    }
+}

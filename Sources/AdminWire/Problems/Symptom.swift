@@ -1,0 +1,42 @@
+public import Base
+
+/// What one node has seen in each of its last samples. `Diagnosis` decides what it amounts to.
+public struct Symptom: AdminShape {
+    /// A `ProblemCode`, or one that a later version adds.
+    public var code: String
+    /// The node that it is about, which may be another than the one that reports it.
+    public var node: NodeID?
+    public var group: ReplicaGroupID?
+    /// Such as `syncs take 31 ms`.
+    public var detail: String
+    /// How long it has lasted. Unlike a time, this is right on a node with a wrong clock.
+    public var seconds: UInt32 = 0
+
+    public init(
+        _ code: ProblemCode, node: NodeID? = nil, group: ReplicaGroupID? = nil, detail: String = ""
+    ) {
+        self.code = code.rawValue
+        self.node = node
+        self.group = group
+        self.detail = detail
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("code", code)
+        json.member("node", numbered: node)
+        json.member("group", numbered: group)
+        json.member("detail", detail)
+        json.member("seconds", UInt64(seconds))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "symptom")
+        code = try fields.text("code")
+        node = try fields.numberedIfAny("node")
+        group = try fields.numberedIfAny("group")
+        detail = try fields.text("detail")
+        seconds = try fields.number("seconds")
+    }
+}

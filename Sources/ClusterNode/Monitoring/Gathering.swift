@@ -1,0 +1,51 @@
+import AdminWire
+import Base
+
+/// An operator's request that waits for the parts of all nodes.
+struct Gathering: Sendable {
+    /// Requests to this group are for the node itself. Nodes of an earlier version answer that they
+    /// do not lead it, whereas a new kind of section would end their connection.
+    static let group = ReplicaGroupID(.max)
+    static let timeout: Duration = .seconds(1)
+    /// More at once are refused.
+    static let countMaximum = 64
+
+    let connection: ConnectionID
+    /// Nil for `/metrics`.
+    let request: MonitorRequest?
+    let deadline: Instant
+    var survey: ClusterSurvey
+    /// Nodes that were asked and have not answered yet.
+    var awaited: [NodeID] = []
+    var history: FigureHistory?
+    var events = EventList(events: [])
+
+    /// What each node is asked.
+    var question: AdminRequest {
+        switch request {
+        case .history(let span): .monitor(.history(spanSeconds: span))
+        case .events(let filter): .monitor(.events(filter))
+        case .problems, .overview, nil: .status
+        }
+    }
+
+    mutating func add(_ part: Bytes) throws(AdminFailure) {
+        switch request {
+        case .history:
+            let other = try FigureHistory.decode(part)
+            if history == nil { history = other } else { history?.add(other) }
+        case .events(let filter): events.add(try EventList.decode(part), limit: filter.limit)
+        case .problems, .overview, nil: survey.reports.append(try StatusReport.decode(part))
+        }
+    }
+
+    /// Nodes that are still awaited count as silent.
+    mutating func close() {
+        survey.silent = (survey.silent + awaited).sorted()
+        survey.unreported.sort()
+        survey.reports.sort { $0.node.node < $1.node.node }
+        let missing = (survey.silent + survey.unreported).sorted()
+        events.missing = missing
+        history?.missing = missing
+    }
+}

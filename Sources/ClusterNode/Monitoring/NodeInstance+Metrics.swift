@@ -1,0 +1,100 @@
+import AdminWire
+import Base
+import Gateway
+import Messages
+import Replication
+import Settings
+
+/// A reading for each row of the table `Metric`.
+extension NodeInstance {
+    func metrics(problems: [Problem], at moment: Moment) -> Bytes {
+        let groups = groups(digests: false, at: moment.monotonic)
+        var text = MetricsText()
+        for metric in Metric.allCases {
+            text.write(metric, read(metric, groups: groups, problems: problems, at: moment))
+        }
+        return text.take()
+    }
+
+    private func read(
+        _ metric: Metric, groups: [GroupStatus], problems: [Problem], at moment: Moment
+    ) -> MetricsText.Reading {
+        let (counters, traffic) = (gateway.instance.counters, gateway.instance.traffic)
+        func byGroup(_ value: (GroupStatus) -> UInt64) -> MetricsText.Reading {
+            .counts(groups.map { ($0.group.digits, value($0)) })
+        }
+        switch metric {
+        case .problems:
+            let codes = ProblemCode.allCases.map(\.rawValue)
+            return .counts(codes.map { code in (code, problems.count { $0.code == code }) })
+        case .messages:
+            let accepted = traffic.sends.count
+            return .counts([
+                ("accepted", accepted), ("duplicate", counters.sent - accepted),
+                ("refused", traffic.messagesRefused),
+            ])
+        case .sendSeconds: return .durations(traffic.sends)
+        case .commitSeconds: return .durations(monitor.commits)
+        case .syncSeconds: return .durations(vitals.syncs)
+        case .requests:
+            return .samples(
+                traffic.responses.map { ([$0.route, String($0.status)], Double($0.count)) })
+        case .refused: return .counts(traffic.refusals.map { ($0.code, $0.count) })
+        case .pushes: return .count(counters.delivered)
+        case .gaps: return .count(traffic.gaps)
+        case .usersOnline: return .count(traffic.usersCount)
+        case .clientConnections:
+            let away = traffic.sessionsAway
+            return .counts([("true", counters.sessions - away), ("false", away)])
+        case .connections: return .count(counters.connections)
+        case .reconnects: return .count(traffic.reconnects)
+        case .requestsWaiting: return .count(router.waitingCount)
+        case .hookWaiting:
+            return .counts(plan.settings.hooks.map { ($0.name, entriesWaiting(for: $0)) })
+        case .groupLeader: return byGroup { $0.role == .leader ? 1 : 0 }
+        case .elections: return byGroup { monitor.elections[$0.group] ?? 0 }
+        case .replicaLagEntries: return byGroup(\.lagEntries)
+        case .groupTerm: return byGroup(\.term.rawValue)
+        case .groupCommit: return byGroup(\.commit.rawValue)
+        case .groupApplied: return byGroup(\.applied.rawValue)
+        case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
+        case .logSegments: return .count(storage.segmentsCount)
+        case .diskFreeBytes: return .count(storage.space?.freeBytes ?? 0)
+        case .diskUsedBytes: return .count(storage.space?.usedBytes ?? 0)
+        case .diskFull: return .number(storage.level == .full ? 1 : 0)
+        case .cpuSeconds: return .number(vitals.cpu.seconds)
+        case .residentBytes: return .count(vitals.residentBytes)
+        case .longestTurnSeconds: return .number(vitals.longestTurn.seconds)
+        case .clockOffsetSeconds: return .number(Double(-peers.agreedOffset(at: moment)) / 1_000)
+        case .dropped: return .counts(peers.droppedCounts.map { ($0.reason, $0.count) })
+        case .buildInfo: return .counts([(plan.version, 1)])
+        }
+    }
+
+    /// In the groups that this node leads, for the slower of the hook's readers.
+    private func entriesWaiting(for hook: HookSettings) -> Int {
+        var counts = SortedMap<ReplicaGroupID, Int>()
+        for reader in hooks.readers where reader.hook == hook {
+            let query = MessageQuery.backlog(reader: reader.name, after: ChatID(0), except: [])
+            guard let bytes = replicas.answer(query.encoded(), of: reader.group),
+                case .page(.backlog(let spans)) = ClusterResponse(.done(bytes), .messageAnswer)
+            else { continue }
+            let count = spans.reduce(0) { $0 + Int($1.through.rawValue) - Int($1.after.rawValue) }
+            counts[reader.group] = max(count, counts[reader.group] ?? 0)
+        }
+        return counts.values.reduce(0, +)
+    }
+}
+
+extension MetricsText.Reading {
+    /// Of a metric with one label.
+    fileprivate static func counts(_ counts: [(String, some BinaryInteger)]) -> Self {
+        .samples(counts.map { ([$0], Double($1)) })
+    }
+}
+
+extension GroupStatus {
+    fileprivate var lagEntries: UInt64 {
+        last.rawValue - members.compactMap(\.match).reduce(last, min).rawValue
+    }
+}

@@ -1,0 +1,116 @@
+import AdminWire
+import Base
+import Peering
+import Raft
+import Settings
+
+/// The thresholds that `ProblemCode.when` describes.
+private enum Threshold {
+    static let diskSeconds = 86_400.0
+    static let syncSeconds = 0.020
+    static let memoryShare = 0.8
+    static let clockMilliseconds: Int64 = 1_000
+    static let certificateMilliseconds: Int64 = 14 * 86_400_000
+    static let failedShare = 0.01
+}
+
+/// What this node sees of itself, its peers and its groups.
+extension NodeInstance {
+    mutating func noteSymptoms(at moment: Moment) -> [Symptom] {
+        var seen = serviceSymptoms + machineSymptoms(at: moment)
+        for node in plan.nodes where node.id != plan.node {
+            guard let silence = peers.silence(of: node.id, at: moment.monotonic) else { continue }
+            var symptom = Symptom(.nodeSilent, node: node.id)
+            symptom.seconds = UInt32(clamping: silence.components.seconds)
+            seen.append(symptom)
+        }
+        var lags: [Symptom: Int] = [:]
+        for group in plan.groups where replicas.hasReplica(of: group.id) {
+            if replicas.leader(of: group.id) == nil {
+                seen.append(Symptom(.groupLeaderless, group: group.id))
+            }
+            guard replicas.isLeader(of: group.id), let raft = replicas.raft(of: group.id) else {
+                continue
+            }
+            let wanted = PlannedGroup(group, replicasCount: monitor.replicasCount).votersCount
+            if raft.configuration.voters.count < wanted {
+                seen.append(Symptom(.votersMissing, group: group.id))
+            }
+            let inStep = raft.membersInStep(at: moment.monotonic)
+            for follower in raft.followers where !inStep.contains(follower.member) {
+                // The time in which a node was away does not count against its replicas.
+                guard peers.silence(of: follower.member.node, at: moment.monotonic) == nil else {
+                    continue
+                }
+                let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group.id)
+                lags[symptom] = follower.match.distance(to: raft.lastIndex)
+                seen.append(symptom)
+            }
+        }
+        return monitor.ages.note(seen, lags: lags, at: moment.monotonic)
+    }
+
+    private var serviceSymptoms: [Symptom] {
+        var seen = hooks.parked.map { Symptom(.hookParked, detail: $0) }
+        if problems.count > seen.count { seen.append(own(.nodeNotice)) }
+        if isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
+        if !isFenced, state != .ready { seen.append(own(.nodeNotReady)) }
+        if !obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
+        if monitor.hasMixedVersions {
+            seen.append(Symptom(.versionsMixed, detail: "the nodes run different versions"))
+        }
+        let recent = recentFigures
+        if recent[.failed] > recent[.requests] * Threshold.failedShare {
+            // A refused connection is no request.
+            let percent = Int(100 * recent[.failed] / max(recent[.requests], recent[.failed]))
+            let codes = recentRefusals.filter(\.isFailure).map(\.code).joined(separator: ", ")
+            seen.append(own(.clientsRefused, "\(percent)% of the requests fail (\(codes))"))
+        }
+        return seen
+    }
+
+    private func machineSymptoms(at moment: Moment) -> [Symptom] {
+        var seen = diskSymptoms
+        if let limit = vitals.memoryBytesMaximum,
+            Double(vitals.residentBytes) > Double(limit) * Threshold.memoryShare
+        {
+            let used = "\(vitals.residentBytes >> 20) of \(limit >> 20) MiB of memory are in use"
+            seen.append(own(.memoryFullSoon, used))
+        }
+        let offset = peers.agreedOffset(at: moment)
+        if abs(offset) > Threshold.clockMilliseconds {
+            let direction = offset < 0 ? "ahead" : "behind"
+            seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))
+        }
+        if let end = vitals.certificateEnd,
+            end.milliseconds - moment.wall.milliseconds < Threshold.certificateMilliseconds
+        {
+            let verb = end < moment.wall ? "ended" : "ends"
+            seen.append(own(.certificateEnds, "the certificate \(verb) at \(end.iso8601)"))
+        }
+        return seen
+    }
+
+    private var diskSymptoms: [Symptom] {
+        var seen: [Symptom] = []
+        switch storage.level {
+        case .full: seen.append(own(.diskFull))
+        case .low:
+            let free = (storage.space?.freeBytes ?? 0) >> 20
+            seen.append(own(.diskFullSoon, "only \(free) MiB are free on the disk"))
+        case .ample:
+            if let left = monitor.history.secondsUntilDiskIsFull, left < Threshold.diskSeconds {
+                let hours = Int(left / 3_600) + 1
+                seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
+            }
+        }
+        if let seconds = recentFigures.meanSyncSeconds, seconds > Threshold.syncSeconds {
+            seen.append(own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms"))
+        }
+        return seen
+    }
+
+    private func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
+        Symptom(code, node: plan.node, detail: detail)
+    }
+}

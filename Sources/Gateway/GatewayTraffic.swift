@@ -1,0 +1,50 @@
+public import Base
+import ChatWire
+
+/// What metrics say of clients beyond `GatewayCounters`. Counting a message allocates nothing.
+public struct GatewayTraffic: Sendable {
+    /// The place of an operation in `OperationTable`.
+    typealias Route = UInt8
+    /// Pages, probes, unknown paths, and requests that are refused before their path is read.
+    static let otherRoute = Route.max
+
+    /// Of accepted messages, without duplicates.
+    public internal(set) var sends = Histogram()
+    public internal(set) var messagesRefused: UInt64 = 0
+    public internal(set) var gaps: UInt64 = 0
+    public internal(set) var reconnects: UInt64 = 0
+    /// Open sessions whose home node is another one.
+    public internal(set) var sessionsAway = 0
+    /// By route in the upper bits and status in the lower 16.
+    private var responseCounts = SortedMap<Int, UInt64>()
+    /// Only used for look-ups.
+    private var refusalCounts: [ErrorCode: UInt64] = [:]
+    private var sessionCounts = HashTable<UserID, UInt32>()
+
+    /// Users with an open session.
+    public var usersCount: Int { sessionCounts.count }
+
+    public var responses: [(route: String, status: Int, count: UInt64)] {
+        let routes = OperationTable.endpoints
+        return responseCounts.map { key, count in
+            (key >> 16 < routes.count ? routes[key >> 16] : "other", key & 0xFFFF, count)
+        }
+    }
+
+    /// All codes. A failure is caused by a limit or by the cluster, not by the request.
+    public var refusals: [(code: String, isFailure: Bool, count: UInt64)] {
+        ErrorCode.allCases.map { ($0.rawValue, $0.status >= 429, refusalCounts[$0] ?? 0) }
+    }
+
+    mutating func responded(_ status: Int, on route: Route) {
+        responseCounts[Int(route) << 16 | status, default: 0] += 1
+    }
+
+    mutating func refused(_ code: ErrorCode) { refusalCounts[code, default: 0] += 1 }
+
+    mutating func sessionOpened(of user: UserID) { sessionCounts[user, default: 0] += 1 }
+
+    mutating func sessionClosed(of user: UserID) {
+        sessionCounts[user] = sessionCounts[user].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+}

@@ -1,0 +1,53 @@
+import Base
+import ClusterNode
+import Configuration
+import Gateway
+import SystemIO
+
+/// What the node needs from outside to watch itself.
+extension NodeShell {
+    private static let operatorPage = [
+        ChatPage.text("/", type: "html", Bytes(PackageResources.ops_html)),
+        ChatPage.text("/ops.css", type: "css", Bytes(PackageResources.ops_css)),
+        ChatPage.text("/ops.js", type: "javascript", Bytes(PackageResources.ops_js)),
+        ChatPage.text("/charts.js", type: "javascript", Bytes(PackageResources.charts_js)),
+        ChatPage.text("/panels.js", type: "javascript", Bytes(PackageResources.panels_js)),
+        ChatPage.text("/formats.js", type: "javascript", Bytes(PackageResources.formats_js)),
+    ]
+
+    func beginMonitoring() {
+        node.beginMonitoring(
+            pages: Self.operatorPage + ChatPage.files.filter { $0.path == "/icon.svg" },
+            replicasCount: configuration.replicas)
+    }
+
+    /// In the first turn of each second. A node has one in every second, so this needs no timer.
+    func sampleIfDue(at now: Moment) {
+        let second = now.monotonic.nanoseconds / 1_000_000_000
+        guard second != sampledSecond else { return }
+        // Reading /proc costs more than all the rest.
+        if second / 10 != sampledSecond / 10 {
+            readVitals()
+            readMemoryLimit()
+        }
+        sampledSecond = second
+        passVitals()
+        node.sample(logged: printer.takePrinted(), at: now)
+    }
+
+    /// Gives the node the last readings, and new ones of what is quick to read.
+    func passVitals() {
+        vitals.cpu = ProcessorClock.ofThisProcess()
+        vitals.syncs = disk.syncs
+        vitals.certificateEnd = certificates?.identity.expires
+        node.vitals = vitals
+    }
+
+    private func readMemoryLimit() {
+        do throws(SystemCallFailure) {
+            vitals.memoryBytesMaximum = try ProcessUsage.memoryBytesMaximum()
+        } catch {
+            printer.print(ShellObservation.usageUnreadable(error))
+        }
+    }
+}

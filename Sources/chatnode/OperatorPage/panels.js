@@ -1,0 +1,139 @@
+// Problems, groups, the ring, nodes and events, as elements.
+import {
+  bytes, clock, duration, element, latency, nodeNames, number, percent, plural, small,
+} from "./formats.js";
+
+const COLORS = ["#1f8573", "#4a7fb5", "#c28a2c", "#8b6bb1", "#b5626f", "#6f9440", "#6b7f8a"];
+
+/** All nodes, ascending. One without a report has only an id, a state and a tone. */
+export function nodesOf({ reports, silent, unreported }) {
+  return [
+    ...reports.map(({ node, health }) => ({
+      ...node, ...health, id: node.node, tone: node.state === "ready" ? "" : "warning",
+    })),
+    ...silent.map((id) => ({ id, state: "no answer", tone: "critical", isSilent: true })),
+    ...unreported.map((id) => ({ id, state: "older version", tone: "notice" })),
+  ].sort((left, right) => left.id - right.id);
+}
+
+export function problemCard({ code, severity, since, node, what, means, todo, command }, now) {
+  const facts = [code && `${severity}: ${code}`, since && `for ${duration((now - since) / 1000)}`];
+  const text = element("div", "",
+    element("h2", "", what, " ", small(facts.filter(Boolean).join(", "))), element("p", "", means));
+  if (todo) {
+    const parts = todo.split("`").map((part, at) => (at % 2 ? element("code", "", part) : part));
+    text.append(element("p", "", ...parts));
+  }
+  const card = element("article", `card problem ${severity}`, text);
+  if (command) {
+    const place = node && !command.startsWith("clusterctl") ? `On n${node}'s machine:` : "Run:";
+    card.append(element("aside", "", small(place), element("code", "", command)));
+  }
+  return card;
+}
+
+export function fineCard(survey, nodes) {
+  const ready = nodes.filter((node) => node.state === "ready").length;
+  const replicas = survey.reports.flatMap((report) => report.groups);
+  const led = new Set(replicas.filter(({ leader }) => leader).map(({ group }) => group)).size;
+  return problemCard({
+    severity: "fine", what: "No problems",
+    means: `${ready} of ${plural(nodes.length, "node")} ready, `
+      + `${led} of ${plural(survey.planned.length, "group")} with a leader.`,
+    todo: survey.unreported.length && `Too old to report: ${nodeNames(survey.unreported)}.`,
+  });
+}
+
+function row(tone, title, ...cells) {
+  return element("tr", tone,
+    element("th", "", ...[title].flat()), ...cells.map((cell) => element("td", "", cell)));
+}
+
+export function groupTable(survey, nodes, isCompact) {
+  const heads = nodes.map(({ id, tone, state, uptime_seconds: uptime }) => {
+    const note = state === "ready" ? `up ${duration(uptime)}` : state;
+    const head = element("th", tone, `n${id}`, isCompact ? "" : small(note));
+    head.style.width = `${100 / nodes.length}%`;
+    return head;
+  });
+  const replicas = survey.reports.flatMap((report) => report.groups);
+  const leads = (replica) => replica?.role === "leader";
+  const rows = survey.planned.map(({ group, kind }) => {
+    const [best] = replicas.filter((replica) => replica.group === group)
+      .sort((left, right) => leads(right) - leads(left) || right.term - left.term);
+    const isLed = leads(best) || survey.unreported.includes(best?.leader);
+    const line = row(isLed ? "" : "critical", [`g${group} `, small(kind)]);
+    for (const node of nodes) {
+      const [look, sign, text] = standing(node, best, isLed);
+      const cell = line.appendChild(element("td", look, isCompact ? sign : text));
+      if (text) cell.title = `g${group} on n${node.id}: ${text}`;
+    }
+    return line;
+  });
+  // In a long table, trouble must not hide below the visible rows.
+  const isTroubled = (line) => line.matches(".critical, :has(.lags, .silent)");
+  rows.sort((left, right) => isTroubled(right) - isTroubled(left));
+  return [
+    element("thead", "", element("tr", "", element("th", ""), ...heads)),
+    element("tbody", "", ...rows),
+  ];
+}
+
+function standing(node, group, isLed) {
+  const member = group?.members.find((member) => member.node === node.id);
+  if (!member) return ["", "", ""];
+  if (node.isSilent) return ["silent", "?", "no answer"];
+  if (!isLed) return ["lags", "!", "no leader"];
+  if (group.leader === node.id) return ["leads", "L", "leads"];
+  if (member.standing === "learner") return ["learns", "l", "learns"];
+  if (member.in_step === false) return ["lags", "!", `${number(group.last - member.match)} behind`];
+  return ["votes", "v", "votes"];
+}
+
+function swatch({ node, arcs }) {
+  const made = element("i", "");
+  Object.assign(made.style, { background: COLORS.at((node - 1) % COLORS.length), flexGrow: arcs });
+  made.title = `n${node}: ${plural(arcs, "arc")}`;
+  return made;
+}
+
+export const ringShares = (ring) => ring.nodes.filter((owner) => owner.arcs).map(swatch);
+
+export function ringRows(ring, nodes) {
+  return ring.nodes.map((owner) => {
+    const node = nodes.find(({ id }) => id === owner.node);
+    const place = [...new Set([owner.host, owner.zone, owner.draining && "draining"])];
+    return row("", [swatch(owner), `n${owner.node}`], place.filter(Boolean).join(", "),
+      percent(owner.share),
+      node?.figures ? `${number(node.figures.users)} online` : node?.state ?? "");
+  });
+}
+
+const NODE_COLUMNS = {
+  version: (figures, node) => node.version,
+  "messages a second": (figures) => number(figures.messages),
+  "send, 99%": (figures) => latency(figures.send_p99_seconds),
+  sync: (figures) => latency(figures.syncs ? figures.sync_seconds / figures.syncs : null),
+  CPU: (figures) => percent(figures.cpu_seconds),
+  memory: (figures) => bytes(figures.memory_bytes),
+  "disk used": (figures) => bytes(figures.disk_used_bytes),
+  "disk free": (figures) => bytes(figures.disk_free_bytes),
+};
+
+export function nodeTable(nodes) {
+  const titles = ["node", "state", ...Object.keys(NODE_COLUMNS)];
+  const rows = nodes.map((node) => row(node.tone, `n${node.id}`, node.state,
+    ...Object.values(NODE_COLUMNS).map((read) => (node.figures ? read(node.figures, node) : ""))));
+  return [
+    element("thead", "", element("tr", "", ...titles.map((title) => element("th", "", title)))),
+    element("tbody", "", ...rows),
+  ];
+}
+
+export function eventRows({ events }) {
+  const line = (tone, ...cells) =>
+    element("tr", tone, ...cells.map((cell) => element("td", "", cell)));
+  if (!events.length) return [line("", "No such events since the nodes started.")];
+  return events.map(({ level, time, node, text }) => line(level, clock(time), `n${node}`, text))
+    .reverse();
+}

@@ -1,0 +1,43 @@
+import AdminWire
+import Base
+
+/// Rules for Prometheus: one for each problem code, and one for a cluster that cannot report.
+enum AlertRules {
+    static var yaml: String {
+        let absent = rule(
+            "metrics_absent", "absent(\(Metric.buildInfo.name))", .critical,
+            summary: "No node delivers metrics.",
+            description: "Check that the nodes run, and that Prometheus has the admin token.")
+        let problems = ProblemCode.allCases.filter { $0.severity != .notice }.map { code in
+            rule(
+                code.rawValue,
+                "max by (job, code) (\(Metric.problems.name){code=\"\(code.rawValue)\"}) > 0",
+                code.severity, summary: code.when, description: "\(code.means) \(code.todo)")
+        }
+        return "groups:\n  - name: rookery\n    rules:\n" + absent + problems.joined()
+    }
+
+    /// It waits a minute, so that a restart raises no alert.
+    private static func rule(
+        _ code: String, _ expression: String, _ severity: ProblemCode.Severity, summary: String,
+        description: String
+    ) -> String {
+        let name = code.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }
+        return """
+                  - alert: Rookery\(name.joined())
+                    expr: \(expression)
+                    for: 1m
+                    labels:
+                      severity: \(severity.rawValue)
+                    annotations:
+                      summary: \(quoted(summary))
+                      description: \(quoted(description))
+
+            """
+    }
+
+    /// A JSON string is also a YAML string.
+    private static func quoted(_ text: String) -> String {
+        JSONValue.text(text).encoded().text ?? ""
+    }
+}

@@ -1,0 +1,31 @@
+import AdminWire
+import Base
+import Configuration
+
+/// `clusterctl page`
+struct PageCommand: Command {
+    static let description = CommandDescription(
+        path: ["page"], summary: "Prints the address of the operator's page.",
+        details: """
+            It is that of the first node that answers, with a token that can only read, on any
+            node, for 8 hours. JSON: {url, expires}.
+            """)
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try options.endpoints()
+        let overview: Overview = try endpoints.read(.overview)
+        guard let node = endpoints.configuration.node(overview.ring.node) else {
+            throw .bad("\(overview.ring.node) answered, but the configuration has no such node")
+        }
+        let token = PageToken(issuedAt: overview.survey.time)
+        let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"
+        let url = "\(scheme)://\(node.adminAddress)/#token=\(endpoints.sign(token))"
+        let json: JSONValue = ["url": .text(url), "expires": .integer(token.expires.milliseconds)]
+        console.write(options.printsJSON ? json.encoded().line : url + "\n")
+        return .good
+    }
+}

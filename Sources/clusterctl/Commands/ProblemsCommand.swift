@@ -1,0 +1,28 @@
+import AdminWire
+import Base
+
+/// `clusterctl problems`
+struct ProblemsCommand: Command {
+    static let description = CommandDescription(
+        path: ["problems"], summary: "Says what is wrong, what it means and what to do.",
+        details: """
+            One node answers for the whole cluster. Exits with 1 if there is more than a notice.
+            JSON: a list of {code, severity, since, node, what, means, todo, command}.
+            """)
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let overview: Overview = try options.endpoints().read(.overview)
+        let problems = overview.problems
+        let text = problems.isEmpty ? "no problems\n" : problems.text
+        console.write(options.printsJSON ? Problem.encodeList(problems).line : text)
+        for node in overview.survey.unreported {
+            console.writeError("\(node) runs a version that sends no report")
+        }
+        let notice = ProblemCode.Severity.notice.rawValue
+        return problems.allSatisfy { $0.severity == notice } ? .good : .bad
+    }
+}

@@ -1,0 +1,17 @@
+import AdminWire
+
+extension [Problem] {
+    /// A paragraph for each.
+    var text: String {
+        map { problem in
+            let state = problem.isPending ? "pending" : problem.severity
+            let since = problem.since.map { ", since \(Quantity.date($0))" } ?? ""
+            let details = [
+                "\(problem.code), \(state)\(since)", problem.means, problem.todo,
+                problem.command.map { "$ \($0)" },
+            ]
+            let lines = [problem.what] + details.compactMap { $0.map { "  " + $0 } }
+            return lines.map { Table.printable($0) + "\n" }.joined()
+        }.joined(separator: "\n")
+    }
+}

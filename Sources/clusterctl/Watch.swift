@@ -1,0 +1,41 @@
+/// `--watch`: runs a command that only reads again and again.
+enum Watch {
+    private static let interval = Duration.seconds(2)
+    private static let commands = [
+        "status", "problems", "top", "events", "nodes", "groups", "group list", "shards", "ring",
+        "placement", "sessions", "settings", "upgrade",
+    ]
+    private static let clearScreen = "\u{1B}[H\u{1B}[J"
+
+    /// Holds one run's output, so that the screen is not empty while nodes answer.
+    private struct Screen: Console {
+        var output = ""
+        var errors: [String] = []
+
+        mutating func write(_ text: String) { output += text }
+        mutating func writeError(_ line: String) { errors.append(line) }
+    }
+
+    /// Goes on while nodes are down. Ends when its output cannot be written.
+    static func run<Watched: Command>(
+        _ command: Watched, _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        guard commands.contains(Watched.description.name) else {
+            throw .usage("--watch works only with: \(commands.joined(separator: ", "))")
+        }
+        let separator = options.printsJSON ? "" : console.isTerminal ? clearScreen : "\n"
+        while true {
+            var screen = Screen()
+            do throws(ControlFailure) {
+                _ = try command.run(options, &screen)
+            } catch {
+                if case .usage = error { throw error }
+                screen.writeError(error.message)
+            }
+            console.write(separator + screen.output)
+            for line in screen.errors { console.writeError(line) }
+            if console.hasFailed { return .bad }
+            try pause(interval)
+        }
+    }
+}
