@@ -203,7 +203,8 @@ private func user() -> UserStatus {
         .znode(ZnodeRequest(.stat, of: "/")), .znode(ZnodeRequest(.data, of: "/a&show=stat")),
         .znode(ZnodeRequest(.children, of: "Ä ?=%")), .ring(runs: false), .ring(runs: true),
         .ringOwner(.id(UserID(.max))), .ringOwner(.name("17")), .ringOwner(.name("Ä&user=1")),
-        .placement,
+        .placement, .monitor(.problems), .monitor(.overview), .monitor(.history(spanSeconds: 9)),
+        .monitor(.events(MonitorRequest.EventFilter())),
     ]
 
     @Test("reads back what it sent", arguments: requests)
@@ -284,18 +285,17 @@ private func user() -> UserStatus {
     @Test("writes families and samples, and escapes labels")
     func text() {
         var metrics = MetricsText()
-        metrics.single("rookery_connections", .gauge, help: "Client sockets.", 12)
-        metrics.family("rookery_term", .counter, help: "Raft term.")
-        metrics.sample("rookery_term", labels: [("group", "101"), ("note", "a\"b\\c\nd")], 3)
+        metrics.write(.connections, .count(12))
+        metrics.write(.requests, .samples([(["a\"b\\c\nd", "200"], 3)]))
         #expect(
             metrics.take()
                 == #"""
                 # HELP rookery_connections Client sockets.
                 # TYPE rookery_connections gauge
                 rookery_connections 12.0
-                # HELP rookery_term Raft term.
-                # TYPE rookery_term counter
-                rookery_term{group="101",note="a\"b\\c\nd"} 3.0
+                # HELP rookery_requests_total Answered HTTP requests of clients.
+                # TYPE rookery_requests_total counter
+                rookery_requests_total{route="a\"b\\c\nd",status="200"} 3.0
 
                 """#)
     }

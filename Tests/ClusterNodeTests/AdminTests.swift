@@ -18,7 +18,7 @@ struct AdminTests {
             .metrics, .status, .nodes, .groups(digests: false), .shards, .chat(ChatID(1)),
             .user(.id(UserID(1))), .issueToken(TokenRequest(name: "anna", device: "x")),
             .importUser(UserImport(name: "anna", displayName: "", hash: "h")),
-            .ring(runs: false), .ringOwner(.id(UserID(1))), .placement,
+            .ring(runs: false), .ringOwner(.id(UserID(1))), .placement, .monitor(.overview),
         ]
         for request in closed {
             for token in [nil, "", "another token", "operators-toke"] {

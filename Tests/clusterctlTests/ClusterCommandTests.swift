@@ -143,8 +143,7 @@ struct ClusterCommandTests {
     func showsLag() throws {
         let (status, output, _) = try cluster(inStep: [1, 2]).run("status")
         #expect(status == .bad)
-        #expect(output.contains("\ng1: the replica on n3 is not in step\n"))
-        #expect(output.contains("\ng100: the replica on n3 is not in step\n"))
+        #expect(output.contains("\ng1, g100: the replica on n3 is not in step\n"))
         #expect(try cluster(inStep: [1, 2, 3]).run("status").status == .good)
     }
 

@@ -1,0 +1,98 @@
+import AdminWire
+import Base
+import Settings
+import Testing
+
+@Suite struct DiagnosisTests {
+    private static let group = ReplicaGroupID(100)
+
+    /// One group with a voter on each node. The first node reports, and the last ones are silent.
+    private func survey(
+        nodes count: UInt16 = 3, silent: Int = 0, isLed: Bool = true, seconds: UInt32 = 60
+    ) -> ClusterSurvey {
+        let nodes = (1...count).map { NodeID($0) }
+        let plan = GroupPlan(id: Self.group, kind: .messages, shard: ShardID(0), voters: nodes)
+        var survey = ClusterSurvey(
+            time: WallTime(milliseconds: 100_000), planned: [PlannedGroup(plan, replicasCount: 3)])
+        survey.silent = nodes.suffix(silent)
+        var replica = GroupStatus(
+            group: Self.group, kind: .messages, node: nodes[0], role: isLed ? .leader : .candidate,
+            leader: isLed ? nodes[0] : nil, term: Term(1))
+        replica.members = nodes.map {
+            GroupMember(
+                node: $0, replica: ReplicaID(1), standing: .voter,
+                isInStep: !survey.silent.contains($0))
+        }
+        var health = NodeHealth()
+        health.symptoms = survey.silent.map { Symptom(.nodeSilent, node: $0) }
+        for index in health.symptoms.indices { health.symptoms[index].seconds = seconds }
+        let node = NodeStatus(
+            node: nodes[0], pid: 1, url: "", state: .ready, incarnation: Incarnation(1))
+        survey.reports = [StatusReport(cluster: "tests", node: node, groups: [replica])]
+        survey.reports[0].health = health
+        return survey
+    }
+
+    @Test("a sound cluster has no problems")
+    func sound() { #expect(Diagnosis.problems(in: survey()).isEmpty) }
+
+    @Test("a silent node is one problem, pending for 5 s", arguments: [4, 5] as [UInt32])
+    func silent(seconds: UInt32) {
+        let problems = Diagnosis.problems(in: survey(silent: 1, seconds: seconds))
+        #expect(problems.map(\.code) == ["node_silent"])
+        #expect(problems.first?.isPending == (seconds < 5))
+        #expect(problems.first?.since?.milliseconds == 100_000 - 1_000 * Int64(seconds))
+    }
+
+    @Test(
+        "says what another loss would do",
+        arguments: [(1, "survive the loss"), (2, "can stop g100"), (3, "g100 cannot work")])
+    func margin(silent: Int, text: String) {
+        let problems = Diagnosis.problems(in: survey(nodes: 5, silent: silent))
+        #expect(problems.first?.means.contains(text) == true)
+    }
+
+    @Test("an election is pending, however long another voter has been silent")
+    func election() {
+        let last = Diagnosis.problems(in: survey(silent: 1, isLed: false)).last
+        #expect(last?.code == "group_leaderless")
+        #expect(last?.isPending == true)
+    }
+
+    @Test("a group that no node reports has no leader, unless an older node may hold it")
+    func unreported() {
+        var survey = survey(silent: 1)
+        survey.reports[0].groups = []
+        let last = Diagnosis.problems(in: survey).last
+        #expect(last?.what == "g100 has no leader")
+        #expect(last?.isPending == false)
+        survey.unreported = [NodeID(2)]
+        #expect(Diagnosis.problems(in: survey).map(\.code) == ["node_silent"])
+    }
+
+    @Test("reads back an overview")
+    func roundTrip() throws {
+        let ring = RingStatus(node: NodeID(1), isFenced: false, epoch: RingEpoch(1), nodes: [])
+        try expectRoundTrip(Overview(survey: survey(silent: 1), ring: ring))
+    }
+}
+
+@Suite struct FiguresTests {
+    private func figures(sends count: Int, microseconds: UInt64) -> Figures {
+        var (sends, figures) = (Histogram(), Figures())
+        for _ in 0..<count { sends.record(microseconds: microseconds) }
+        figures.count(sends: sends)
+        return figures
+    }
+
+    @Test("percentiles are those of all nodes' sends together")
+    func percentiles() throws {
+        var sum = figures(sends: 98, microseconds: 1_500)
+        sum.add(figures(sends: 2, microseconds: 70_000))
+        #expect((0.001...0.002).contains(try #require(sum.sendSeconds(share: 0.5))))
+        #expect((0.05...0.1).contains(try #require(sum.sendSeconds(share: 0.99))))
+        #expect(Figures().sendSeconds(share: 0.5) == nil)
+        try expectRoundTrip(
+            FigureHistory(time: WallTime(milliseconds: 1), stepSeconds: 1, points: [nil, sum]))
+    }
+}
