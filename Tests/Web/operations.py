@@ -278,7 +278,7 @@ class Problems(OperatorCheck):
         cluster.start()
         self.page = self.open()
         expect(self.page.locator("#problems")).to_contain_text("Too old to report: n2, n3")
-        self.assertFalse(any(node.get("dropped") for node in cluster.control("nodes")))
+        self.assertNotRegex(cluster.log(), "(nonsense|malformed).*: (request|reply)")
         for _ in self.refreshes("the pending problem"):
             if self.places("versions_mixed") == [False, True, False, False]:
                 break
