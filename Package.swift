@@ -54,7 +54,7 @@ let modules: [Module] = [
         name: "HTTPWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
     Module(
         name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
-    Module(name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
+    Module(name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
     Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
@@ -119,7 +119,9 @@ let modules: [Module] = [
         ]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
-        uses: ["Configuration", "AdminWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+        uses: [
+            "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
+        ]),
     Module(
         name: "chatbench", layer: .programs, kind: .io,
         uses: [

@@ -16,9 +16,9 @@ import struct
 import sys
 import time
 
-from nodes import CONNECT, UPGRADE, Cluster, User, frame, message, read_all
+from nodes import CONNECT, ROOT, UPGRADE, Cluster, User, frame, message, read_all
 
-PROTOCOL = pathlib.Path(__file__).parents[2] / "Sources/ChatWire/ChatWire.docc/Protocol.md"
+PROTOCOL = ROOT / "Sources/chatnode/Manual/protocol.md"
 NUMBERS = [b"%d" % (sign * 2**bits - less)
            for bits in [0, 8, 16, 31, 32, 53, 63, 64] for sign in [1, -1] for less in [0, 1]]
 PIECES = [*rb'" "" \ud800 \u0000 null [] {} 1e999 % %ff %00 / .. , : ; ='.split(), b"\r\n", b"\xc3"]
@@ -145,7 +145,7 @@ def fuzzing(seed):
         try:
             yield Fuzzer(cluster, seed)
         except Exception:
-            print(cluster.log()[-6000:], file=sys.stderr)
+            print(cluster.log()[-60_000:], file=sys.stderr)
             raise
 
 

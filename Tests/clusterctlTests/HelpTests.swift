@@ -9,7 +9,10 @@ struct HelpTests {
         "user", "user import", "token",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
+
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
+        "problems", "explain", "top", "events", "page", "metrics",
+
     ]
 
     @Test("every level has help that fits a terminal", arguments: levels)

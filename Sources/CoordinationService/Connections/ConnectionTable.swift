@@ -30,11 +30,20 @@ struct ConnectionTable: Sendable {
     func count(from host: Bytes) -> Int { hosts[host].map { accounts[$0].connectionsCount } ?? 0 }
     func usage(ofHostAt slot: Int) -> HostUsage { accounts[slots[slot].account] }
 
-    @inline(__always)
-    subscript(slot: Int) -> ClientConnection {
-        _read { yield slots[slot] }
-        _modify { yield &slots[slot] }
-    }
+    #if DEBUG
+        // Without optimisation, Swift can copy a field out of `_read` after it has freed the
+        // accessor's frame. With optimisation the accessor is inlined, and has no frame.
+        subscript(slot: Int) -> ClientConnection {
+            get { slots[slot] }
+            _modify { yield &slots[slot] }
+        }
+    #else
+        @inline(__always)
+        subscript(slot: Int) -> ClientConnection {
+            _read { yield slots[slot] }
+            _modify { yield &slots[slot] }
+        }
+    #endif
 
     mutating func insert(_ connection: ClientConnection) {
         var connection = connection

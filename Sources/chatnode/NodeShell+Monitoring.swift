@@ -1,0 +1,52 @@
+import Base
+import ClusterNode
+import Configuration
+import Gateway
+import SystemIO
+
+/// What the node needs from outside to watch itself.
+extension NodeShell {
+    private static let operatorPage: [StaticPage] = EmbeddedFolder("OperatorPage").files.map {
+        name, body in
+        name == "ops.html"
+            ? ChatPage.text("/", type: "html", Bytes(body))
+            : ChatPage.text(
+                "/" + name, type: name.hasSuffix(".css") ? "css" : "javascript", Bytes(body))
+    }
+
+    func beginMonitoring() {
+        node.beginMonitoring(
+            pages: Self.operatorPage + ChatPage.files.filter { $0.path == "/icon.svg" },
+            replicasCount: configuration.replicas)
+    }
+
+    /// In the first turn of each second. A node has one in every second, so this needs no timer.
+    func sampleIfDue(at now: Moment) {
+        let second = now.monotonic.nanoseconds / 1_000_000_000
+        guard second != sampledSecond else { return }
+        // Reading /proc costs more than all the rest.
+        if second / 10 != sampledSecond / 10 {
+            readVitals()
+            readMemoryLimit()
+        }
+        sampledSecond = second
+        passVitals()
+        node.sample(logged: printer.takePrinted(), at: now)
+    }
+
+    /// Gives the node the last readings, and new ones of what is quick to read.
+    func passVitals() {
+        vitals.cpu = ProcessorClock.ofThisProcess()
+        vitals.syncs = disk.syncs
+        vitals.certificateEnd = certificates?.identity.expires
+        node.vitals = vitals
+    }
+
+    private func readMemoryLimit() {
+        do throws(SystemCallFailure) {
+            vitals.memoryBytesMaximum = try ProcessUsage.memoryBytesMaximum()
+        } catch {
+            printer.print(ShellObservation.usageUnreadable(error))
+        }
+    }
+}
