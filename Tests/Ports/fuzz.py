@@ -57,8 +57,13 @@ class Fuzzer:
     def __init__(self, cluster, seed):
         self.cluster, self.random, self.inputs = cluster, random.Random(seed), collections.Counter()
         self.greeting = self.start()
-        self.user, self.witness = User(cluster, "anna", 1), User(cluster, "witness", 1)
+        self.witness = User(cluster, "witness", 1)
         self.admin = next(cluster.folder.rglob("admin")).read_text().strip()
+        self.replace_user()
+
+    def replace_user(self):
+        """A mutation can be a valid request to leave the chat, so a user does not last long."""
+        self.user = User(self.cluster, f"anna{sum(self.inputs.values())}", 1)
         # The reference's examples, without those that end the user's session.
         examples = [
             re.sub(r"\b17\b", self.user.chat, text).encode()
@@ -134,7 +139,7 @@ class Fuzzer:
     def check(self):
         """Both nodes still store messages. Returns the second one's resident memory."""
         self.witness.post("alive")
-        self.user.post("logged in")
+        self.replace_user()
         status = pathlib.Path(f"/proc/{self.cluster.processes[1].pid}/status").read_text()
         return re.search(r"VmRSS:\s*(.*)", status)[1]
 
