@@ -103,8 +103,8 @@ class Cluster(contextlib.ExitStack):
                 self.processes.append(self.enter_context(subprocess.Popen(command, stderr=log)))
             self.callback(self.processes[-1].kill)
 
-    def start(self, *options, nodes=None):
-        self.launch(*options, nodes=nodes)
+    def start(self, *options, **which):
+        self.launch(*options, **which)
         status = self.run("clusterctl", "status", "--wait", "60")
         assert status.returncode == 0, status.stderr + self.log()
 
