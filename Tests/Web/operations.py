@@ -256,12 +256,16 @@ class Problems(OperatorCheck):
             if cluster.control("problems", "--node", "1") and cluster.post(anna) == 201:
                 break
         cluster.start_node(2)
-        self.sees("replica_damaged", "n3: ")
+        self.sees("replica_damaged", "")
+        # The side with the lower term stops, which can be the copies. A restart brings them back.
+        cluster.kill(0, 1, 2)
+        for node in [0, 1]:
+            cluster.start_node(node)
         self.repair("replica_damaged")
 
     def repair(self, code):
         """Follows the advice."""
-        self.cluster.kill(2)
+        self.cluster.kill(*self.cluster.running.keys() & {2})
         self.cluster.data(2).rename(self.cluster.folder / "damaged")
         self.cluster.start_node(2)
         for _ in self.refreshes("a whole cluster"):
