@@ -31,6 +31,10 @@ public enum AdminRequest: Hashable, Sendable {
     /// The limits that all groups follow.
     case settings
     case changeSetting(SettingsStatus.Setting)
+    /// The history on this node's disk.
+    case storage
+    /// Begins a scrub of all files of this node now.
+    case scrub
     case userDevices(UserReference)
     case changeUser(UserReference, AccountChange)
     case importUser(UserImport)
@@ -63,18 +67,20 @@ public enum AdminRequest: Hashable, Sendable {
         case .health, .readiness: true
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
             .ring, .ringOwner, .placement, .importUser, .issueToken, .changeGroup, .upgrade,
-            .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser, .monitor:
+            .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser, .monitor,
+            .storage, .scrub:
             false
         }
     }
 
     public var method: Method {
         switch self {
-        case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser:
+        case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser,
+            .scrub:
             .post
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
             .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .settings, .userDevices,
-            .monitor:
+            .monitor, .storage:
             .get
         }
     }
@@ -102,6 +108,8 @@ public enum AdminRequest: Hashable, Sendable {
         case .placement: "/admin/v1/placement"
         case .upgrade, .finishUpgrade: "/admin/v1/upgrade"
         case .settings, .changeSetting: "/admin/v1/settings"
+        case .storage: "/admin/v1/storage"
+        case .scrub: "/admin/v1/storage/scrub"
         case .userDevices(let user): "/admin/v1/users/\(user.text)/devices"
         case .changeUser(let user, _): "/admin/v1/users/\(user.text)/change"
         case .importUser: "/admin/v1/users"
@@ -120,7 +128,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .changeUser(_, let change): change.encoded()
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
             .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .finishUpgrade, .settings,
-            .userDevices, .monitor:
+            .userDevices, .monitor, .storage, .scrub:
             Bytes()
         }
     }
@@ -155,6 +163,8 @@ public enum AdminRequest: Hashable, Sendable {
         case "/admin/v1/upgrade": return isPost ? .finishUpgrade : .upgrade
         case "/admin/v1/settings":
             return isPost ? .changeSetting(try shape(of: body)) : .settings
+        case "/admin/v1/storage": return .storage
+        case "/admin/v1/storage/scrub": return .scrub
         case "/admin/v1/znodes": return .znode(try question(query))
         case "/admin/v1/tokens": return .issueToken(try shape(of: body))
         case "/admin/v1/users" where isPost: return .importUser(try shape(of: body))

@@ -1,0 +1,158 @@
+public import Base
+
+/// The chat history on one node's disk, and the work that keeps it intact.
+public struct StorageStatus: AdminShape {
+    /// The history of one replica.
+    public struct Group: AdminShape {
+        public var group: ReplicaGroupID
+        public var seals: UInt64 = 0
+        /// Seals whose run is still being written.
+        public var unwrittenSeals: UInt64 = 0
+        /// Seals that no intact run covers.
+        public var missingSeals: UInt64 = 0
+        public var runs: UInt64 = 0
+        public var runBytes: UInt64 = 0
+        /// Entries in memory that are not sealed.
+        public var openBytes: UInt64 = 0
+        /// The packed rows of all chats.
+        public var rowBytes: UInt64 = 0
+        public var chats: UInt64 = 0
+        /// The size of the runs that are due to be merged.
+        public var mergeDebtBytes: UInt64 = 0
+
+        public init(group: ReplicaGroupID) {
+            self.group = group
+        }
+
+        public func write(into json: inout JSONWriter) {
+            json.beginObject()
+            json.member("group", numbered: group)
+            json.member("seals", seals)
+            json.member("unwritten_seals", unwrittenSeals)
+            json.member("missing_seals", missingSeals)
+            json.member("runs", runs)
+            json.member("run_bytes", runBytes)
+            json.member("open_bytes", openBytes)
+            json.member("row_bytes", rowBytes)
+            json.member("chats", chats)
+            json.member("merge_debt_bytes", mergeDebtBytes)
+            json.endObject()
+        }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "group")
+            group = try fields.numbered("group")
+            seals = try fields.number("seals")
+            unwrittenSeals = try fields.number("unwritten_seals")
+            missingSeals = try fields.number("missing_seals")
+            runs = try fields.number("runs")
+            runBytes = try fields.number("run_bytes")
+            openBytes = try fields.number("open_bytes")
+            rowBytes = try fields.number("row_bytes")
+            chats = try fields.number("chats")
+            mergeDebtBytes = try fields.number("merge_debt_bytes")
+        }
+    }
+
+    /// What happened to one file of the data directory.
+    public struct Event: AdminShape {
+        public var time: WallTime
+        public var file: String
+        /// Such as "repaired from n2".
+        public var text: String
+
+        public init(time: WallTime, file: String, text: String) {
+            self.time = time
+            self.file = file
+            self.text = text
+        }
+
+        public func write(into json: inout JSONWriter) {
+            json.beginObject()
+            json.member("time", time.milliseconds)
+            json.member("file", file)
+            json.member("text", text)
+            json.endObject()
+        }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "event")
+            time = try fields.time("time")
+            file = try fields.text("file")
+            text = try fields.text("text")
+        }
+    }
+
+    /// The number of events that a node keeps.
+    public static let eventsMaximum = 64
+
+    public var node: NodeID
+    /// Of the disk with the data directory.
+    public var freeBytes: UInt64 = 0
+    public var totalBytes: UInt64 = 0
+    /// Of the cache for the directories of runs.
+    public var cacheHits: UInt64 = 0
+    public var cacheMisses: UInt64 = 0
+    /// Written since the start: by seals, by merges, and for runs fetched from other replicas.
+    public var sealedBytes: UInt64 = 0
+    public var mergedBytes: UInt64 = 0
+    public var fetchedBytes: UInt64 = 0
+    /// How much the present scrub has checked, and how much it checks in all. Both are 0 between
+    /// scrubs.
+    public var scrubbedBytes: UInt64 = 0
+    public var scrubBytes: UInt64 = 0
+    public var scrubsCompleted: UInt64 = 0
+    /// Files found damaged, and files repaired, since the start.
+    public var damagedCount: UInt64 = 0
+    public var repairedCount: UInt64 = 0
+    /// Blocks read from other replicas.
+    public var peerReads: UInt64 = 0
+    public var groups: [Group] = []
+    /// The newest last; at most `eventsMaximum`.
+    public var events: [Event] = []
+
+    public init(node: NodeID) {
+        self.node = node
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("node", numbered: node)
+        json.member("free_bytes", freeBytes)
+        json.member("total_bytes", totalBytes)
+        json.member("cache_hits", cacheHits)
+        json.member("cache_misses", cacheMisses)
+        json.member("sealed_bytes", sealedBytes)
+        json.member("merged_bytes", mergedBytes)
+        json.member("fetched_bytes", fetchedBytes)
+        json.member("scrubbed_bytes", scrubbedBytes)
+        json.member("scrub_bytes", scrubBytes)
+        json.member("scrubs_completed", scrubsCompleted)
+        json.member("damaged_count", damagedCount)
+        json.member("repaired_count", repairedCount)
+        json.member("peer_reads", peerReads)
+        json.member("groups", groups)
+        json.member("events", events)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "storage")
+        node = try fields.numbered("node")
+        freeBytes = try fields.number("free_bytes")
+        totalBytes = try fields.number("total_bytes")
+        cacheHits = try fields.number("cache_hits")
+        cacheMisses = try fields.number("cache_misses")
+        sealedBytes = try fields.number("sealed_bytes")
+        mergedBytes = try fields.number("merged_bytes")
+        fetchedBytes = try fields.number("fetched_bytes")
+        scrubbedBytes = try fields.number("scrubbed_bytes")
+        scrubBytes = try fields.number("scrub_bytes")
+        scrubsCompleted = try fields.number("scrubs_completed")
+        damagedCount = try fields.number("damaged_count")
+        repairedCount = try fields.number("repaired_count")
+        peerReads = try fields.number("peer_reads")
+        groups = try fields.list("groups")
+        events = try fields.list("events")
+    }
+}
