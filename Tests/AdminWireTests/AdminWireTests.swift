@@ -192,7 +192,7 @@ private func user() -> UserStatus {
     static let requests: [AdminRequest] = [
         .health, .readiness, .metrics, .status, .nodes, .groups(digests: true),
         .groups(digests: false), .shards, .chat(ChatID(17)), .user(.id(UserID(3))),
-        .user(.name("anna")), .user(.name("Änna & co/ü%")), .user(.name("17")),
+        .user(.name("anna")), .user(.name("Änna & co/ü%")), .user(.name("17")), .storage, .scrub,
         .importUser(UserImport(name: "a", displayName: "b", hash: "c")),
         .userDevices(.id(UserID(7))), .userDevices(.name("anna")), .userDevices(.name("17")),
         .changeUser(.name("a.b"), AccountChange(.disable)),

@@ -11,7 +11,7 @@ struct HelpTests {
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
 
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
-        "problems", "explain", "top", "events", "page", "metrics",
+        "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
 
     ]
 

@@ -18,7 +18,7 @@ enum CommandTable {
         NodesCommand.self, GroupsCommand.self, GroupListCommand.self,
         GroupTransferCommand.self, GroupAddLearnerCommand.self, GroupPromoteCommand.self,
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
-        ShardsCommand.self,
+        ShardsCommand.self, StorageCommand.self, StorageScrubCommand.self,
         ChatCommand.self, UserCommand.self, UserShowCommand.self, UserDevicesCommand.self,
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,
         UserRevokeCommand.self, UserImportCommand.self, TokenIssueCommand.self,

@@ -1,0 +1,147 @@
+import AdminWire
+import Base
+import Configuration
+
+/// `clusterctl storage`
+struct StorageCommand: Command {
+    static let description = CommandDescription(
+        path: ["storage"], summary: "Shows the history on each node's disk, and its repairs.",
+        details: """
+            Prints each node, each replica with history, and the last events of files.
+              MERGE DEBT  size of the runs that are due to be merged
+              CACHE HITS  how often a run's directory was in memory
+              SCRUB       progress of the present scrub; SCRUBS are those completed
+              DAMAGED     files found damaged, and REPAIRED, since the node's start
+              PEER READS  blocks that the node read from other replicas
+              UNWRITTEN   seals whose run is still being written
+              MISSING     seals that no intact run covers; the node fetches them
+              OPEN        entries in memory that are not sealed
+            Names the nodes that do not answer. Exits with 3 if none answers.
+            JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
+            """)
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let responses = try options.endpoints().askStorage(.storage)
+        let nodes = responses.answered.map(\.value)
+        if options.printsJSON {
+            console.write(StorageStatus.encodeList(nodes).line)
+        } else {
+            var tables = [Self.nodeTable(responses)]
+            if nodes.contains(where: { !$0.groups.isEmpty }) { tables.append(Self.groups(nodes)) }
+            if nodes.contains(where: { !$0.events.isEmpty }) { tables.append(Self.events(nodes)) }
+            console.write(tables.map(\.text).joined(separator: "\n"))
+        }
+        responses.writeErrors(to: &console)
+        return responses.status
+    }
+
+    private static func nodeTable(_ responses: NodeResponses<StorageStatus>) -> Table {
+        let titles = [
+            "SIZE", "RUNS", "SEALS", "MERGE DEBT", "CACHE HITS", "SCRUB", "SCRUBS", "DAMAGED",
+            "REPAIRED", "PEER READS", "FREE",
+        ]
+        var table = Table(columns: [.init("NODE")] + titles.map { .init($0, .right) })
+        var rows = responses.answered.map { (node: $0.node.id, cells: cells(of: $0.value)) }
+        for (node, _) in responses.failed { rows.append((node.id, titles.map { _ in Table.nothing })) }
+        for row in rows.sorted(by: { $0.node < $1.node }) {
+            table.append(["\(row.node)"] + row.cells)
+        }
+        return table
+    }
+
+    private static func cells(of status: StorageStatus) -> [String] {
+        func sum(_ count: (StorageStatus.Group) -> UInt64) -> UInt64 {
+            status.groups.reduce(0) { $0 &+ count($1) }
+        }
+        return [
+            Quantity.bytes(sum(\.runBytes)), String(sum(\.runs)), String(sum(\.seals)),
+            Quantity.bytes(sum(\.mergeDebtBytes)),
+            share(status.cacheHits, of: status.cacheHits &+ status.cacheMisses),
+            share(status.scrubbedBytes, of: status.scrubBytes), String(status.scrubsCompleted),
+            String(status.damagedCount), String(status.repairedCount), String(status.peerReads),
+            "\(Quantity.bytes(status.freeBytes)) of \(Quantity.bytes(status.totalBytes))",
+        ]
+    }
+
+    private static func share(_ part: UInt64, of whole: UInt64) -> String {
+        whole == 0 ? Table.nothing : Quantity.percent(Double(part) / Double(whole))
+    }
+
+    /// The replicas of a group stand together, so that one that differs shows.
+    private static func groups(_ nodes: [StorageStatus]) -> Table {
+        let titles = [
+            "SIZE", "RUNS", "SEALS", "UNWRITTEN", "MISSING", "MERGE DEBT", "OPEN", "CHATS", "ROWS",
+        ]
+        var table = Table(
+            columns: [.init("GROUP"), .init("NODE")] + titles.map { .init($0, .right) })
+        let replicas = nodes.flatMap { status in status.groups.map { (status.node, $0) } }
+        for (node, group) in replicas.sorted(by: { $0.1.group < $1.1.group }) {
+            table.append([
+                "\(group.group)", "\(node)", Quantity.bytes(group.runBytes), String(group.runs),
+                String(group.seals), String(group.unwrittenSeals), String(group.missingSeals),
+                Quantity.bytes(group.mergeDebtBytes), Quantity.bytes(group.openBytes),
+                String(group.chats), Quantity.bytes(group.rowBytes),
+            ])
+        }
+        return table
+    }
+
+    private static func events(_ nodes: [StorageStatus]) -> Table {
+        var table = Table(columns: [.init("TIME"), .init("NODE"), .init("FILE"), .init("EVENT")])
+        let events = nodes.flatMap { status in status.events.map { (status.node, $0) } }
+        for (node, event) in events.sorted(by: { $0.1.time < $1.1.time }) {
+            table.append([event.time.iso8601, "\(node)", event.file, event.text])
+        }
+        return table
+    }
+}
+
+/// `clusterctl storage scrub`
+struct StorageScrubCommand: Command {
+    static let description = CommandDescription(
+        path: ["storage", "scrub"], summary: "Makes nodes check all their files now.",
+        operands: [.init("NODE", isOptional: true, help: "such as 2 or n2 (default: all nodes)")],
+        details: """
+            A node reads its files, compares their checksums and repairs what is damaged. It also
+            does so by itself, once in history.scrubIntervalSeconds. The command returns at once;
+            "clusterctl storage" shows the progress and what was found. Exits with 1 if only some
+            nodes began. JSON: as of "clusterctl storage".
+            """)
+
+    private var node: NodeID?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        guard let text = arguments.operands.first else { return }
+        guard !arguments.has("--node") else { throw .usage("NODE and --node exclude each other") }
+        node = try CommandArguments.id(text, "a node's number") as NodeID
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try AdminEndpoints(
+            try options.configuration(), only: node ?? options.node, timeout: options.timeout)
+        let responses = try endpoints.askStorage(.scrub)
+        let nodes = responses.answered.map(\.value)
+        console.write(
+            options.printsJSON
+                ? StorageStatus.encodeList(nodes).line
+                : nodes.map { "\($0.node) began a scrub\n" }.joined())
+        responses.writeErrors(to: &console)
+        return responses.status == .good && !responses.failed.isEmpty ? .bad : responses.status
+    }
+}
+
+extension AdminEndpoints {
+    fileprivate func askStorage(
+        _ request: AdminRequest
+    ) throws(ControlFailure) -> NodeResponses<StorageStatus> {
+        NodeResponses(try askAll(request)) { answer throws(AdminCallFailure) in
+            try answer.shape(StorageStatus.self)
+        }
+    }
+}
