@@ -72,6 +72,9 @@ let modules: [Module] = [
         name: "Replication", layer: .services, kind: .pure,
         uses: ["Raft", "LogStorage", "Base", "Settings"]),
     Module(
+        name: "HistoryStorage", layer: .services, kind: .pure,
+        uses: ["LogStorage", "Base", "Settings"]),
+    Module(
         name: "Peering", layer: .services, kind: .pure, uses: ["Credentials", "Base", "Settings"]),
     Module(
         name: "Gateway", layer: .services, kind: .pure,
@@ -95,8 +98,9 @@ let modules: [Module] = [
     Module(
         name: "ClusterNode", layer: .node, kind: .pure,
         uses: [
-            "Gateway", "Replication", "Peering", "Controller", "CoordinationService",
-            "Coordination", "Messages", "Membership", "AdminWire", "HTTPWire",
+            "Gateway", "Replication", "HistoryStorage", "Peering", "Controller",
+            "CoordinationService", "Coordination", "Messages", "Membership", "AdminWire",
+            "HTTPWire",
             "ZooKeeperWire", "Placement", "Credentials", "Raft", "LogStorage", "Base", "Settings",
         ],
         testUses: ["ChatWire"], testFiles: ["Formats"]),
@@ -110,8 +114,8 @@ let modules: [Module] = [
     Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
-            "ClusterNode", "Configuration", "Gateway", "HTTPWire", "LogStorage", "SystemIO",
-            "CSystem", "Base", "Settings",
+            "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
+            "SystemIO", "CSystem", "Base", "Settings",
         ],
         embedsFiles: true,
         testUses: [
@@ -131,8 +135,9 @@ let modules: [Module] = [
     Module(
         name: "simulate", layer: .programs, kind: .test,
         uses: [
-            "ClusterNode", "Gateway", "Replication", "Peering", "CoordinationService",
-            "ClientCore", "Coordination", "Messages", "AdminWire", "ChatWire", "HTTPWire",
+            "ClusterNode", "Gateway", "Replication", "HistoryStorage", "Peering",
+            "CoordinationService", "ClientCore", "Coordination", "Messages", "AdminWire",
+            "ChatWire", "HTTPWire",
             "ZooKeeperWire", "Placement", "Raft", "LogStorage", "Base", "Settings",
         ]),
     Module(

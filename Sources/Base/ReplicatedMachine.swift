@@ -13,12 +13,8 @@ public protocol ReplicatedMachine: Sendable {
     /// The empty state.
     init(group: ReplicaGroupID)
 
-    /// What `apply` will read of `command` that may not be in memory. Replication fetches it first.
-    ///
-    /// Until history lies on disk, state machines keep everything in memory and need nothing.
-    func needs(_ command: Bytes) -> [MachineKey]
-
     /// Applies a committed command. Total: any bytes lead to a reply; refusals are replies.
+    /// It never reads sealed entries.
     mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [Effect]
     ) -> Reply
@@ -30,9 +26,8 @@ public protocol ReplicatedMachine: Sendable {
     /// Answers a query about the present state. Total, like `apply`.
     func answer(_ query: Bytes) -> Bytes
 
-    /// For a query that reads old entries: a view from which a worker makes the same answer. Nil
-    /// for all others.
-    func reading(for query: Bytes) -> (any HistoryReading)?
+    /// The same answer, or a reading if the query needs sealed entries.
+    func respond(to query: Bytes) -> MachineResponse
 
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
@@ -43,20 +38,49 @@ public protocol ReplicatedMachine: Sendable {
     /// A hash over the whole state: equal on replicas that applied the same commands. Slow; for
     /// checks.
     var digest: UInt64 { get }
+
+    // MARK: History
+
+    /// Whether entries leave the state at seals. Other state machines need nothing below.
+    static var keepsHistory: Bool { get }
+
+    var lastSeal: Seal { get }
+
+    /// How much memory a seal would set free.
+    var openBytes: Int { get }
+
+    func sealCommand(stamp: UInt64) -> Bytes
+
+    /// For a command that depends on sealed entries: the same command with what they say. It holds
+    /// until the next seal. Nil for nearly all commands.
+    func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
+
+    /// Commands of the same chat must not overtake this one; nil if any may.
+    func chat(keepingOrderOf command: Bytes) -> ChatID?
+
+    /// The entries of the oldest seal that is not adopted yet.
+    var sealing: (any MachineSealing)? { get }
+
+    /// The run of `sealing` is durable, and `rows` are what it has packed.
+    mutating func adopt(rows: any Sendable) -> AdoptedSeal
 }
 
 extension ReplicatedMachine {
     /// Most state machines need the rules only for commands, and get them with each.
     public mutating func follow(_ rules: MachineRules) {}
 
-    public func reading(for query: Bytes) -> (any HistoryReading)? { nil }
-}
+    public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
 
-/// An immutable view of entries, from which a worker answers a query while the state machine goes
-/// on.
-public protocol HistoryReading: Sendable {
-    /// The bytes of the answer.
-    func run() -> Bytes
+    public static var keepsHistory: Bool { false }
+    public var lastSeal: Seal { .none }
+    public var openBytes: Int { 0 }
+    public func sealCommand(stamp: UInt64) -> Bytes { unreachable("\(Self.self) has no history") }
+    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? { nil }
+    public func chat(keepingOrderOf command: Bytes) -> ChatID? { nil }
+    public var sealing: (any MachineSealing)? { nil }
+    public mutating func adopt(rows: any Sendable) -> AdoptedSeal {
+        unreachable("\(Self.self) has no history")
+    }
 }
 
 /// A reply to a command. It is encoded only where a request waits for it.
@@ -91,16 +115,5 @@ public struct AppliedPosition: Hashable, Sendable {
         self.index = index
         self.time = time
         self.rules = rules
-    }
-}
-
-/// One row of history that a command may read.
-public struct MachineKey: Hashable, Sendable {
-    public let partition: PartitionID
-    public let key: Bytes
-
-    public init(partition: PartitionID, key: Bytes) {
-        self.partition = partition
-        self.key = key
     }
 }

@@ -1,5 +1,6 @@
 public import Base
 public import Gateway
+public import HistoryStorage
 public import LogStorage
 public import Peering
 import Replication
@@ -48,7 +49,7 @@ public enum ClientListener: Hashable, Sendable {
 public enum StorageLane: Hashable, Sendable {
     /// The write-ahead log. Acknowledgements wait for it.
     case log
-    /// Snapshots and spare segments.
+    /// Snapshots, runs and spare segments.
     case bulk
 }
 
@@ -67,8 +68,8 @@ public enum WorkRequest: Sendable {
     case restore(any MachineRestoration)
     /// Let go of something large.
     case release(any Sendable)
-    /// Answered with `encoded`.
-    case read(any HistoryReading)
+    /// For a `HistoryWorker`.
+    case history(HistoryWork)
     case post(HookPost)
 }
 
@@ -78,6 +79,7 @@ public enum WorkResult: Sendable {
     case encoded(Bytes)
     case restored(any Sendable)
     case released
+    case history(HistoryResult)
     case posted(HookAnswer)
     case failed
 }

@@ -3,6 +3,7 @@ import Base
 import Credentials
 import Gateway
 import HTTPWire
+import HistoryStorage
 import Membership
 import Messages
 import Placement
@@ -84,6 +85,9 @@ extension NodeInstance {
             if digests { monitor.digested = list }
             respond(connection, 200, GroupStatus.encodeList(list), into: &directives)
         case .shards: respond(connection, 200, ShardStatus.encodeList(shards), into: &directives)
+        case .storage, .scrub:
+            if asked == .scrub { history.beginScrub(at: moment.monotonic) }
+            respond(connection, 200, storageStatus.encoded(), into: &directives)
         case .chat(let chat): read(chat, for: connection, at: moment.monotonic, into: &directives)
         case .user(.id(let user)):
             lookUp(.user(user), for: connection, .describeUser, at: moment)

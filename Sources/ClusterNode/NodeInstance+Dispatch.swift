@@ -1,6 +1,7 @@
 import Base
 import Controller
 import Gateway
+import HistoryStorage
 import Raft
 import Replication
 
@@ -14,6 +15,8 @@ extension NodeInstance {
                 carryOutStorage(at: moment, into: &directives)
             } else if rollback.hasDirectives {
                 carryOutRollback(at: moment, into: &directives)
+            } else if history.hasDirectives {
+                carryOutHistory(at: moment, into: &directives)
             } else if replicas.hasDirectives {
                 carryOutReplicas(at: moment, into: &directives)
             } else if peers.hasDirectives {
@@ -73,12 +76,13 @@ extension NodeInstance {
         case (.restoration(let group, let replica, let position), .restored(let state)):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .snapshotRestored(state, position), at: moment)
-        case (.reading(let group, let requester), .encoded(let bytes)):
-            reply(.done(bytes), to: requester, of: group, at: moment)
+        case (.history(let job), .history(let result)):
+            history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
         case (.release, .released): break
-        case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.hook, _):
+        case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
+            (.history, _), (.hook, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }
@@ -89,7 +93,7 @@ extension GatewayWorkResult {
         switch result {
         case .hashed(let bytes): self = .hashed(bytes)
         case .verified(let isRight): self = .verified(isRight)
-        case .encoded, .restored, .released, .posted, .failed: self = .failed
+        case .encoded, .restored, .released, .history, .posted, .failed: self = .failed
         }
     }
 }

@@ -2,6 +2,7 @@ public import Base
 public import Controller
 public import CoordinationService
 public import Gateway
+public import HistoryStorage
 public import LogStorage
 public import Peering
 public import Raft
@@ -18,6 +19,7 @@ public enum Observation: Hashable, Sendable {
     case recovered(ReplicaGroupID, term: Term, snapshot: LogIndex?, last: LogIndex)
     case raft(ReplicaGroupID, RaftObservation)
     case peering(PeeringObservation)
+    case history(HistoryObservation)
     /// The group lost its majority for good and goes on from this node's replica alone. What was
     /// committed after `last` is lost.
     case groupRecovered(ReplicaGroupID, commit: LogIndex, last: LogIndex)
@@ -80,6 +82,7 @@ extension Observation: Loggable {
         switch self {
         case .raft(let group, let observation): observation.logLine.of(group)
         case .peering(let observation): observation.logLine
+        case .history(let observation): observation.logLine
         case .coordination(let observation): observation.logLine.of("coordination")
         case .gateway(let observation): observation.logLine
         case .controller(let observation): observation.logLine.of("controller")

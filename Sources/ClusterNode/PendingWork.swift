@@ -1,4 +1,5 @@
 import Base
+import HistoryStorage
 import Raft
 import Replication
 
@@ -10,14 +11,16 @@ struct PendingWork: Sendable {
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
         case release
         case reading(ReplicaGroupID, for: Requester)
+        case lookup(ReplicaGroupID, ReplicaID, RequestID)
+        case history(HistoryJob)
         case hook(RequestID)
     }
 
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
     private var last: UInt64 = 0
 
-    /// Whether further readings are refused. Each holds entries, and takes some milliseconds.
-    var isCrowded: Bool { purposes.count >= 2_048 }
+    /// Whether further readings are refused. Each holds entries, and counts twice here.
+    var isCrowded: Bool { purposes.count >= 4_096 }
 
     mutating func begin(for purpose: Purpose) -> WorkID {
         last += 1

@@ -199,6 +199,14 @@ package struct ReplicaSet: Sendable {
         }
     }
 
+    func isBackedUp(_ group: ReplicaGroupID) -> Bool {
+        if case .messages(let index)? = slots[group] { pulses[index].isBackedUp } else { false }
+    }
+
+    func runSources(of group: ReplicaGroupID) -> [RaftMember] {
+        if case .messages(let index)? = slots[group] { messages.span[index].runSources } else { [] }
+    }
+
     func leader(of group: ReplicaGroupID) -> NodeID? {
         switch slots[group] {
         case .coordination: coordination?.leader

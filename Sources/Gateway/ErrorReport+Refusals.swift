@@ -22,6 +22,9 @@ extension ErrorReport {
         case .invalidField(let name): self = .invalidField(name, "is not valid")
         // The node has asked the right group already, if it knows that.
         case .notHere: self.init(GatewayFailure.notReady)
+        case .unreadable:
+            self.init(GatewayFailure.notReady)
+            message = "a part of this chat's history cannot be read at the moment"
         case .previousMissing:
             self.init(.outOfOrder, "the message that this one follows is not in the chat yet")
         case .outOfOrder, .undecodable:

@@ -1,12 +1,12 @@
 import Base
 
-/// The beginning of every segment and snapshot. These 20 bytes mean the same in all formats, so a
-/// program can tell a newer file from a damaged one.
+/// The beginning of every segment, snapshot and run. These 20 bytes mean the same in all formats,
+/// so a program can tell a newer file from a damaged one.
 ///
 ///     0  magic  8  version  12  checksum of the header  16  header's length
 ///
 /// The version is the cluster format plus one.
-struct FileHeader {
+package struct FileHeader {
     static let bytesMinimum = 20
     private static let checksumOffset = 12
 
@@ -48,7 +48,7 @@ struct FileHeader {
     // MARK: Writing
 
     /// Writes the first 20 bytes. `finish` fills in length and checksum.
-    static func begin(magic: UInt64, format: ClusterFormat, into writer: inout ByteWriter) {
+    package static func begin(magic: UInt64, format: ClusterFormat, into writer: inout ByteWriter) {
         writer.write(magic)
         writer.write(UInt32(format.rawValue) + 1)
         writer.write(UInt32(0))
@@ -56,7 +56,7 @@ struct FileHeader {
     }
 
     /// The header that begins at `start` ends here. Answers how many bytes it takes.
-    static func finish(from start: Int, in writer: inout ByteWriter) -> Int {
+    package static func finish(from start: Int, in writer: inout ByteWriter) -> Int {
         let count = writer.count - start
         writer.overwrite(UInt32(count), at: start + 16)
         let checksum = writer.withUnsafeBytes {

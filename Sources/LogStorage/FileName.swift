@@ -14,8 +14,8 @@ public struct FileName: Hashable, Comparable, Sendable, CustomStringConvertible 
         self.text = text
     }
 
-    /// For names that this module puts together itself.
-    init(made text: String) { self.text = text }
+    /// For names that this program puts together itself.
+    package init(made text: String) { self.text = text }
 
     public static func < (left: FileName, right: FileName) -> Bool { left.text < right.text }
 

@@ -1,7 +1,7 @@
 /// Names a run of storage directives; reported when all of them are done.
 ///
-/// Tokens of one purpose are completed in rising order. Tokens of different purposes say nothing
-/// about each other, although they compare.
+/// Tokens of the log's purposes are completed in rising order. Tokens of different purposes say
+/// nothing about each other, although they compare.
 public struct StorageToken: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// What the directives before the token were for.
     public enum Purpose: UInt8, Comparable, Sendable, CaseIterable {
@@ -12,6 +12,8 @@ public struct StorageToken: Hashable, Comparable, Sendable, CustomStringConverti
         /// A snapshot's file: carried out on the bulk lane, numbered by the component that saves
         /// snapshots.
         case snapshot = 2
+        /// A piece of a run: carried out on the bulk lane, numbered by `HistoryStorage`.
+        case history = 3
 
         public static func < (left: Purpose, right: Purpose) -> Bool {
             left.rawValue < right.rawValue

@@ -5,8 +5,8 @@ public struct StoredFiles: Sendable {
     /// The files' bytes, zeros where they cannot be read. Of segments that were set aside, and of
     /// files that are neither the log's nor snapshots, only the names count.
     public var contents: SortedMap<FileName, Bytes>
-    /// The sizes of spare segments whose bytes were not read, since they mean nothing.
-    public var spareBytes: SortedMap<FileName, Int> = SortedMap()
+    /// The sizes of files whose bytes were not read: spare segments and runs.
+    public var unreadBytes: SortedMap<FileName, Int> = SortedMap()
     /// What the system refused to read.
     public var unreadable: SortedMap<FileName, ReadFailure>
     /// What the disk has left beside them; nil if that is not known.
@@ -19,6 +19,11 @@ public struct StoredFiles: Sendable {
         self.contents = contents
         self.unreadable = unreadable
         self.freeBytes = freeBytes
+    }
+
+    /// The size of a file, read or not.
+    public func byteCount(of name: FileName) -> Int {
+        unreadBytes[name] ?? contents[name]?.count ?? 0
     }
 }
 

@@ -193,7 +193,7 @@ extension WriteAheadLog {
         for (name, content) in stored.contents {
             guard let number = SegmentNames.number(ofSpare: name) else { continue }
             nextSpare = max(nextSpare, number &+ 1)
-            let bytes = stored.spareBytes[name] ?? content.count
+            let bytes = stored.unreadBytes[name] ?? content.count
             if bytes == settings.segmentBytes, spares.count < max(1, settings.spareSegments) {
                 spares.append(name)
             } else if isShortOfSpace, remnant == nil, bytes < settings.segmentBytes {

@@ -64,16 +64,18 @@ extension WriteAheadLog {
     /// Segment files that hold the log, those about to be recycled included.
     public var segmentsCount: Int { segments.count }
 
+    /// Whether one of them is known to be damaged.
+    public var hasDamage: Bool { segments[0].sequence <= damagedThrough }
+
     /// The groups that should make a snapshot so that the log needs no more than its `count` newest
-    /// segments. In order of their numbers.
+    /// segments, and no damaged one. In order of their numbers.
     ///
     /// - Precondition: `count >= 1`.
     public func groupsToSnapshot(keepingSegments count: Int) -> [ReplicaGroupID] {
         invariant(count >= 1, "a log of \(count) segments")
         let newest = segments[segments.count - 1].sequence
-        guard newest >= UInt64(count) else { return [] }
-        let oldestKept = newest - UInt64(count) + 1
-        return ledgers.filter { ($0.value.oldestSegment ?? newest) < oldestKept }.map(\.key)
+        let oldestKept = max(newest - min(newest, UInt64(count)), damagedThrough) + 1
+        return ledgers.filter { ($0.value.oldestSegment ?? .max) < oldestKept }.map(\.key)
     }
 
     /// Recycles segments that nothing needs and keeps spares ready. For the bulk lane.

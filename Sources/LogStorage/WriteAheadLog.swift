@@ -34,6 +34,7 @@ public struct WriteAheadLog: Sendable {
         /// The last frame in it.
         let frame: UInt64
         let oldest: UInt64
+        var beginsSegment = false
     }
 
     /// Spares that will be ready when `token` is completed.
@@ -68,6 +69,8 @@ public struct WriteAheadLog: Sendable {
     var hasUnsyncedFrame = false
     /// Segments below are not needed, durably.
     var released: UInt64
+    /// The newest segment in which a scrub has found damage.
+    var damagedThrough: UInt64 = 0
     var flight: Flight?
     var queue: [QueuedBatch] = []
     var nextToken: UInt64
@@ -156,7 +159,9 @@ public struct WriteAheadLog: Sendable {
         let bytes = Frame.paddedBytes(ofPayload: batch.bytes)
         let current = segments[segments.count - 1]
         let oldest: UInt64
-        if offset + bytes <= current.capacity, segmentFormat == format {
+        if offset + bytes <= current.capacity, segmentFormat == format,
+            current.sequence > damagedThrough
+        {
             var writer = ByteWriter(reserving: bytes)
             oldest = writeBatch(batch.records, at: offset, into: &writer)
             let written = writer.take()
@@ -169,6 +174,7 @@ public struct WriteAheadLog: Sendable {
         hasUnsyncedFrame = false
         directives.append(.complete(batch.token))
         flight = Flight(token: batch.token, frame: position.next - 1, oldest: oldest)
+        flight?.beginsSegment = segments.last != current
         return batch.token
     }
 
@@ -187,7 +193,7 @@ public struct WriteAheadLog: Sendable {
             invariant(upkeep.token == token, "\(token) completed, \(upkeep.token) under way")
             spares += upkeep.recycled + upkeep.created
             self.upkeep = nil
-        case .snapshot:
+        case .snapshot, .history:
             unreachable("\(token) is not the log's")
         }
     }

@@ -12,6 +12,9 @@ public enum AppliedChange: Hashable, Sendable {
 }
 
 extension MessageMachine {
+    /// Changes up to this log index have no events any more: their entries have left memory.
+    public var forgottenThrough: LogIndex { chats.forgottenThrough }
+
     /// The event for those readers for whom `isHere` holds; nil if there are none.
     public func effect(
         of change: AppliedChange, where isHere: (UserID) -> Bool
@@ -21,12 +24,13 @@ extension MessageMachine {
             // Usually these are all readers. Then nothing is copied.
             let here = readers.allSatisfy(isHere) ? readers : readers.filter(isHere)
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
-            guard !here.isEmpty || removedHere != nil, let state = find(chat) else { return nil }
+            guard !here.isEmpty || removedHere != nil else { return nil }
             return .appended(
-                chat: chat, entry: state.entries.entry(at: seq), readers: here,
+                chat: chat, entry: chats.withLog(of: chat, at: seq) { $0.entry(at: seq) },
+                readers: here,
                 removed: removedHere)
         case .marked(let mark, let left):
-            let audience = find(mark.chat)?.audience ?? []
+            let audience = chats.withChat(mark.chat) { state, _ in state.audience } ?? []
             let others = audience.filter { $0 != mark.user && isHere($0) }
             guard !others.isEmpty else {
                 return isHere(mark.user) ? .marked(mark, left: left) : nil
@@ -48,7 +52,7 @@ extension MessageMachine {
             guard count > 0 || removedHere != nil else { return false }
             writer.write(DeliveryEvent.Tag.appended)
             writer.write(chat)
-            encodeEntry(of: chat, at: seq, into: &writer)
+            chats.withLog(of: chat, at: seq) { $0.encodeEntry(at: seq, into: &writer) }
             writer.write(count)
             for reader in readers where isHere(reader) { writer.write(reader) }
             writer.write(optional: removedHere)

@@ -84,34 +84,36 @@ extension ChatEntry: ByteCodable {
             role: try reader.readOptional(), digest: 0)
     }
 
-    /// Whether `content`, as `encodeContent` writes it, is a message of `sender` with this id.
-    /// Reads only the bytes that it compares.
-    static func content(
-        _ content: Bytes, isOf sender: UserID, under id: ClientMessageID
-    ) -> Bool {
-        content.withUnsafeBytes { bytes in
-            // The time is followed by the sender, the kind, a flag that an id exists, and the id.
-            guard bytes.count >= 34, bytes[16] == Kind.message.rawValue, bytes[17] == 1 else {
-                return false
-            }
-            func word(at offset: Int) -> UInt64 {
-                bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-            }
-            return word(at: 8) == sender.rawValue.littleEndian
-                && word(at: 18) == id.high.bigEndian && word(at: 26) == id.low.bigEndian
-        }
-    }
+    // What `encodeContent` writes: the time, the sender, the kind. In a message then a flag and the
+    // id, a flag and the counted text. These functions read only the bytes that they return.
+
+    static let kindOffset = 16
+    static let textOffset = 39
 
     static func time(in content: UnsafeRawBufferPointer) -> WallTime {
         WallTime(milliseconds: Int64(littleEndian: content.loadUnaligned(as: Int64.self)))
     }
 
+    static func sender(in content: UnsafeRawBufferPointer) -> UserID {
+        UserID(UInt64(littleEndian: content.loadUnaligned(fromByteOffset: 8, as: UInt64.self)))
+    }
+
+    static func isMessage(_ content: UnsafeRawBufferPointer) -> Bool {
+        content[kindOffset] == Kind.message.rawValue
+    }
+
+    /// - Precondition: the content is that of a message.
+    static func clientID(in content: UnsafeRawBufferPointer) -> ClientMessageID {
+        ClientMessageID(
+            high: UInt64(bigEndian: content.loadUnaligned(fromByteOffset: 18, as: UInt64.self)),
+            low: UInt64(bigEndian: content.loadUnaligned(fromByteOffset: 26, as: UInt64.self)))
+    }
+
     /// Nil unless the content is that of a message.
     static func text(in content: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
-        // The id is followed by a flag that a body exists, and the counted text.
-        guard content[16] == Kind.message.rawValue else { return nil }
+        guard isMessage(content) else { return nil }
         let count = UInt32(littleEndian: content.loadUnaligned(fromByteOffset: 35, as: UInt32.self))
-        return UnsafeRawBufferPointer(rebasing: content[39..<39 + Int(count)])
+        return UnsafeRawBufferPointer(rebasing: content[textOffset..<textOffset + Int(count)])
     }
 
     /// The number of bytes that `encode(into:)` writes, or a few more.

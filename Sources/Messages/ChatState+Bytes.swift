@@ -1,14 +1,14 @@
 internal import Base
 
+/// A chat with all its entries, in a snapshot of a group without seals.
 extension ChatState {
-    /// - Parameter forgottenBelow: that of `window`, unless a fault is planted.
-    func encode(into writer: inout ByteWriter, forgottenBelow: Int64) {
+    func encode(into writer: inout ByteWriter) {
         writer.write(chat)
         writer.write(kind)
         writer.write(history)
         writer.writeCounted(title)
         writer.write(changedAt)
-        writer.write(forgottenBelow)
+        writer.write(firstMinuteOfIDs)
         writer.write(UInt32(entries.count))
         entries.encodeContents(into: &writer)
         writer.write(entries.digest)
@@ -17,33 +17,54 @@ extension ChatState {
         for member in members { member.encode(into: &writer) }
     }
 
+    /// Programs of format 1 keep the ids from this minute on.
+    private var firstMinuteOfIDs: Int64 {
+        guard entries.ord > 0 else { return 0 }
+        let last = (1..<entries.count + 1).lowerBound {
+            entries.ord(at: SequenceNumber(UInt64($0))) < entries.ord
+        }
+        let time = entries.withContent(at: SequenceNumber(UInt64(last)), ChatEntry.time)
+        return max(
+            0, time.advanced(byMilliseconds: -MessageKey.behindMilliseconds).milliseconds / 60_000)
+    }
+
     /// Roughly what `encode` writes. Members seldom have many own messages after `read`.
     var encodedBytesEstimate: Int {
         128 + title.utf8.count + entries.bytesCount + changes.count * 8 + members.count * 128
     }
 
-    /// Positions, digests and the known client ids are calculated from the entries. The stored
-    /// digest must agree.
+    /// What a row has besides is calculated from the entries. The stored digest must agree.
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
             chat: try reader.read(), kind: try reader.read(), history: try reader.read(),
             title: try reader.readCountedText())
         changedAt = try reader.read()
-        window = DuplicateWindow(forgottenBelow: try reader.read(Int64.self))
+        _ = try reader.read(Int64.self)
         let entriesCount = try reader.read(UInt32.self)
         var mentioning: [SequenceNumber] = []
+        // Only used for look-ups.
+        var newestIDs: [UserID: WallTime] = [:]
         for _ in 0..<entriesCount {
             let entry = try ChatEntry(contentFrom: &reader)
             try appendStored(entry, reader)
             if entry.body?.hasMentions == true { mentioning.append(head) }
+            if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
+                newestIDs[entry.from] = time
+            }
+            noteComingsAndGoings(in: entry)
+            for user in entry.users where entry.kind == .leave {
+                newestFormerID = max(newestFormerID, newestIDs.removeValue(forKey: user) ?? .zero)
+            }
         }
         let storedDigest = try reader.read(UInt64.self)
         try reader.expect(storedDigest == entries.digest, "digest of \(chat)")
         changes = try reader.readList()
+        membersVersion = UInt64(changes.count)
         try checkChanges(reader)
         let membersCount = try reader.read(UInt32.self)
         for _ in 0..<membersCount {
-            let member = try MemberState(from: &reader, entries: entries)
+            var member = try MemberState(from: &reader, entries: entries)
+            member.newestID = newestIDs[member.user] ?? .zero
             try reader.expect(
                 members.last.map { $0.user < member.user } ?? true, "members of \(chat)")
             members.append(member)
@@ -56,21 +77,12 @@ extension ChatState {
         }
     }
 
-    private mutating func appendStored(
-        _ entry: ChatEntry, _ reader: ByteReader
-    ) throws(DecodeFailure) {
+    mutating func appendStored(_ entry: ChatEntry, _ reader: ByteReader) throws(DecodeFailure) {
+        let isMessage = entry.kind == .message
         try reader.expect(
-            (entry.kind == .message) == (entry.body != nil && entry.clientID != nil),
+            isMessage == (entry.body != nil) && isMessage == (entry.clientID != nil),
             "entry of \(chat)")
-        let key = entry.clientID.flatMap { id in
-            window.mustRemember(id) ? MessageKey(sender: entry.from, id: id) : nil
-        }
-        if let key {
-            let isNew = window.position(of: key, in: entries) == nil
-            try reader.expect(isNew, "second entry with id \(key.id)")
-        }
-        entries.append(entry)
-        if let key { window.remember(key, at: head, by: key.id.time) }
+        append(entry)
     }
 
     private func checkChanges(_ reader: ByteReader) throws(DecodeFailure) {

@@ -2,14 +2,15 @@ internal import Base
 
 extension ChatState {
     /// Applies a change of the members once, in order of versions. A repeat returns the first
-    /// `seq`.
+    /// `seq`; for a change that the row has forgotten, that of a later one.
     mutating func change(
         _ change: MembershipChange, at position: AppliedPosition,
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         guard change.version > 0 else { return .refused(.invalidField("version")) }
         if change.version <= membersVersion {
-            let seq = changes[Int(change.version) - 1]
+            let later = Int(clamping: membersVersion - change.version)
+            let seq = changes[max(0, changes.count - 1 - later)]
             return .changed(seq: seq, membersVersion: change.version)
         }
         guard change.version == membersVersion + 1 else {
@@ -29,8 +30,7 @@ extension ChatState {
             return append(entry, removed: nil, at: position, into: &effects)
         case .mayWrite(let user, let mayWrite):
             if let member = memberIndex(of: user) { members[member].mayWrite = mayWrite }
-            changes.append(head)
-            return .changed(seq: head, membersVersion: membersVersion)
+            return noteChange()
         }
     }
 
@@ -59,7 +59,7 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         let member = memberIndex(of: user)
-        if let member { members.remove(at: member) }
+        if let member { newestFormerID = max(newestFormerID, members.remove(at: member).newestID) }
         membersDidChange()
         let entry = entry(.leave, by: actor, users: [user], at: position)
         let removed = member == nil ? nil : user
@@ -79,10 +79,16 @@ extension ChatState {
         _ entry: ChatEntry, removed: UserID?, at position: AppliedPosition,
         into effects: inout [AppliedChange]
     ) -> MessageReply {
-        entries.append(entry)
-        changes.append(head)
+        append(entry)
+        noteComingsAndGoings(in: entry)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: removed))
+        return noteChange()
+    }
+
+    private mutating func noteChange() -> MessageReply {
+        changes.append(head)
+        membersVersion += 1
         return .changed(seq: head, membersVersion: membersVersion)
     }
 }

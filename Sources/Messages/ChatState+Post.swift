@@ -8,34 +8,32 @@ extension ChatState {
     /// Adds a member's message. Checks the membership first, then the client id, then the content.
     mutating func post(
         _ post: Post, at position: AppliedPosition, under rules: MessageRules,
-        into effects: inout [AppliedChange]
+        knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         guard let member = memberIndex(of: post.sender) else { return .refused(.notFound) }
-        rememberAgain(at: position.time, under: rules)
-        let key = MessageKey(sender: post.sender, id: post.clientID)
-        if let refusal = DuplicateWindow.refusal(of: post.clientID, at: position.time) {
-            // The id was accepted while log time was ahead: the first answer still holds.
-            if case .clientIDEarly = refusal, let first = window.position(of: key, in: entries) {
-                return answerRepeat(of: post, first: first)
-            }
-            return .refused(refusal)
+        let idRefusal = post.clientID.refusal(at: position.time)
+        switch idRefusal {
+        // An id may have been accepted while log time was ahead: the first answer still holds.
+        case nil, .clientIDEarly?:
+            if let original = findings.original ?? original(of: post) { return answer(original) }
+        default: break
         }
-        if let first = window.position(of: key, in: entries) {
-            return answerRepeat(of: post, first: first)
-        }
+        if let idRefusal { return .refused(idRefusal) }
         guard members[member].mayWrite else { return .refused(.notAllowed) }
         if let refusal = refusal(of: post.body, by: member, under: rules) {
             return .refused(refusal)
         }
-        if let previous = post.follows, isAwaited(previous, of: post.sender, at: position.time) {
+        if let previous = post.follows, !findings.hasPrevious,
+            isAwaited(previous, of: post.sender, at: position.time)
+        {
             return .refused(.previousMissing)
         }
         // `seen` counts as read before the sender's own message is added above it.
         let seen = post.seen.flatMap {
-            raise(member, delivered: nil, read: $0, at: position.index)
+            raise(member, delivered: nil, read: $0, at: position.index, knowing: findings)
         }
         let time = entryTime(at: position.time)
-        entries.append(
+        append(
             ChatEntry(
                 seq: .zero, ord: 0, time: time, from: post.sender, kind: .message,
                 clientID: post.clientID, body: post.body, digest: 0))
@@ -43,10 +41,9 @@ extension ChatState {
         if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
             noteMentions(in: post.body, by: post.sender, at: head)
         }
-        window.remember(key, at: head, by: timeToRemember(post.clientID, at: position, rules))
-        window.forget(at: position.time)
+        members[member].newestID = max(members[member].newestID, post.clientID.time)
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let mark = noteOwnMessage(of: member, at: head, position.index) ?? seen {
+        if let mark = noteOwnMessage(of: member, at: position.index) ?? seen {
             effects.append(.marked(mark, left: unread(of: member)))
         }
         return MessageOutcome(
@@ -58,40 +55,24 @@ extension ChatState {
 
     /// Whether a message is not in the chat, and could still be added.
     private func isAwaited(_ id: ClientMessageID, of sender: UserID, at now: WallTime) -> Bool {
-        if case .clientIDExpired? = DuplicateWindow.refusal(of: id, at: now) { return false }
-        return window.position(of: MessageKey(sender: sender, id: id), in: entries) == nil
+        if case .clientIDExpired? = id.refusal(at: now) { return false }
+        return index.position(of: MessageKey(sender: sender, id: id), in: entries) == nil
     }
 
-    /// After log time was set back, ids are accepted again that were forgotten before. The entries
-    /// hold all of them.
-    private mutating func rememberAgain(at now: WallTime, under rules: MessageRules) {
-        guard window.hasForgotten(idsAcceptedAt: now) else { return }
-        #if PLANTED_FAULTS
-            if rules.plantedFault == .duplicateWindowLostInSnapshot { return }
-        #endif
-        window = DuplicateWindow(acceptingAt: now)
-        #if PLANTED_FAULTS
-            if rules.plantedFault == .idsLostWhenTimeIsSetBack { return }
-        #endif
-        var seq = SequenceNumber.zero
-        while seq < head {
-            seq = seq.next
-            let entry = entries.entry(at: seq)
-            guard let id = entry.clientID, window.mustRemember(id) else { continue }
-            window.remember(MessageKey(sender: entry.from, id: id), at: seq, by: id.time)
-        }
+    /// The open entry that `post` repeats.
+    private func original(of post: Post) -> Findings.Original? {
+        let key = MessageKey(sender: post.sender, id: post.clientID)
+        guard let seq = index.position(of: key, in: entries) else { return nil }
+        return Findings.Original(entries.entry(at: seq), repeatedBy: post)
     }
 
     /// The first answer, if this is the same message.
-    private func answerRepeat(of post: Post, first: SequenceNumber) -> MessageOutcome {
-        let entry = entries.entry(at: first)
-        guard let body = entry.body, body.isSame(as: post.body) else {
-            return .refused(.clientIDConflict)
-        }
+    private func answer(_ original: Findings.Original) -> MessageOutcome {
+        guard original.hasSameBody else { return .refused(.clientIDConflict) }
         return MessageOutcome(
             .posted(
                 Posted(
-                    seq: entry.seq, ord: entry.ord, time: entry.time, isDuplicate: true,
+                    seq: original.seq, ord: original.ord, time: original.time, isDuplicate: true,
                     recipients: [])))
     }
 
@@ -106,20 +87,11 @@ extension ChatState {
         return nil
     }
 
-    private mutating func noteOwnMessage(
-        of member: Int, at seq: SequenceNumber, _ index: LogIndex
-    ) -> Mark? {
-        guard let read = members[member].noteOwnMessage(at: seq) else { return nil }
-        return raise(member, delivered: nil, read: read, at: index)
-    }
-
-    private func timeToRemember(
-        _ id: ClientMessageID, at position: AppliedPosition, _ rules: MessageRules
-    ) -> WallTime {
-        #if PLANTED_FAULTS
-            if rules.plantedFault == .idRememberedByArrival { return position.time }
-        #endif
-        return id.time
+    private mutating func noteOwnMessage(of member: Int, at index: LogIndex) -> Mark? {
+        guard let read = members[member].noteOwnMessage(at: head, ord: entries.ord) else {
+            return nil
+        }
+        return raise(member, delivered: nil, read: read, at: index, knowing: Findings())
     }
 }
 

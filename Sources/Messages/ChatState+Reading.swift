@@ -15,6 +15,7 @@ extension ChatState {
         }
     }
 
+    /// Without `last` if the entries of this state do not have it.
     func head(for member: Int) -> ChatHead {
         ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
@@ -32,14 +33,11 @@ extension ChatState {
         return row
     }
 
-    /// Users who have left and are no members now.
-    var formerMembers: [UserID] {
-        changes.compactMap { seq in
-            let entry = entries.entry(at: seq)
-            guard entry.kind == .leave, let user = entry.users.first, memberIndex(of: user) == nil
-            else { return nil }
-            return user
-        }
+    /// The members who get a signal of `member`: those among `users`, or all.
+    func recipients(of member: Int, among users: [UserID]?) -> MessageAnswer {
+        guard members[member].mayWrite else { return .refused(.notAllowed) }
+        guard let users else { return .recipients(audience) }
+        return .recipients(Set(users).sorted().filter { memberIndex(of: $0) != nil })
     }
 
     var memberList: [ChatMember] { members.map { ChatMember(user: $0.user, role: $0.role) } }

@@ -1,19 +1,31 @@
 internal import Base
 
-/// One chat: its log, its present members with their positions, and the known client ids.
+/// One chat: its row, and its entries since the last seal.
 struct ChatState: Sendable {
+    /// The outbox sends one change of a chat at a time, so only the last ones are repeated.
+    static let changesKept = 4
+    static let formerMembersMaximum = 1_024
+
     let chat: ChatID
     let kind: ChatKind
     let history: HistoryAccess
     let title: String
     var entries = EntryLog()
+    /// Of `entries`.
+    var index = MessageIndex()
     /// Ascending by user.
     var members: [MemberState] = []
     /// The members' ids, kept because the effect of every entry names them.
     private(set) var readers: [UserID] = []
-    /// The `seq` of the change with version n is at n - 1.
+    /// Users who have left and are no members now, the latest last.
+    var formerMembers: [UserID] = []
+    var membersVersion: UInt64 = 0
+    /// The `seq` of the changes up to `membersVersion`: all of them until the first seal.
     var changes: [SequenceNumber] = []
-    var window = DuplicateWindow()
+    /// The most by which the time in an id was ahead of its entry's.
+    var aheadMilliseconds: Int64 = 0
+    /// The newest time in the ids of members who have left since.
+    var newestFormerID = WallTime.zero
     /// The index in the group's log at which the chat got its newest entry.
     var changedAt: LogIndex = .zero
 
@@ -25,8 +37,9 @@ struct ChatState: Sendable {
     }
 
     var head: SequenceNumber { entries.head }
-    var membersVersion: UInt64 { UInt64(changes.count) }
-    var totals: (entries: Int, remembered: Int) { (entries.count, window.count) }
+
+    /// About what it takes in memory without its entries.
+    var bytesEstimate: Int { 640 + 104 * members.count }
 
     func memberIndex(of user: UserID) -> Int? {
         let index = memberLowerBound(of: user)
@@ -40,33 +53,74 @@ struct ChatState: Sendable {
     mutating func membersDidChange() { readers = members.map(\.user) }
 
     /// The time of an entry that is added at log time `now`. It never decreases within a chat.
-    func entryTime(at now: WallTime) -> WallTime { max(entries.latestTime ?? now, now) }
+    func entryTime(at now: WallTime) -> WallTime { max(entries.end.time, now) }
+
+    /// Adds an entry, and notes what later commands must know of it.
+    mutating func append(_ entry: borrowing ChatEntry) {
+        entries.append(entry)
+        var key: MessageKey?
+        if let id = entry.clientID {
+            key = MessageKey(sender: entry.from, id: id)
+            aheadMilliseconds = max(
+                aheadMilliseconds, id.time.milliseconds &- entry.time.milliseconds)
+        }
+        index.noteLast(of: entries, key: key)
+    }
+
+    mutating func noteComingsAndGoings(in entry: ChatEntry) {
+        guard entry.kind == .join || entry.kind == .leave else { return }
+        if !formerMembers.isEmpty {
+            let users = Set(entry.users)
+            formerMembers.removeAll(where: users.contains)
+        }
+        if entry.kind == .leave { formerMembers += entry.users }
+        formerMembers.removeFirst(max(0, formerMembers.count - Self.formerMembersMaximum))
+    }
+
+    // MARK: Sealed ids
+
+    /// All entries so far are sealed.
+    mutating func reopen() {
+        for member in members.indices { members[member].newestSealedID = members[member].newestID }
+    }
+
+    /// No sealed message of the user has an id with a later time.
+    func newestSealedID(of user: UserID, isOpen: Bool) -> WallTime {
+        guard let member = memberIndex(of: user) else { return newestFormerID }
+        return max(
+            newestFormerID, isOpen ? members[member].newestSealedID : members[member].newestID)
+    }
 
     // MARK: Positions
 
     /// Moves a member's positions forward, at most to the head. Returns what changed; nil if
     /// nothing did.
     mutating func raise(
-        _ member: Int, delivered: SequenceNumber?, read: SequenceNumber?, at index: LogIndex
+        _ member: Int, delivered: SequenceNumber?, read: SequenceNumber?, at index: LogIndex,
+        knowing findings: Findings
     ) -> Mark? {
         let before = members[member].delivered
         if let delivered { _ = members[member].raiseDelivered(to: min(delivered, head)) }
         var risenRead: SequenceNumber?
-        if let read {
-            let target = min(read, head)
-            // Position 0 has no entry, and no member's position is that low.
-            if target > .zero,
-                members[member].raiseRead(to: target, ord: entries.ord(at: target))
-            {
-                members[member].changedAt = index
-                risenRead = target
-            }
+        if let target = read.map({ min($0, head) }), target > members[member].read,
+            let ord = ord(at: target, for: member, findings)
+        {
+            members[member].raiseRead(to: target, ord: ord)
+            members[member].changedAt = index
+            risenRead = target
         }
         let after = members[member].delivered
         guard after > before || risenRead != nil else { return nil }
         return Mark(
             chat: chat, user: members[member].user, delivered: after > before ? after : nil,
             read: risenRead)
+    }
+
+    /// Nil only if the leader has failed to look it up.
+    private func ord(at seq: SequenceNumber, for member: Int, _ findings: Findings) -> UInt64? {
+        if entries.contains(seq) { return entries.ord(at: seq) }
+        return entries.base.ord(at: seq) ?? members[member].own.first { $0.seq == seq }?.ord
+            ?? findings.ord(of: chat, at: seq).map { min($0, seq.rawValue) }
     }
 
     func unread(of member: Int) -> UnreadCounts {

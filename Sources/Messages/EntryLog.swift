@@ -1,79 +1,89 @@
 internal import Base
 
-/// One chat's entries, as the bytes that a snapshot contains.
+/// One chat's entries between two seals, as the bytes that a snapshot contains.
 ///
 /// An entry takes its bytes and 16 more. It is no object of its own, so a million entries are
-/// added, kept and encoded by copying memory. They are stored in chunks: the first change after a
-/// copy of the log copies one chunk and the list of chunks, not all entries. `seq`, `ord` and
+/// added, kept and encoded by copying memory. They are stored in pieces: the first change after a
+/// copy of the log copies one piece and the list of pieces, not all entries. `seq`, `ord` and
 /// `digest` follow from the entries before and are stored beside the bytes.
 struct EntryLog: Sendable {
     private struct Place: Sendable {
         let digest: UInt64
-        /// The end of the entry's bytes in its chunk. They start where the entry before ends.
+        /// The end of the entry's bytes in its piece. They start where the entry before ends.
         let end: UInt32
-        /// How many entries up to and including this one are no messages. `ord` is `seq` minus
-        /// this.
-        let others: UInt32
+        /// How many entries of the log up to and including this one are messages.
+        let messages: UInt32
     }
 
-    private struct Chunk: Sendable {
-        /// The number of entries in the chunks before.
+    private struct Piece: Sendable {
+        /// The number of entries in the pieces before.
         let first: Int
         var places: [Place] = []
         var content: ByteWriter
     }
 
-    /// The size of chunks grows with the log between these limits, so that small chats waste little
-    /// memory and large ones have few chunks.
-    private static let chunkBytesMinimum = 2 << 10
-    private static let chunkBytesMaximum = 64 << 10
+    /// The size of pieces grows with the log between these limits, so that small chats waste little
+    /// memory and large ones have few pieces.
+    private static let pieceBytesMinimum = 2 << 10
+    private static let pieceBytesMaximum = 64 << 10
 
-    private var chunks: [Chunk] = []
+    private var pieces: [Piece] = []
     private(set) var count = 0
     /// The size of all entries.
     private(set) var bytesCount = 0
-    /// `ord` and `digest` at the last entry; 0 before the first.
-    private(set) var ord: UInt64 = 0
-    private(set) var digest: UInt64 = 0
-    private(set) var latestTime: WallTime?
+    /// Before the first entry.
+    let base: ChatPosition
+    /// At the last entry.
+    private(set) var end: ChatPosition
 
-    init() {}
+    init(after base: ChatPosition = ChatPosition()) {
+        self.base = base
+        end = base
+    }
 
-    var head: SequenceNumber { SequenceNumber(UInt64(count)) }
+    var head: SequenceNumber { end.head }
+    var ord: UInt64 { end.ord }
+    var digest: UInt64 { end.digest }
+
+    /// What the entries take, with their places.
+    var memoryBytes: Int { bytesCount + MemoryLayout<Place>.stride * count }
+
+    func contains(_ seq: SequenceNumber) -> Bool { seq > base.head && seq <= end.head }
 
     /// Adds `entry` to the end. Its `seq`, `ord` and `digest` are ignored and calculated here.
     mutating func append(_ entry: borrowing ChatEntry) {
-        if entry.kind == .message { ord += 1 }
-        digest = EntryDigest.digest(of: entry, at: head.next, ord: ord, after: digest)
-        latestTime = entry.time
-        let chunk = openChunk(for: entry.encodedBytesEstimate)
-        let start = chunks[chunk].content.count
-        entry.encodeContent(into: &chunks[chunk].content)
-        let end = chunks[chunk].content.count
+        end.head = end.head.next
+        if entry.kind == .message { end.ord += 1 } else { end.lastOther = end.head }
+        end.digest = EntryDigest.digest(of: entry, at: end.head, ord: end.ord, after: end.digest)
+        end.time = entry.time
+        let piece = openPiece(for: entry.encodedBytesEstimate)
+        let start = pieces[piece].content.count
+        entry.encodeContent(into: &pieces[piece].content)
+        let stop = pieces[piece].content.count
         count += 1
-        bytesCount += end - start
-        chunks[chunk].places.append(
-            Place(digest: digest, end: UInt32(end), others: UInt32(UInt64(count) - ord)))
+        bytesCount += stop - start
+        pieces[piece].places.append(
+            Place(digest: end.digest, end: UInt32(stop), messages: UInt32(end.ord - base.ord)))
     }
 
-    /// The index of the chunk for an entry of this size.
-    private mutating func openChunk(for bytes: Int) -> Int {
-        let limit = min(max(bytesCount / 8, Self.chunkBytesMinimum), Self.chunkBytesMaximum)
-        if let last = chunks.indices.last, chunks[last].content.count + bytes <= limit {
+    /// The index of the piece for an entry of this size.
+    private mutating func openPiece(for bytes: Int) -> Int {
+        let limit = min(max(bytesCount / 8, Self.pieceBytesMinimum), Self.pieceBytesMaximum)
+        if let last = pieces.indices.last, pieces[last].content.count + bytes <= limit {
             return last
         }
-        // Most chats are short, so the first chunk reserves no more than its first entry needs.
-        let content = ByteWriter(reserving: chunks.isEmpty ? bytes : max(limit, bytes))
-        chunks.append(Chunk(first: count, content: content))
-        return chunks.count - 1
+        // Most chats are short, so the first piece reserves no more than its first entry needs.
+        let content = ByteWriter(reserving: pieces.isEmpty ? bytes : max(limit, bytes))
+        pieces.append(Piece(first: count, content: content))
+        return pieces.count - 1
     }
 
     // MARK: Reading
 
     /// - Precondition: the entry exists.
     func entry(at seq: SequenceNumber) -> ChatEntry {
-        let (chunk, offset) = find(seq)
-        var reader = ByteReader(content(of: offset, in: chunk))
+        let (piece, offset) = find(seq)
+        var reader = ByteReader(content(of: offset, in: piece))
         var entry: ChatEntry
         do throws(DecodeFailure) {
             entry = try ChatEntry(contentFrom: &reader)
@@ -82,74 +92,74 @@ struct EntryLog: Sendable {
         }
         entry.seq = seq
         entry.ord = ord(at: seq)
-        entry.digest = chunks[chunk].places[offset].digest
+        entry.digest = pieces[piece].places[offset].digest
         return entry
     }
 
     var last: ChatEntry? { count == 0 ? nil : entry(at: head) }
 
+    /// Also at the base, like `ord(at:)`.
     func digest(at seq: SequenceNumber) -> UInt64 {
-        let (chunk, offset) = find(seq)
-        return chunks[chunk].places[offset].digest
+        if seq == base.head { return base.digest }
+        let (piece, offset) = find(seq)
+        return pieces[piece].places[offset].digest
     }
 
     /// Lends the bytes of an entry, as `ChatEntry.encodeContent` writes them.
     func withContent<Result>(at seq: SequenceNumber, _ body: (UnsafeRawBufferPointer) -> Result)
         -> Result
     {
-        let (chunk, offset) = find(seq)
-        let range = range(of: offset, in: chunk)
-        return chunks[chunk].content.withUnsafeBytes {
+        let (piece, offset) = find(seq)
+        let range = range(of: offset, in: piece)
+        return pieces[piece].content.withUnsafeBytes {
             body(UnsafeRawBufferPointer(rebasing: $0[range]))
         }
     }
 
     func ord(at seq: SequenceNumber) -> UInt64 {
-        let (chunk, offset) = find(seq)
-        return seq.rawValue - UInt64(chunks[chunk].places[offset].others)
+        if seq == base.head { return base.ord }
+        let (piece, offset) = find(seq)
+        return base.ord + UInt64(pieces[piece].places[offset].messages)
     }
 
     /// Whether the entry at `seq` is the message of `sender` with this id.
     func isMessage(at seq: SequenceNumber, of sender: UserID, under id: ClientMessageID) -> Bool {
-        let (chunk, offset) = find(seq)
-        return ChatEntry.content(content(of: offset, in: chunk), isOf: sender, under: id)
+        withContent(at: seq) {
+            ChatEntry.isMessage($0) && ChatEntry.sender(in: $0) == sender
+                && ChatEntry.clientID(in: $0) == id
+        }
     }
 
     /// Writes an entry as `ChatEntry.encode(into:)` does.
     func encodeEntry(at seq: SequenceNumber, into writer: inout ByteWriter) {
-        let (chunk, offset) = find(seq)
+        let (piece, offset) = find(seq)
         writer.write(seq)
         writer.write(ord(at: seq))
-        writer.write(chunks[chunk].places[offset].digest)
-        writer.writeRaw(content(of: offset, in: chunk))
+        writer.write(pieces[piece].places[offset].digest)
+        writer.writeRaw(content(of: offset, in: piece))
     }
 
     /// Writes the contents of all entries.
     func encodeContents(into writer: inout ByteWriter) {
-        for chunk in chunks { chunk.content.withUnsafeBytes { writer.writeRaw($0) } }
+        for piece in pieces { piece.content.withUnsafeBytes { writer.writeRaw($0) } }
     }
 
-    func bytes(at seq: SequenceNumber) -> Int {
-        let (chunk, offset) = find(seq)
-        return range(of: offset, in: chunk).count
+    private func content(of offset: Int, in piece: Int) -> Bytes {
+        pieces[piece].content.written(range(of: offset, in: piece))
     }
 
-    private func content(of offset: Int, in chunk: Int) -> Bytes {
-        chunks[chunk].content.written(range(of: offset, in: chunk))
+    private func range(of offset: Int, in piece: Int) -> Range<Int> {
+        let start = offset == 0 ? 0 : Int(pieces[piece].places[offset - 1].end)
+        return start..<Int(pieces[piece].places[offset].end)
     }
 
-    private func range(of offset: Int, in chunk: Int) -> Range<Int> {
-        let start = offset == 0 ? 0 : Int(chunks[chunk].places[offset - 1].end)
-        return start..<Int(chunks[chunk].places[offset].end)
-    }
-
-    private func find(_ seq: SequenceNumber) -> (chunk: Int, offset: Int) {
-        invariant(seq > .zero && seq <= head, "entry \(seq) of \(count)")
-        let index = Int(seq.rawValue) - 1
+    private func find(_ seq: SequenceNumber) -> (piece: Int, offset: Int) {
+        invariant(contains(seq), "entry \(seq) of \(count) after \(base.head)")
+        let index = Int(seq.rawValue - base.head.rawValue) - 1
         // Most reads are of the newest entries.
-        let isInLast = chunks[chunks.count - 1].first <= index
-        let chunk =
-            (isInLast ? chunks.count : chunks.indices.lowerBound { chunks[$0].first <= index }) - 1
-        return (chunk, index - chunks[chunk].first)
+        let isInLast = pieces[pieces.count - 1].first <= index
+        let piece =
+            (isInLast ? pieces.count : pieces.indices.lowerBound { pieces[$0].first <= index }) - 1
+        return (piece, index - pieces[piece].first)
     }
 }

@@ -40,6 +40,9 @@ public struct ChatHead: Hashable, Sendable {
     /// Only in the answer `list`.
     public var details: RowDetails?
 
+    /// Tells whether there is a `last` without copying it.
+    var hasLast: Bool { if case .present = _last { true } else { false } }
+
     public init(
         chat: ChatID, kind: ChatKind, title: String, head: SequenceNumber, ord: UInt64,
         read: SequenceNumber, unread: UInt64, last: ChatEntry?, membersVersion: UInt64

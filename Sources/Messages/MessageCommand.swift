@@ -1,6 +1,6 @@
 public import Base
 
-/// A command in the log of a message group.
+/// A command for a message group. Its leader adds seals and `Findings`, with the tags 5 and 6.
 public enum MessageCommand: Hashable, Sendable {
     /// A member sends a message.
     case post(Post)

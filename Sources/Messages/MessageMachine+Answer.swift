@@ -1,56 +1,88 @@
 public import Base
 
+// Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
+// it is made.
 extension MessageMachine {
+    private enum Response {
+        case now(MessageAnswer)
+        case reading(any EntryReading)
+    }
+
+    public func respond(to query: Bytes) -> MachineResponse {
+        switch response(to: query) {
+        case .now(let answer): return .now(answer.encoded())
+        case .reading(let reading):
+            guard reading.isQuick, let answer = reading.answerFromMemory else {
+                return .reading(reading)
+            }
+            return .now(answer.encoded())
+        }
+    }
+
+    /// Refuses a query that needs a run.
     public func answer(_ query: Bytes) -> Bytes {
+        switch response(to: query) {
+        case .now(let answer): answer.encoded()
+        case .reading(let reading): reading.answerFromMemory?.encoded() ?? reading.refusal
+        }
+    }
+
+    private func response(to query: Bytes) -> Response {
         let decoded: MessageQuery
         do throws(DecodeFailure) {
             decoded = try MessageQuery(decoding: query)
         } catch {
-            return MessageAnswer.refused(.undecodable).encoded()
+            return .now(.refused(.undecodable))
         }
-        return answer(decoded).encoded()
+        guard isHere(decoded) else { return .now(.refused(.notHere)) }
+        return response(to: decoded) ?? .now(.refused(.notFound))
     }
 
-    public func answer(_ query: MessageQuery) -> MessageAnswer {
-        guard isHere(query) else { return .refused(.notHere) }
+    /// Nil if the chat does not exist, or the user is no member. Users cannot tell these apart.
+    private func response(to query: MessageQuery) -> Response? {
         switch query {
-        case .page, .search, .entries: return reading(for: query)?.answer ?? .refused(.notFound)
-        case .row(let chat, let user):
-            guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
-            return .list(index: applied.index, [state.row(for: member)], isDone: true)
+        case .page(let chat, let user, let anchor, let limit):
+            return source(chat, of: user).map {
+                .reading(
+                    PageReading(history: $0.history, first: $0.first, anchor: anchor, limit: limit))
+            }
         case .start(let chat, let user):
-            guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
-            let before = SequenceNumber(state.lowestReadable(by: member).rawValue - 1)
-            return .start(
-                before.next, digestBefore: before == .zero ? 0 : state.entries.digest(at: before))
-        case .totals(let users): return .totals(users.map { totals(of: $0) { _, _ in } })
-        case .backlog(let reader, let last, let except):
-            return backlog(of: reader, after: last, except: except)
-        case .unread(let spans):
-            return .unread(spans.flatMap { find($0.chat)?.unreadMessages(in: $0) ?? [] })
+            return source(chat, of: user).map {
+                .reading(StartReading(history: $0.history, first: $0.first))
+            }
+        case .search(let search):
+            let chats = search.chat.map { [$0] } ?? userChats[search.user]
+            let sources = chats.compactMap { source($0, of: search.user) }
+            guard search.chat == nil || !sources.isEmpty else { return nil }
+            return .reading(SearchReading(search: search, sources: sources))
+        case .entries(let spans): return .reading(entries(in: spans))
+        case .unread(let spans): return .reading(unreadMessages(in: spans))
+        case .row(let chat, let user):
+            var reading = HeadsReading(index: applied.index, list: (1, UnreadTotals()))
+            return addRow(of: chat, for: user, to: &reading) ? .reading(reading) : nil
         case .heads(let user, let chats, let since):
-            return .heads(index: applied.index, heads(of: user, chats, since: since))
-        case .members(let chat, let user):
-            guard let (state, _) = find(chat, of: user) else { return .refused(.notFound) }
-            return .members(version: state.membersVersion, state.memberList)
-        case .positions(let chat, let user):
-            guard let (state, _) = find(chat, of: user) else { return .refused(.notFound) }
-            return .positions(state.positions(except: user))
-        case .describe(let chat):
-            guard let state = find(chat) else { return .refused(.notFound) }
-            return .description(state.description)
-        case .counts: return countsAnswer
+            return .reading(heads(of: user, chats, since: since))
         case .list(let user, let since, let before, let limit, let uncounted):
-            return list(
-                of: CountedChats(user: user, except: uncounted), since: since, before: before,
-                limit: limit)
+            let chats = CountedChats(user: user, except: uncounted)
+            return .reading(list(of: chats, since: since, before: before, limit: limit))
+        case .totals(let users): return .now(.totals(users.map { totals(of: $0) { _, _ in } }))
         case .updates(let user, let since, let after):
-            return updates(for: user, since: since, after: after)
+            return .now(updates(for: user, since: since, after: after))
+        case .backlog(let reader, let last, let except):
+            return .now(backlog(of: reader, after: last, except: except))
+        case .members(let chat, let user):
+            return withChat(chat, of: user) { state, _ in
+                .now(.members(version: state.membersVersion, state.memberList))
+            }
+        case .positions(let chat, let user):
+            return withChat(chat, of: user) { state, _ in
+                .now(.positions(state.positions(except: user)))
+            }
         case .recipients(let chat, let user, let users):
-            guard let (state, member) = find(chat, of: user) else { return .refused(.notFound) }
-            guard state.members[member].mayWrite else { return .refused(.notAllowed) }
-            guard let users else { return .recipients(state.audience) }
-            return .recipients(Set(users).sorted().filter { state.memberIndex(of: $0) != nil })
+            return withChat(chat, of: user) { .now($0.recipients(of: $1, among: users)) }
+        case .describe(let chat):
+            return chats.withChat(chat) { state, _ in .now(.description(state.description)) }
+        case .counts: return .now(countsAnswer)
         }
     }
 
@@ -59,50 +91,21 @@ extension MessageMachine {
         return query.chat.map(isHere) ?? true
     }
 
-    private func heads(of user: UserID, _ chats: [ChatID], since: LogIndex) -> [ChatHead] {
-        var heads: [ChatHead] = []
-        for chat in chats {
-            guard let (state, member) = find(chat, of: user),
-                max(state.changedAt, state.members[member].changedAt) > since
-            else { continue }
-            heads.append(state.head(for: member))
+    private func source(_ chat: ChatID, of user: UserID) -> SearchReading.Source? {
+        withChat(chat, of: user) { state, member in
+            SearchReading.Source(
+                history: chats.history(of: state), first: state.lowestReadable(by: member))
         }
-        return heads
     }
 
-    /// - Precondition: the entry exists.
-    func encodeEntry(of chat: ChatID, at seq: SequenceNumber, into writer: inout ByteWriter) {
-        let partition = Int(PartitionID.of(chat: chat).rawValue)
-        guard let slot = partitions[partition].slot(of: chat) else {
-            unreachable("\(chat) has an entry but is not in this group")
-        }
-        // Encoded in place, because a copy of the chat would cost more than the entry.
-        partitions[partition].chats[slot].entries.encodeEntry(at: seq, into: &writer)
-    }
-
-    func find(_ chat: ChatID) -> ChatState? {
-        let partition = Int(PartitionID.of(chat: chat).rawValue)
-        guard let slot = partitions[partition].slot(of: chat) else { return nil }
-        return partitions[partition].chats[slot]
-    }
-
-    /// Nil if the chat does not exist or `user` is no member. Users cannot tell these apart.
-    func find(_ chat: ChatID, of user: UserID) -> (ChatState, member: Int)? {
-        guard let state = find(chat), let member = state.memberIndex(of: user) else { return nil }
-        return (state, member)
-    }
-
-    /// Like `find`, but lends the chat: a copy costs more than most reads.
+    /// Lends a chat. Nil if it does not exist, or `user` is no member.
+    @discardableResult
     func withChat<Result>(
         _ chat: ChatID, of user: UserID, _ body: (borrowing ChatState, _ member: Int) -> Result?
     ) -> Result? {
-        let partition = Int(PartitionID.of(chat: chat).rawValue)
-        guard let slot = partitions[partition].slot(of: chat) else { return nil }
-        return partitions[partition].chats.withUnsafeBufferPointer { chats in
-            guard let state = chats.baseAddress?.advanced(by: slot),
-                let member = state.pointee.memberIndex(of: user)
-            else { return nil }
-            return body(state.pointee, member)
+        chats.withChat(chat) { state, _ in
+            guard let member = state.memberIndex(of: user) else { return nil }
+            return body(state, member)
         }
     }
 }

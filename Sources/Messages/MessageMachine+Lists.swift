@@ -2,15 +2,12 @@ internal import Base
 
 extension MessageMachine {
     static let listChatsMaximum = 200
-    /// Clients get previews of long messages, so a page of them has several chats. Its answer must
-    /// fit one frame between nodes.
-    static let listBytesMaximum = 8 << 20
 
     /// The chats of a user here that changed after log index `since`, from `before` down, the
     /// newest first. A page has at least one chat if there is one to show.
     func list(
         of chats: CountedChats, since: LogIndex, before: ListPlace?, limit: UInt16
-    ) -> MessageAnswer {
+    ) -> HeadsReading {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
         var places: [ListPlace] = []
         places.reserveCapacity(userChats[chats.user].count)
@@ -21,9 +18,29 @@ extension MessageMachine {
         // Newer chats tend to have newer entries, and the sort is fastest on such a run.
         places.reverse()
         places.sort(by: >)
-        let heads = heads(of: chats.user, at: places.prefix(limit))
-        return .list(
-            index: applied.index, heads, isDone: heads.count == places.count, totals: totals)
+        var reading = HeadsReading(index: applied.index, list: (places.count, totals))
+        for place in places.prefix(limit) {
+            _ = addRow(of: place.chat, for: chats.user, to: &reading)
+        }
+        return reading
+    }
+
+    /// Returns false if the user is no member.
+    func addRow(of chat: ChatID, for user: UserID, to reading: inout HeadsReading) -> Bool {
+        withChat(chat, of: user) { state, member in
+            reading.add(state.row(for: member), history: chats.history(of: state))
+        } != nil
+    }
+
+    func heads(of user: UserID, _ ids: [ChatID], since: LogIndex) -> HeadsReading {
+        var reading = HeadsReading(index: applied.index, list: nil)
+        for chat in ids {
+            withChat(chat, of: user) { state, member in
+                guard max(state.changedAt, state.members[member].changedAt) > since else { return }
+                reading.add(state.head(for: member), history: chats.history(of: state))
+            }
+        }
+        return reading
     }
 
     /// Adds up what a user has not read here, and shows `visit` each chat on the way.
@@ -33,16 +50,11 @@ extension MessageMachine {
         var totals = UnreadTotals()
         var except = chats.except[...]
         for chat in userChats[chats.user] {
-            // A call of `visit` in here would copy the chat.
-            let found: (UInt32, WallTime?, LogIndex)? = withChat(chat, of: chats.user) {
-                state, member in
-                (
-                    state.unread(of: member).messages, state.entries.latestTime,
-                    max(state.changedAt, state.members[member].changedAt)
-                )
-            }
-            guard let (unread, time, changedAt) = found else { continue }
-            visit(ListPlace(time: time ?? WallTime(milliseconds: 0), chat: chat), changedAt)
+            guard let summary = self.chats.summary(of: chat, for: chats.user) else { continue }
+            let unread = summary.unreadCount
+            visit(
+                ListPlace(time: summary.end.time, chat: chat),
+                max(summary.changedAt, summary.readAt))
             while let first = except.first, first < chat { except.removeFirst() }
             guard unread > 0, except.first != chat else { continue }
             totals = totals + UnreadTotals(messages: UInt64(unread), chats: 1)
@@ -67,24 +79,10 @@ extension MessageMachine {
 
     /// Nil if nothing has changed there for the user.
     private func update(of chat: ChatID, for user: UserID, since: LogIndex) -> ChatUpdate? {
-        withChat(chat, of: user) { state, member in
-            let hasRead = state.members[member].changedAt > since
-            if !hasRead, state.changedAt <= since { return nil }
-            return .changed(
-                chat, head: state.head, read: hasRead ? state.members[member].read : nil)
-        }
-    }
-
-    private func heads(of user: UserID, at places: ArraySlice<ListPlace>) -> [ChatHead] {
-        var heads: [ChatHead] = []
-        heads.reserveCapacity(places.count)
-        var bytes = 0
-        for place in places {
-            guard let head = withChat(place.chat, of: user, { $0.row(for: $1) }) else { continue }
-            bytes += 128 + head.title.utf8.count + (head.last?.encodedBytesEstimate ?? 0)
-            if bytes > Self.listBytesMaximum, !heads.isEmpty { break }
-            heads.append(head)
-        }
-        return heads
+        guard let summary = chats.summary(of: chat, for: user),
+            max(summary.changedAt, summary.readAt) > since
+        else { return nil }
+        return .changed(
+            chat, head: summary.end.head, read: summary.readAt > since ? summary.read : nil)
     }
 }

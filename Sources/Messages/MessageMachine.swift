@@ -2,56 +2,64 @@ public import Base
 import Placement
 import Settings
 
-/// The state machine of a message group: for each chat its log, its members with their positions,
-/// and the known client ids.
+/// The state machine of a message group: for each chat its members with their positions, and
+/// its entries since the last seal.
 public struct MessageMachine: ReplicatedMachine {
     public typealias Effect = AppliedChange
 
     private struct Totals: Sendable {
         var chats = 0
         var entries = 0
-        var remembered = 0
+        /// Since the last seal.
+        var openMessages = 0
+        var openBytes = 0
     }
+
+    /// A command that begins with it is a seal, and has the seal's stamp.
+    static let sealTag: UInt8 = 5
 
     public let group: ReplicaGroupID
     private var rules = MessageRules()
     /// The partitions of this group: all, as long as the rules do not say how many groups share
     /// them.
     private var ownPartitions = 0..<Limits.partitionsCount
-    var partitions: [MessagePartition]
+    var chats = ChatTable()
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
     private(set) var hooks = HookPositions()
     /// Of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
     private var totals = Totals()
+    /// At least the newest time in the ids of all messages, and of the sealed ones. They only save
+    /// lookups, so they are no replicated state.
+    private var newestID = WallTime.zero
+    private(set) var newestSealedID = WallTime.zero
 
     public init(group: ReplicaGroupID) {
         self.group = group
         applied = AppliedPosition(index: .zero, time: WallTime(milliseconds: 0))
-        partitions = Array(repeating: MessagePartition(), count: Int(Limits.partitionsCount))
     }
 
     public init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
-        let snapshot = try MessageSnapshot(decoding: bytes)
-        self.group = group
+        self.init(group: group)
+        let snapshot = try MessageSnapshot(decoding: bytes) { note($0) }
         applied = snapshot.applied
-        partitions = snapshot.partitions
         hooks = snapshot.hooks
-        for partition in partitions {
-            totals.chats += partition.chats.count
-            for chat in partition.chats {
-                totals.entries += chat.entries.count
-                totals.remembered += chat.window.count
-                for user in chat.readers { userChats.set(chat.chat, of: user, isMember: true) }
-                for user in chat.formerMembers {
-                    departures.add(chat.chat, of: user, at: chat.changedAt)
-                }
-            }
-        }
+        chats = ChatTable(
+            open: snapshot.open ?? [], sheets: snapshot.sheets, lastSeal: snapshot.lastSeal)
+        newestSealedID = newestID
     }
 
-    public func needs(_ command: Bytes) -> [MachineKey] { [] }
+    /// Collects what follows from a restored chat.
+    private mutating func note(_ chat: ChatState) {
+        totals.chats += 1
+        totals.entries &+= Int(chat.head.rawValue)
+        totals.openMessages += Int(chat.entries.ord - chat.entries.base.ord)
+        totals.openBytes += chat.entries.memoryBytes
+        newestID = chat.members.reduce(max(newestID, chat.newestFormerID)) { max($0, $1.newestID) }
+        for user in chat.readers { userChats.set(chat.chat, of: user, isMember: true) }
+        for user in chat.formerMembers { departures.add(chat.chat, of: user, at: chat.changedAt) }
+    }
 
     public mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [AppliedChange]
@@ -84,13 +92,9 @@ public struct MessageMachine: ReplicatedMachine {
     public var digest: UInt64 { currentSnapshot.digest }
 
     private var currentSnapshot: MessageSnapshot {
-        var snapshot = MessageSnapshot(applied: applied, partitions: partitions, hooks: hooks)
-        #if PLANTED_FAULTS
-            if plantedFault == .duplicateWindowLostInSnapshot {
-                snapshot.forgottenBelow = DuplicateWindow.minute(of: applied.time) + 2
-            }
-        #endif
-        return snapshot
+        MessageSnapshot(
+            applied: applied, hooks: hooks, lastSeal: chats.lastSeal, sheets: chats.sheets,
+            unwritten: chats.unwritten, open: chats.open)
     }
 
     #if PLANTED_FAULTS
@@ -101,69 +105,147 @@ public struct MessageMachine: ReplicatedMachine {
         }
     #endif
 
+    // MARK: Seals
+
+    public static var keepsHistory: Bool { true }
+
+    public var lastSeal: Seal { chats.lastSeal }
+
+    /// Chats count a quarter: a seal that frees little but rows costs as much as any other.
+    public var openBytes: Int { max(totals.openBytes, chats.openChatsBytes / 4) }
+
+    public var chatsCount: Int { totals.chats }
+
+    /// The memory of the packed rows.
+    public var rowBytes: Int { chats.rowBytes }
+
+    public func sealCommand(stamp: UInt64) -> Bytes {
+        var writer = ByteWriter(reserving: 9)
+        writer.write(Self.sealTag)
+        writer.write(stamp)
+        return writer.take()
+    }
+
+    public var sealing: (any MachineSealing)? {
+        chats.unwritten.first.map { MessageSealing($0, over: chats.sheets) }
+    }
+
+    public mutating func adopt(rows: any Sendable) -> AdoptedSeal {
+        guard let rows = rows as? MessageSealing.Rows else {
+            unreachable("\(group) got the rows of another machine")
+        }
+        let (table, released) = chats.adopt(rows)
+        let snapshot = MessageSnapshot(
+            applied: table.applied, hooks: table.hooks, lastSeal: table.seal, sheets: rows.sheets)
+        return AdoptedSeal(snapshot: snapshot, rowBytes: rows.bytesCount, released: released)
+    }
+
+    private mutating func seal(stamp: UInt64) -> MessageOutcome {
+        chats.seal(stamp: stamp, at: applied, hooks: hooks)
+        (totals.openMessages, totals.openBytes) = (0, 0)
+        #if PLANTED_FAULTS
+            if plantedFault == .sealedIDsForgotten { return MessageOutcome(.marked) }
+        #endif
+        newestSealedID = newestID
+        return MessageOutcome(.marked)
+    }
+
     // MARK: Commands
 
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         let decoded: MessageCommand
+        var findings = Findings()
         do throws(DecodeFailure) {
-            decoded = try MessageCommand(decoding: command)
+            var reader = ByteReader(command)
+            switch command.isEmpty ? nil : command[0] {
+            case Self.sealTag:
+                try reader.skip(1)
+                let stamp: UInt64 = try reader.read()
+                try reader.expectEnd()
+                return seal(stamp: stamp)
+            case Findings.commandTag:
+                try reader.skip(1)
+                findings = try reader.read()
+            default: break
+            }
+            decoded = try reader.read()
+            try reader.expectEnd()
         } catch {
             return .refused(.undecodable)
         }
         switch decoded {
         case .post(let post):
             guard isHere(post.chat) else { return .refused(.notHere) }
-            return carryOut(post, into: &effects)
+            return carryOut(post, knowing: findings, into: &effects)
         case .change(let change):
             guard isHere(change.chat) else { return .refused(.notHere) }
             return MessageOutcome(carryOut(change, into: &effects))
         case .mark(let marks):
             var hasMember = false
-            for mark in marks where carryOut(mark, into: &effects) { hasMember = true }
+            for mark in marks where carryOut(mark, knowing: findings, into: &effects) {
+                hasMember = true
+            }
             if hasMember { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
         case .moveHook(let reader, let spans):
-            let known = spans.compactMap { span in find(span.chat).map { (span, $0.head) } }
+            let known = spans.compactMap { span in
+                chats.withChat(span.chat) { state, _ in (span, state.head) }
+            }
             hooks.move(reader, past: known)
             return MessageOutcome(.marked)
         }
     }
 
     private mutating func carryOut(
-        _ post: Post, into effects: inout [AppliedChange]
+        _ post: Post, knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
-        let partition = Int(PartitionID.of(chat: post.chat).rawValue)
-        guard let slot = partitions[partition].slot(of: post.chat) else {
+        let partition = ChatTable.partition(of: post.chat)
+        guard let slot = chats.openSlot(of: post.chat, in: partition) else {
             return .refused(.notFound)
         }
-        let before = partitions[partition].chats[slot].totals
-        let outcome = partitions[partition].chats[slot].post(
-            post, at: applied, under: rules, into: &effects)
-        let after = partitions[partition].chats[slot].totals
-        totals.entries += after.entries - before.entries
-        totals.remembered += after.remembered - before.remembered
+        let before = chats.open[partition].chats[slot].entries.memoryBytes
+        let outcome = chats.open[partition].chats[slot].post(
+            post, at: applied, under: rules, knowing: findings, into: &effects)
+        if noteGrowth(from: before, partition, slot) {
+            totals.openMessages += 1
+            newestID = max(newestID, post.clientID.time)
+        }
         return outcome
+    }
+
+    /// Returns whether the chat has one more entry.
+    @discardableResult
+    private mutating func noteGrowth(from bytes: Int, _ partition: Int, _ slot: Int) -> Bool {
+        let growth = chats.open[partition].chats[slot].entries.memoryBytes - bytes
+        totals.openBytes += growth
+        if growth > 0 { totals.entries &+= 1 }
+        return growth > 0
     }
 
     private mutating func carryOut(
         _ change: MembershipChange, into effects: inout [AppliedChange]
     ) -> MessageReply {
-        let partition = Int(PartitionID.of(chat: change.chat).rawValue)
-        guard let slot = partitions[partition].slot(of: change.chat) else {
+        let partition = ChatTable.partition(of: change.chat)
+        guard let slot = chats.openSlot(of: change.chat, in: partition) else {
             return create(change, in: partition, into: &effects)
         }
         #if PLANTED_FAULTS
             var change = change
             if plantedFault == .changeMadeAgain {
-                let version = partitions[partition].chats[slot].membersVersion
+                let version = chats.open[partition].chats[slot].membersVersion
                 change.version = max(change.version, version + 1)
             }
         #endif
-        let before = partitions[partition].chats[slot].entries.count
-        let reply = partitions[partition].chats[slot].change(change, at: applied, into: &effects)
-        totals.entries += partitions[partition].chats[slot].entries.count - before
+        let before = chats.open[partition].chats[slot].entries.memoryBytes
+        let reply = chats.open[partition].chats[slot].change(change, at: applied, into: &effects)
+        noteGrowth(from: before, partition, slot)
+        #if PLANTED_FAULTS
+            if plantedFault == .leaverForgotten {
+                chats.open[partition].chats[slot].newestFormerID = .zero
+            }
+        #endif
         list(change, in: partition, slot)
         return reply
     }
@@ -174,7 +256,7 @@ public struct MessageMachine: ReplicatedMachine {
             if plantedFault == .joinNotListed, change.version > 1 { return }
         #endif
         for user in change.action.users {
-            let isMember = partitions[partition].chats[slot].memberIndex(of: user) != nil
+            let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
             userChats.set(change.chat, of: user, isMember: isMember)
             if isMember {
                 departures.remove(change.chat, of: user)
@@ -193,32 +275,35 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
         let reply = chat.change(change, at: applied, into: &effects)
-        partitions[partition].insert(chat)
-        list(change, in: partition, partitions[partition].chats.count - 1)
+        let slot = chats.insert(chat, in: partition)
+        list(change, in: partition, slot)
         totals.chats += 1
-        totals.entries += 1
+        noteGrowth(from: 0, partition, slot)
         return reply
     }
 
     /// Returns false and changes nothing if the user is no member of the chat.
-    private mutating func carryOut(_ mark: Mark, into effects: inout [AppliedChange]) -> Bool {
-        let partition = Int(PartitionID.of(chat: mark.chat).rawValue)
-        guard let slot = partitions[partition].slot(of: mark.chat),
-            let member = partitions[partition].chats[slot].memberIndex(of: mark.user)
+    private mutating func carryOut(
+        _ mark: Mark, knowing findings: Findings, into effects: inout [AppliedChange]
+    ) -> Bool {
+        let partition = ChatTable.partition(of: mark.chat)
+        guard let slot = chats.openSlot(of: mark.chat, in: partition),
+            let member = chats.open[partition].chats[slot].memberIndex(of: mark.user)
         else { return false }
-        let moved = partitions[partition].chats[slot].raise(
-            member, delivered: mark.delivered, read: mark.read, at: applied.index)
+        let moved = chats.open[partition].chats[slot].raise(
+            member, delivered: mark.delivered, read: mark.read, at: applied.index, knowing: findings
+        )
         if let moved {
             effects.append(
-                .marked(moved, left: partitions[partition].chats[slot].unread(of: member)))
+                .marked(moved, left: chats.open[partition].chats[slot].unread(of: member)))
         }
         return true
     }
 
     var countsAnswer: MessageAnswer {
         .counts(
-            chats: UInt64(totals.chats), entries: UInt64(totals.entries),
-            remembered: UInt64(totals.remembered))
+            chats: UInt64(totals.chats), entries: UInt64(clamping: totals.entries),
+            remembered: UInt64(totals.openMessages))
     }
 }
 

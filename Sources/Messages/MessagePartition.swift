@@ -1,10 +1,10 @@
 internal import Base
 
-/// The chats of one partition.
+/// The unpacked chats of one partition.
 struct MessagePartition: Sendable {
     /// The place of each chat in `chats`. Only used for look-ups.
     private var slots = HashTable<ChatID, Int>()
-    /// In the order in which they were created.
+    /// In the order in which they were added.
     var chats: [ChatState] = []
 
     init() {}
@@ -12,39 +12,29 @@ struct MessagePartition: Sendable {
     func slot(of chat: ChatID) -> Int? { slots[chat] }
 
     /// - Precondition: the partition does not contain the chat.
-    mutating func insert(_ chat: ChatState) {
-        invariant(slots[chat.chat] == nil, "\(chat.chat) created twice")
-        slots[chat.chat] = chats.count
+    mutating func insert(_ chat: consuming ChatState) {
+        let id = chat.chat
+        invariant(slots[id] == nil, "\(id) is added twice")
+        slots[id] = chats.count
         chats.append(chat)
     }
 
-    /// Writes the chats in order of their ids, so that equal states give equal bytes.
-    ///
-    /// - Parameter forgottenBelow: replaces the value of each chat's window, for a planted fault.
-    func encode(into writer: inout ByteWriter, forgottenBelow: Int64?) {
-        let sorted = chats.indices.sorted { chats[$0].chat < chats[$1].chat }
-        writer.write(UInt32(sorted.count))
-        for slot in sorted {
-            chats[slot].encode(
-                into: &writer,
-                forgottenBelow: forgottenBelow ?? chats[slot].window.forgottenBelow)
+    /// Lends a chat: a copy costs more than most reads.
+    func withChat<Result>(at slot: Int, _ body: (borrowing ChatState) -> Result) -> Result {
+        chats.withUnsafeBufferPointer { chats in
+            guard let first = chats.baseAddress, chats.indices.contains(slot) else {
+                unreachable("chat \(slot) of \(chats.count)")
+            }
+            return body(first.advanced(by: slot).pointee)
         }
     }
+
+    /// In order of their chats' ids.
+    var sortedSlots: [Int] { chats.indices.sorted { chats[$0].chat < chats[$1].chat } }
 
     var encodedBytesEstimate: Int {
         var bytes = 4
         for chat in chats { bytes += chat.encodedBytesEstimate }
         return bytes
-    }
-
-    init(from reader: inout ByteReader, id: PartitionID) throws(DecodeFailure) {
-        let count = try reader.read(UInt32.self)
-        for _ in 0..<count {
-            let chat = try ChatState(from: &reader)
-            try reader.expect(PartitionID.of(chat: chat.chat) == id, "\(chat.chat) in \(id)")
-            try reader.expect(
-                chats.last.map { $0.chat < chat.chat } ?? true, "order of chats in \(id)")
-            insert(chat)
-        }
     }
 }

@@ -49,6 +49,8 @@ public enum MessageRefusal: Hashable, Sendable {
     case notHere
     /// The message that this one follows is not in the chat yet.
     case previousMissing
+    /// No replica that answers has an intact run with the entries.
+    case unreadable
 }
 
 extension MessageReply: ByteCodable {
@@ -140,6 +142,7 @@ extension MessageRefusal: ByteCodable {
         case .undecodable: writer.write(UInt8(8))
         case .notHere: writer.write(UInt8(9))
         case .previousMissing: writer.write(UInt8(10))
+        case .unreadable: writer.write(UInt8(11))
         }
     }
 
@@ -156,6 +159,7 @@ extension MessageRefusal: ByteCodable {
         case 8: self = .undecodable
         case 9: self = .notHere
         case 10: self = .previousMissing
+        case 11: self = .unreadable
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

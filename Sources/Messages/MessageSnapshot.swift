@@ -1,31 +1,36 @@
 internal import Base
 
 /// The state of a message group at one log index, as references to its partitions.
+///
+/// | version | after log index and time | for each partition |
+/// | --- | --- | --- |
+/// | 1 | | chats with all their entries |
+/// | 2 | positions of hooks | the same |
+/// | 3 | the last seal; positions of hooks, if any | its sheet; open chats with their entries |
+///
+/// A group writes the oldest version that can express its state.
 struct MessageSnapshot: MachineSnapshot {
-    static let formatVersion: UInt8 = 1
-    /// Has the positions of hooks before the partitions. Without hooks it is not used.
-    static let hooksVersion: UInt8 = 2
+    private enum Version: UInt8, ByteCodable { case whole = 1, hooks = 2, sealed = 3 }
 
     let applied: AppliedPosition
-    let partitions: [MessagePartition]
     let hooks: HookPositions
-    /// Replaces the value of each chat's window, for a planted fault.
-    var forgottenBelow: Int64?
+    let lastSeal: Seal
+    let sheets: [Sheet]
+    /// Tables that the sheets do not contain yet. The bytes are the same as if they did.
+    var unwritten: ArraySlice<HeldTable> = []
+    var open: [MessagePartition]?
+
+    private var version: Version { lastSeal.number > 0 ? .sealed : hooks.isEmpty ? .whole : .hooks }
 
     func encode() -> Bytes {
-        var writer = ByteWriter(reserving: bytesEstimate)
+        // Slightly more than the final size, so that the buffer seldom has to grow.
+        let estimate =
+            sheets.reduce(1 << 13) { $0 + $1.bytes.count }
+            + (open ?? []).reduce(0) { $0 + $1.encodedBytesEstimate }
+        var writer = ByteWriter(reserving: estimate)
         encodeHeader(into: &writer)
-        for partition in partitions {
-            partition.encode(into: &writer, forgottenBelow: forgottenBelow)
-        }
+        for partition in sheets.indices { encode(partition, into: &writer) }
         return writer.take()
-    }
-
-    /// Slightly more than the final size, so that the buffer never has to grow.
-    private var bytesEstimate: Int {
-        var bytes = 1 << 12
-        for partition in partitions { bytes += partition.encodedBytesEstimate }
-        return bytes
     }
 
     /// A hash of the same bytes that needs memory for one partition only.
@@ -33,39 +38,79 @@ struct MessageSnapshot: MachineSnapshot {
         var writer = ByteWriter()
         encodeHeader(into: &writer)
         var digest = XXH64.hash(writer.take())
-        for partition in partitions {
-            partition.encode(into: &writer, forgottenBelow: forgottenBelow)
+        for partition in sheets.indices {
+            encode(partition, into: &writer)
             digest = XXH64.hash(writer.take(), seed: digest)
         }
         return digest
     }
 
     private func encodeHeader(into writer: inout ByteWriter) {
-        writer.write(hooks.isEmpty ? Self.formatVersion : Self.hooksVersion)
+        writer.write(version)
         writer.write(applied.index)
         writer.write(applied.time)
-        if !hooks.isEmpty { writer.write(hooks) }
-    }
-
-    init(applied: AppliedPosition, partitions: [MessagePartition], hooks: HookPositions) {
-        self.hooks = hooks
-        self.applied = applied
-        self.partitions = partitions
-    }
-
-    init(decoding bytes: Bytes) throws(DecodeFailure) {
-        var reader = ByteReader(bytes)
-        let version = try reader.read(UInt8.self)
-        try reader.expect(
-            version == Self.formatVersion || version == Self.hooksVersion,
-            "snapshot format \(version)")
-        applied = AppliedPosition(index: try reader.read(), time: try reader.read())
-        hooks = version == Self.hooksVersion ? try reader.read() : HookPositions()
-        var partitions: [MessagePartition] = []
-        for number in 0..<Limits.partitionsCount {
-            partitions.append(try MessagePartition(from: &reader, id: PartitionID(number)))
+        switch version {
+        case .whole: break
+        case .hooks: writer.write(hooks)
+        case .sealed:
+            writer.write(lastSeal)
+            writer.write(optional: hooks.isEmpty ? nil : hooks)
         }
-        self.partitions = partitions
+    }
+
+    /// Writes the chats in order of their ids, so that equal states give equal bytes.
+    private func encode(_ partition: Int, into writer: inout ByteWriter) {
+        let chats = open?[partition] ?? MessagePartition()
+        guard version == .sealed else {
+            return writer.writeList(chats.sortedSlots) { chats.chats[$1].encode(into: &$0) }
+        }
+        let sheet = unwritten.reduce(sheets[partition]) {
+            $0.updated(with: $1.partitions[partition], by: $1.seal.number)
+        }
+        writer.writeVarint(count: sheet.bytes.count)
+        writer.writeRaw(sheet.bytes)
+        writer.writeVarint(count: chats.chats.count)
+        for slot in chats.sortedSlots { chats.chats[slot].encodeOpen(into: &writer) }
+    }
+}
+
+extension MessageSnapshot {
+    /// - Parameter visit: sees the present state of each chat.
+    init(decoding bytes: Bytes, visit: (ChatState) -> Void) throws(DecodeFailure) {
+        var reader = ByteReader(bytes)
+        let number = try reader.read(UInt8.self)
+        guard let version = Version(rawValue: number) else {
+            throw .invalid(what: "snapshot format \(number)", offset: reader.offset)
+        }
+        applied = AppliedPosition(index: try reader.read(), time: try reader.read())
+        lastSeal = version == .sealed ? try reader.read() : .none
+        try reader.expect(
+            (lastSeal.number > 0) == (version == .sealed), "a snapshot without a seal")
+        switch version {
+        case .whole: hooks = HookPositions()
+        case .hooks: hooks = try reader.read()
+        case .sealed: hooks = try reader.readOptional() ?? HookPositions()
+        }
+        var (sheets, open) = ([Sheet](), [MessagePartition]())
+        for id in (0..<Limits.partitionsCount).map(PartitionID.init(rawValue:)) {
+            let isSealed = version == .sealed
+            let rows = isSealed ? try reader.readRaw(try reader.readVarintCount()) : Bytes()
+            let count = isSealed ? try reader.readVarintCount() : Int(try reader.read(UInt32.self))
+            var partition = MessagePartition()
+            for _ in 0..<count {
+                let chat = isSealed ? try ChatState(open: &reader) : try ChatState(from: &reader)
+                try reader.expect(PartitionID.of(chat: chat.chat) == id, "\(chat.chat) in \(id)")
+                try reader.expect(
+                    partition.chats.last.map { $0.chat < chat.chat } ?? true,
+                    "order of chats in \(id)")
+                visit(chat)
+                partition.insert(chat)
+            }
+            open.append(partition)
+            sheets.append(
+                try Sheet(rows, of: id) { if partition.slot(of: $0.chat) == nil { visit($0) } })
+        }
+        (self.sheets, self.open) = (sheets, open)
         try reader.expectEnd()
     }
 }

@@ -19,6 +19,15 @@ public enum ReplicaDirective: Sendable {
     case reply(Requester, RequestResult)
     /// A worker answers a query. Its bytes are the reply.
     case read(any HistoryReading, for: Requester)
+    /// A worker completes a command; report with `lookedUp`.
+    case lookUp(RequestID, any HistoryReading)
+    /// Write the run of a seal; report with `sealWritten`.
+    case seal(any MachineSealing)
+    /// The durable snapshot reaches this seal.
+    case keepRuns(through: Seal)
+    /// A received snapshot needs the runs up to this seal; report with `runsArrived` or
+    /// `runsOutdated`. Nil: no snapshot waits any more.
+    case awaitRuns(through: Seal?)
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.

@@ -21,6 +21,14 @@ public enum ReplicaEvent: Sendable {
     case snapshotPossible
     /// A received snapshot had no space on the disk.
     case arrivalDropped(SnapshotPosition)
+    /// The file of the replica's snapshot is damaged.
+    case snapshotDamaged
+    /// The result of a `lookUp`; if `isRefusal`, the reply to its command.
+    case lookedUp(RequestID, Bytes, isRefusal: Bool)
+    case sealWritten(Seal, rows: any Sendable)
+    case runsArrived(through: Seal)
+    /// The runs of the received snapshot have been merged with later ones.
+    case runsOutdated
     case peerUnreachable(NodeID)
     case peerRefused(NodeID)
     case bulkLinkLost(NodeID)
@@ -67,11 +75,18 @@ extension ReplicaInstance {
         case .snapshotRestored(let result, let position):
             arrivalRestored(result, at: position, into: &directives)
         case .arrivalDropped(let position): dropArrival(position, into: &directives)
+        case .snapshotDamaged: replaceDamagedSnapshot(into: &directives)
+        case .lookedUp(let lookup, let bytes, let isRefusal):
+            lookupEnded(lookup, with: bytes, isRefusal: isRefusal, into: &directives)
+        case .sealWritten(let seal, let rows): sealWritten(seal, rows: rows, into: &directives)
+        case .runsArrived(let seal): runsArrived(through: seal, into: &directives)
+        case .runsOutdated: dropStalledArrival(into: &directives)
         case .peerUnreachable(let node): peerBecameUnreachable(node, at: now, into: &directives)
         case .peerRefused(let node): peerRefusedConnection(node, at: now, into: &directives)
         case .bulkLinkLost(let node): bulkLinkLost(to: node, at: now, into: &directives)
         case .snapshotWanted: keepSnapshot(into: &directives)
         case .recoveryOrdered(let era):
+            dropStalledArrival(into: &directives)
             raft.recover(in: era, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)
         case .groupRecovered(let era):

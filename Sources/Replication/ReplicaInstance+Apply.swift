@@ -30,6 +30,7 @@ extension ReplicaInstance {
         answerReads(into: &directives)
         keepSnapshotIfDue(into: &directives)
         proposeRulesIfDue(at: now, into: &directives)
+        proposeSealIfDue(at: now, into: &directives)
     }
 
     private func record(_ write: RaftWrite, into directives: inout [ReplicaDirective]) {
@@ -47,8 +48,10 @@ extension ReplicaInstance {
             invariant(
                 entry.index == applied.next, "\(group) applies \(entry.index) after \(applied)")
             if entry.kind == .rules, !adoptRules(of: entry, into: &directives) { return }
+            let lastSeal = machine.lastSeal.number
             let reply = apply(entry)
             applied = entry.index
+            if machine.lastSeal.number != lastSeal { noteSeal(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
             snapshots.entriesSince += 1
             while let waiting = pending.removeFirst(decidedAt: entry.index, entry.term) {
@@ -74,9 +77,6 @@ extension ReplicaInstance {
         logTime = max(logTime, time)
         if loggedRules == nil { hasFollowedFile = true }
         let position = AppliedPosition(index: entry.index, time: logTime, rules: rules)
-        // Deviates: architecture.md, The machine's contract — until history lies on disk, a machine
-        // that needs a fetch has nothing to fetch from.
-        invariant(machine.needs(command).isEmpty, "\(group) needs history that is not kept")
         #if PLANTED_FAULTS
             if settings.plantedFault == .appliedTwiceAfterRestart, !hasRepeatedCommand {
                 hasRepeatedCommand = true
@@ -97,10 +97,10 @@ extension ReplicaInstance {
     }
 
     func answer(_ query: QueuedRequest) -> ReplicaDirective {
-        if let reading = machine.reading(for: query.payload) {
-            return .read(reading, for: query.requester)
+        switch machine.respond(to: query.payload) {
+        case .now(let answer): .reply(query.requester, .done(answer))
+        case .reading(let reading): .read(reading, for: query.requester)
         }
-        return .reply(query.requester, .done(machine.answer(query.payload)))
     }
 
     mutating func answerReads(into directives: inout [ReplicaDirective]) {
@@ -115,7 +115,10 @@ extension ReplicaInstance {
         switch observation {
         case .becameLeader:
             stamped = lastTimeInLog()
-        case .becameFollower: forgetTransfers()
+            seals.barrier = raft.lastIndex
+        case .becameFollower:
+            forgetTransfers()
+            refuseHeld(into: &directives)
         case .configurationChanged(let configuration, _):
             forgetTransfers(outside: configuration)
         case .diverged:

@@ -28,6 +28,7 @@ extension ReplicaInstance {
         while let waiting = pending.removeFirst() {
             directives.append(.reply(waiting.requester, .unknown))
         }
+        refuseHeld(into: &directives)
         for query in reads.takeAll() + queuedQueries + queuedCommands {
             directives.append(.reply(query.requester, .notLeader(leader: leader)))
         }

@@ -1,6 +1,7 @@
 import LogStorage
 import Raft
 import Base
+import Settings
 
 /// A snapshot that comes in parts and takes the state's place.
 extension ReplicaInstance {
@@ -13,6 +14,11 @@ extension ReplicaInstance {
         }
         if snapshots.arrival?.isWhole == true {
             return receiveWhileInstalling(part, from: sender, into: &directives)
+        }
+        // The sender is told when it is installed.
+        if snapshots.stalled?.arrival.isOf(part) == true {
+            snapshots.stalled?.arrival.from = sender
+            return
         }
         guard part.isIntact else {
             return answer(part, .goOn, next: has(part), to: sender, into: &directives)
@@ -105,15 +111,60 @@ extension ReplicaInstance {
         switch result {
         case .success(let (restored, body)):
             snapshots.arrival?.restored = restored
-            directives.append(
-                .save(
-                    SnapshotMaterial(
-                        group: group, position: position, origin: .received(from: arrival.from),
-                        configuration: restored.configuration, body: body)))
+            guard let whole = snapshots.arrival.take() else { return }
+            if let older = snapshots.stalled { directives.append(.release(older.arrival)) }
+            snapshots.stalled = (whole, body)
+            let seal = restored.machine.lastSeal
+            guard seal.number > 0, !installsWithoutRuns else {
+                return runsArrived(through: seal, into: &directives)
+            }
+            directives.append(.awaitRuns(through: seal))
         case .failure(let failure):
             snapshots.arrival = nil
             refuse(arrival, failure, into: &directives)
+            dropStalledArrival(into: &directives)
         }
+    }
+
+    private var installsWithoutRuns: Bool {
+        #if PLANTED_FAULTS
+            settings.plantedFault == .installedWithoutRuns
+        #else
+            false
+        #endif
+    }
+
+    /// A replica counts for a majority only with all its history, so the runs come first.
+    mutating func runsArrived(through seal: Seal, into directives: inout [ReplicaDirective]) {
+        // A newer snapshot that is being restored takes the place of this one.
+        guard let (arrival, body) = snapshots.stalled, let restored = arrival.restored,
+            restored.machine.lastSeal == seal, snapshots.arrival?.isWhole != true
+        else { return }
+        guard seal.number == 0 || arrival.position.index > raft.commitIndex else {
+            return dropStalledArrival(into: &directives)
+        }
+        (snapshots.stalled, snapshots.arrival) = (nil, arrival)
+        directives.append(
+            .save(
+                SnapshotMaterial(
+                    group: group, position: arrival.position, origin: .received(from: arrival.from),
+                    configuration: restored.configuration, body: body)))
+    }
+
+    mutating func dropStalledArrival(into directives: inout [ReplicaDirective]) {
+        guard let (arrival, _) = snapshots.stalled.take() else { return }
+        directives.append(.release(arrival))
+        giveUp(arrival, into: &directives)
+    }
+
+    private func giveUp(
+        _ arrival: SnapshotState<Machine>.Arrival, into directives: inout [ReplicaDirective]
+    ) {
+        if Machine.keepsHistory { directives.append(.awaitRuns(through: nil)) }
+        directives.append(
+            .sendPartResult(
+                SnapshotPartResult(position: arrival.position, nextOffset: 0, outcome: .refused),
+                to: arrival.from))
     }
 
     /// The disk has no space for the snapshot. The leader will send another one.
@@ -122,10 +173,7 @@ extension ReplicaInstance {
     ) {
         guard let arrival = snapshots.arrival, arrival.position == position else { return }
         snapshots.arrival = nil
-        directives.append(
-            .sendPartResult(
-                SnapshotPartResult(position: position, nextOffset: 0, outcome: .refused),
-                to: arrival.from))
+        giveUp(arrival, into: &directives)
     }
 
     /// The snapshot is durable, recorded, and the record is durable: now it may take over.
@@ -136,11 +184,15 @@ extension ReplicaInstance {
             let restored = arrival.restored
         else { return }
         snapshots.arrival = nil
+        if restored.machine.lastSeal.number > 0 {
+            directives += [.keepRuns(through: restored.machine.lastSeal), .awaitRuns(through: nil)]
+        }
         if raft.installSnapshot(
             position, configuration: restored.configuration, at: now, into: &raftDirectives)
         {
             directives.append(.release(machine))
             machine = restored.machine
+            seals.unwritten = []
             applied = position.index
             installationsCount += 1
             logTime = restored.logTime

@@ -14,8 +14,16 @@ extension ReplicaInstance {
     mutating func prepareTransfer(
         to member: RaftMember, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
-        if let offer = snapshots.offer, leadsOn(from: offer.position) {
-            return begin(offer.position, to: member, at: now, into: &directives)
+        if let offer = snapshots.offer {
+            // A follower refuses a snapshot whose runs have been merged with later ones.
+            let isOutdated = offer.isRefused && machine.lastSeal.number > 0
+            if leadsOn(from: offer.position), !isOutdated {
+                return begin(offer.position, to: member, at: now, into: &directives)
+            }
+            for (other, transfer) in snapshots.transfers
+            where other != member && transfer.position == offer.position {
+                endTransfer(to: other, succeeded: false, at: now)
+            }
         }
         snapshots.offer = nil
         let position = snapshots.encoding ?? appliedPosition
@@ -105,6 +113,7 @@ extension ReplicaInstance {
             }
         case .goOn: break
         case .done, .refused:
+            if result.outcome == .refused { snapshots.offer?.isRefused = true }
             endTransfer(to: member, succeeded: result.outcome == .done, at: now)
         }
         translate(at: now, into: &directives)

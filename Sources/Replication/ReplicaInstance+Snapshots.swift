@@ -24,24 +24,55 @@ extension ReplicaInstance {
         keepSnapshot(into: &directives)
     }
 
-    /// Whether a snapshot is being encoded or written.
-    public var isKeepingSnapshot: Bool { snapshots.isKeeping }
+    /// Whether a snapshot is being encoded or written, or waits for a run.
+    public var isKeepingSnapshot: Bool {
+        snapshots.isKeeping || snapshots.isWanted && !seals.unwritten.isEmpty
+    }
 
-    /// Begins one if there is anything new to keep.
+    /// Begins one if there is anything new to keep. A snapshot stands for its runs, so it waits for
+    /// them.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
-        guard !snapshots.isKeeping, snapshots.arrival?.isWhole != true,
-            applied > (raft.snapshotPosition?.index ?? .zero)
-        else { return }
-        snapshots.isKeeping = true
-        snapshots.isWanted = false
+        guard canKeepSnapshot(at: applied) else { return }
+        guard seals.unwritten.isEmpty || keepsSnapshotsEarly else {
+            snapshots.isWanted = true
+            return
+        }
+        keep(encodingOfState, at: appliedPosition, seal: machine.lastSeal, into: &directives)
+    }
+
+    private var keepsSnapshotsEarly: Bool {
+        #if PLANTED_FAULTS
+            settings.plantedFault == .snapshotBeforeRun
+        #else
+            false
+        #endif
+    }
+
+    func canKeepSnapshot(at index: LogIndex) -> Bool {
+        let last = raft.snapshotPosition?.index ?? .zero
+        return !snapshots.isKeeping && snapshots.arrival?.isWhole != true
+            && (index > last || index == last && snapshots.isDamaged)
+    }
+
+    mutating func keep(
+        _ encoding: SnapshotEncoding, at position: SnapshotPosition, seal: Seal,
+        into directives: inout [ReplicaDirective]
+    ) {
+        snapshots.keeping = seal
+        (snapshots.isWanted, snapshots.isDamaged) = (false, false)
         snapshots.bytesSince = 0
         snapshots.entriesSince = 0
-        directives.append(.encode(.keep(appliedPosition), encodingOfState))
+        directives.append(.encode(.keep(position), encoding))
     }
 
     /// The last snapshot found no space. The next one has the newest state.
     mutating func keepPostponedSnapshot(into directives: inout [ReplicaDirective]) {
-        snapshots.isKeeping = false
+        snapshots.keeping = nil
+        keepSnapshot(into: &directives)
+    }
+
+    mutating func replaceDamagedSnapshot(into directives: inout [ReplicaDirective]) {
+        (snapshots.isWanted, snapshots.isDamaged) = (true, true)
         keepSnapshot(into: &directives)
     }
 
@@ -101,12 +132,16 @@ extension ReplicaInstance {
         }
     }
 
-    mutating func snapshotIsKept(_ position: SnapshotPosition, at now: Instant) {
-        snapshots.isKeeping = false
+    mutating func snapshotIsKept(
+        _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
+    ) {
+        if let seal = snapshots.keeping.take(), seal.number > 0 {
+            directives.append(.keepRuns(through: seal))
+        }
         guard position.index > (raft.snapshotPosition?.index ?? .zero) else { return }
         raft.snapshotDidSave(position, at: now, into: &raftDirectives)
-        let kept = UInt64(settings.keptEntries)
-        guard position.index.rawValue > kept else { return }
-        raft.compact(through: LogIndex(position.index.rawValue - kept))
+        let kept = min(UInt64(settings.keptEntries), position.index.rawValue)
+        let usual = LogIndex(position.index.rawValue - kept)
+        raft.compact(through: compaction(after: position.index, usually: usual))
     }
 }

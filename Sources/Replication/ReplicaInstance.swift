@@ -41,6 +41,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var stamped: WallTime
     var queuedCommands: [QueuedRequest] = []
     var queuedQueries: [QueuedRequest] = []
+    var held = HeldCommands()
+    var seals = SealState()
     var pending = PendingProposals()
     var reads = PendingReads()
     var snapshots = SnapshotState<Machine>()
@@ -80,7 +82,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         return raft.nextDeadline.map { min($0, deadline) } ?? deadline
     }
     /// Whether something was asked or proposed that waits for the end of the turn.
-    public var hasQueued: Bool { !queuedCommands.isEmpty || !queuedQueries.isEmpty }
+    public var hasQueued: Bool {
+        !queuedCommands.isEmpty || !queuedQueries.isEmpty || held.hasNews
+    }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
     public var leader: NodeID? { isStopped ? nil : raft.leader }
     /// Of the last snapshot and the commands since.
@@ -92,7 +96,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// What the node wants to know of every replica in every turn. Does not change the replica, but
     /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.
     public var pulse: ReplicaPulse {
-        mutating get { ReplicaPulse(isLeader: isLeader, nextDeadline: nextDeadline) }
+        mutating get {
+            ReplicaPulse(isLeader: isLeader, isBackedUp: isBackedUp, nextDeadline: nextDeadline)
+        }
     }
 
     /// What a read that came before `now` must see; nil where a quorum has to be asked first.
@@ -132,10 +138,27 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     mutating func endTurn(
         clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
-        if !queuedCommands.isEmpty, !awaitsFirstRules {
+        if awaitsFirstRules || awaitsSeal {
+            rejectExcess(into: &directives)
+        } else if !queuedCommands.isEmpty || held.hasNews {
             proposeQueued(clock: clock, at: now, into: &directives)
         }
         if !queuedQueries.isEmpty { askQueued(at: now, into: &directives) }
+    }
+
+    /// Commands that cannot be proposed yet have the same bounds as uncommitted ones.
+    private mutating func rejectExcess(into directives: inout [ReplicaDirective]) {
+        var (kept, bytes) = (0, 0)
+        while kept < min(queuedCommands.count, settings.raft.uncommittedEntriesMaximum),
+            bytes < settings.raft.uncommittedBytesMaximum
+        {
+            bytes += queuedCommands[kept].payload.count
+            kept += 1
+        }
+        for request in queuedCommands[kept...] {
+            directives.append(.reply(request.requester, .overloaded))
+        }
+        queuedCommands.removeSubrange(kept...)
     }
 
     private mutating func proposeQueued(
@@ -144,6 +167,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         var queued: [QueuedRequest] = []
         swap(&queued, &queuedCommands)
         let time = stamp(clock, at: now)
+        passLookups(&queued, at: time, into: &directives)
+        guard !queued.isEmpty else { return translate(at: now, into: &directives) }
         let payloads = CommandEnvelope.wrap(queued.map(\.payload), at: time)
         switch raft.propose(payloads, at: now, into: &raftDirectives) {
         case .accepted(let firstIndex, let term):
@@ -158,6 +183,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             for request in queued {
                 directives.append(.reply(request.requester, RequestResult(refusal)))
             }
+            // Later commands of the same chats must not overtake them.
+            for command in held.takeAll() {
+                directives.append(.reply(command.request.requester, RequestResult(refusal)))
+            }
         }
         // Keep the capacity for the next turn.
         queued.removeAll(keepingCapacity: true)
@@ -171,8 +200,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         #if PLANTED_FAULTS
             if settings.plantedFault == .readAnsweredWithoutRound, isLeader {
                 for query in queuedQueries {
-                    directives.append(
-                        .reply(query.requester, .done(machine.answer(query.payload))))
+                    directives.append(answer(query))
                 }
                 return queuedQueries.removeAll()
             }
@@ -218,6 +246,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         to now: Instant, into directives: inout [ReplicaDirective]
     ) {
         giveUpLateTransfers(at: now)
+        if let index = snapshots.stalled?.arrival.position.index, index <= raft.commitIndex {
+            dropStalledArrival(into: &directives)
+        }
         raft.timeDidAdvance(to: now, into: &raftDirectives)
         translate(at: now, into: &directives)
     }
@@ -227,7 +258,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         switch awaited {
         case .write(let token): raft.writeDidPersist(token, at: now, into: &raftDirectives)
-        case .kept(let position): snapshotIsKept(position, at: now)
+        case .kept(let position): snapshotIsKept(position, at: now, into: &directives)
         case .arrived(let position): installArrival(position, at: now, into: &directives)
         }
         translate(at: now, into: &directives)
@@ -269,6 +300,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 /// Changes only when the replica handles an event or a change of its configuration.
 public struct ReplicaPulse: Sendable {
     public let isLeader: Bool
+    /// So many seals wait for the disk that the replica should get no more commands.
+    public let isBackedUp: Bool
     public let nextDeadline: Instant?
 }
 

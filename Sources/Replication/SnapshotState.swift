@@ -11,8 +11,10 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var lastBytes = 0
     /// One is due whatever has been applied since the last.
     var isWanted = false
-    /// One is being encoded or saved.
-    var isKeeping = false
+    /// One is being encoded or saved, whose last seal this is.
+    var keeping: Seal?
+    /// The file of the last one is damaged, so the next may have the same index.
+    var isDamaged = false
     /// Of a leader; the next leader starts again.
     var transfers: SortedMap<RaftMember, Transfer> = SortedMap()
     /// What followers get. Kept for a while, so that an interrupted transfer can continue.
@@ -20,6 +22,10 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// The position of the offer that a worker encodes.
     var encoding: SnapshotPosition?
     var arrival: Arrival?
+    /// A restored arrival that waits for its runs. Meanwhile a newer one may come.
+    var stalled: (arrival: Arrival, body: Bytes)?
+
+    var isKeeping: Bool { keeping != nil }
 
     /// encoding ──▶ queued(offset) ◀──▶ sent(offset), until done, refused or too late
     struct Transfer: Sendable {
@@ -40,6 +46,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     struct Offer: Sendable {
         var position: SnapshotPosition
         var stream: SnapshotStream
+        /// A follower has refused it.
+        var isRefused = false
         var lastUse: Instant
     }
 

@@ -4,6 +4,7 @@ public import Base
 public struct NodeSettings: Sendable {
     public var replica = ReplicaSettings()
     public var log = LogStorageSettings()
+    public var history = HistorySettings()
     public var gateway = GatewaySettings()
     public var coordination = CoordinationServiceSettings()
     public var controller = ControllerSettings()

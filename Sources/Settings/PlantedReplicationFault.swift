@@ -13,5 +13,11 @@
         case logTimeNeverSetBack
         /// Voters that start from old copies of their disks use the next term a second time.
         case termUsedTwice
+        /// Commands go into the log behind a seal that the leader has not applied yet.
+        case commandPassesSeal
+        /// A snapshot counts a seal whose run is not written yet.
+        case snapshotBeforeRun
+        /// A received snapshot is installed before its runs are here.
+        case installedWithoutRuns
     }
 #endif

@@ -60,12 +60,14 @@ public struct OpenFile: ~Copyable {
     }
 
     /// Reads the whole file.
-    public func readAll() throws(SystemCallFailure) -> Bytes {
-        let expected = try byteCount
+    public func readAll() throws(SystemCallFailure) -> Bytes { try read(0..<(try byteCount)) }
+
+    /// Reads the bytes at `range`, and fewer only at the end of the file.
+    public func read(_ range: Range<Int>) throws(SystemCallFailure) -> Bytes {
         var failure: SystemCallFailure?
-        let array = [UInt8](unsafeUninitializedCapacity: expected) { buffer, count in
+        let array = [UInt8](unsafeUninitializedCapacity: range.count) { buffer, count in
             do throws(SystemCallFailure) {
-                count = try read(into: UnsafeMutableRawBufferPointer(buffer), at: 0)
+                count = try read(into: UnsafeMutableRawBufferPointer(buffer), at: range.lowerBound)
             } catch {
                 failure = error
             }

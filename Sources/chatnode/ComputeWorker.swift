@@ -2,7 +2,7 @@ import Base
 import ClusterNode
 import SystemIO
 
-/// A thread for slow work: hashing passwords, encoding snapshots, or reading old entries.
+/// A thread for slow work: hashing passwords, or encoding and restoring snapshots.
 final class ComputeWorker: ThreadBody {
     struct Task: Sendable {
         var work: WorkID
@@ -47,8 +47,7 @@ final class ComputeWorker: ThreadBody {
         case .encode(let snapshot): return .encoded(snapshot.encode())
         case .restore(let restoration): return .restored(restoration.restore())
         case .release: return .released
-        case .read(let reading): return .encoded(reading.run())
-        case .post: unreachable("hooks have workers of their own")
+        case .history, .post: unreachable("runs and hooks have workers of their own")
         }
     }
 }

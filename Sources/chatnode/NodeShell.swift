@@ -43,7 +43,7 @@ final class NodeShell {
     var disk: DiskScheduler
     var hashing: HashingWorkers
     let encoding: ComputeWorker
-    let reading: ComputeWorker
+    var history: HistoryThreads
     /// By the names of their hooks.
     var hooks = SortedMap<String, HookWorker>()
     private let lock: LockFile
@@ -101,7 +101,8 @@ final class NodeShell {
                 count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
                 results: messages)
             encoding = try ComputeWorker(hasher: hasher, results: messages)
-            reading = try ComputeWorker(hasher: hasher, results: messages)
+            history = try HistoryThreads(
+                in: settings.dataDirectory, settings: plan.settings.history, results: messages)
             for hook in plan.settings.hooks {
                 guard let key = plan.secrets.hooks[hook.name] else {
                     unreachable("hook \(hook.name) has no key")
@@ -180,7 +181,7 @@ final class NodeShell {
         try poll.add(signals, key: Key.signals, for: .reading)
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
-        _ = try WorkerThread.start(name: "reading", reading)
+        try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         _ = try WorkerThread.start(name: "names", peers.worker)
         try disk.start()
@@ -291,6 +292,7 @@ final class NodeShell {
         case .storageFailed(let reason): handle(.storageFailed(reason))
         case .workCompleted(let work, let result):
             hashing.finished(work)
+            history.finished(work)
             handle(.workCompleted(work, result))
         case .hashingFailed(let work, let failure):
             printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))

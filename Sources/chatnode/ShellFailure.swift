@@ -54,6 +54,12 @@ public enum ShellFailure: Error, CustomStringConvertible {
         case .snapshot(let file, let failure):
             "cannot decode the snapshot \(file), which is not damaged: its files stay as they are,"
                 + " start the version of chatnode that wrote it: \(failure)"
+        case .otherLineage(let file):
+            "\(folder.path(of: file.text)) is of another history than the snapshot of its group:"
+                + " all files stay as they are, move the runs of that lineage away"
+        case .runsMissing(let group, let seals):
+            "\(folder.path) has no run of \(group) with the seals \(seals.lowerBound) to"
+                + " \(seals.upperBound), and no other node has a replica: restore the files"
         case .settings(let what): what
         }
     }

@@ -1,4 +1,5 @@
 import Base
+import HistoryStorage
 public import LogStorage
 public import SystemIO
 
@@ -14,9 +15,9 @@ extension StoredFiles {
                 contents[name] = ""
                 continue
             }
-            if SegmentNames.isSpare(name) {
+            if SegmentNames.isSpare(name) || RunName.isHistory(name) {
                 contents[name] = ""
-                spareBytes[name] = try OpenFile(folder.path(of: text), .read).byteCount
+                unreadBytes[name] = try OpenFile(folder.path(of: text), .read).byteCount
                 continue
             }
             let read = try folder.readPartially(of: text)

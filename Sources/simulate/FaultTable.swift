@@ -37,6 +37,7 @@ struct FaultTable {
         case .cluster: search.plan
         case .raft: "replicated log"
         case .log: "log on disk"
+        case .history: "runs on disk"
         }
     }
 

@@ -18,11 +18,14 @@ struct Options {
         case raft
         /// The write-ahead log of one node.
         case log
+        /// The runs of one node.
+        case history
 
         init(_ level: PlantedFault.Level) {
             switch level {
             case .raft: self = .raft
             case .log: self = .log
+            case .history: self = .history
             case .cluster: self = .cluster
             }
         }
@@ -33,6 +36,7 @@ struct Options {
             case .cluster: ["--plan", plan]
             case .raft: ["--raft"]
             case .log: ["--log"]
+            case .history: ["--history"]
             }
         }
     }
@@ -57,7 +61,7 @@ struct Options {
     var isWorker = false
 
     static let usage = """
-        simulate: runs a whole cluster, one replicated log or one node's write-ahead log with a
+        simulate: runs a whole cluster, one replicated log, or one node's log or runs, with a
         virtual network, disk and clock, all from a seed.
 
           --seed N           one seed, decimal or 0x...
@@ -65,6 +69,7 @@ struct Options {
           --plan NAME|FILE   a plan of ChaosTests/Plans (default: everything), or a file
           --raft             one replicated log in many configurations: faster, needs no plan
           --log              one node's write-ahead log and its disk: faster still
+          --history          one node's runs, with a crash at every point of a scenario
           --verbose          print every event
           --once             run each seed once; by default twice, and both runs must be equal
           --keep-going       continue after a failure
@@ -101,6 +106,7 @@ struct Options {
                 hasPlan = true
             case "--raft": subject = .raft
             case "--log": subject = .log
+            case "--history": subject = .history
             case "--verbose": isVerbose = true
             case "--once": isOnce = true
             case "--keep-going": keepsGoing = true

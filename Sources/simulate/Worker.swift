@@ -56,6 +56,9 @@ struct Worker {
         case .log:
             var run = LogRun(seed: seed, detail: detail, planted: planted?.name)
             return SeedReport(run.run())
+        case .history:
+            var run = HistoryRun(seed: seed, detail: detail, planted: planted?.name)
+            return SeedReport(run.run())
         case .cluster:
             var simulation = Simulation(plan: plan, seed: seed, detail: detail, planted: planted)
             return SeedReport(simulation.run())

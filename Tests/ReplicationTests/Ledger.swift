@@ -14,8 +14,6 @@ struct Ledger: ReplicatedMachine {
 
     init(group: ReplicaGroupID) {}
 
-    func needs(_ command: Bytes) -> [MachineKey] { [] }
-
     mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [String]
     ) -> Bytes {

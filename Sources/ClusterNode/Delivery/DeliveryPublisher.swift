@@ -56,7 +56,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         let excess = recent.count - recentHead - settings.recentEffectsMaximum
         guard excess > 0 else { return }
         recentHead += excess
-        start = recent[recentHead - 1].index
+        start = max(start, recent[recentHead - 1].index)
         if recentHead > settings.recentEffectsMaximum {
             recent.removeFirst(recentHead)
             recentHead = 0
@@ -97,6 +97,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         _ turn: StreamTurn, applied: LogIndex, from machine: borrowing Machine
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
         var batches: [(node: NodeID, batch: StreamedBatch<Machine.Event>)] = []
+        start = max(start, machine.forgottenThrough)
         for node in subscribers.keys {
             guard var subscriber = subscribers[node] else { continue }
             if turn.crowded.contains(node) {

@@ -6,6 +6,9 @@ import Messages
 package protocol StreamedMachine: ReplicatedMachine {
     associatedtype Event: StreamedEvent
 
+    /// Effects up to this log index have no events any more.
+    var forgottenThrough: LogIndex { get }
+
     /// The event for those users for whom `isHere` holds; nil if there are none.
     func effect(of effect: Effect, where isHere: (UserID) -> Bool) -> Event?
 
@@ -23,4 +26,6 @@ package protocol StreamedEvent: ByteCodable, Hashable, Sendable {
 extension DeliveryEvent: StreamedEvent {}
 extension MembershipEvent: StreamedEvent {}
 extension MessageMachine: StreamedMachine {}
-extension MembershipMachine: StreamedMachine {}
+extension MembershipMachine: StreamedMachine {
+    package var forgottenThrough: LogIndex { .zero }
+}

@@ -1,5 +1,6 @@
 import Base
 import Coordination
+import HistoryStorage
 import LogStorage
 import Membership
 import Messages
@@ -119,9 +120,14 @@ extension NodeInstance {
             delivery.replicaAdded(group.id, applied: replica.applied)
             replicas.add(replica)
         case .messages:
+            // The open entries of all groups of a node take no more than 16 full seals.
+            var shared = settings
+            let groupsCount = plan.messageGroups.count { $0.voters.contains(plan.node) }
+            shared.sealBytes = settings.sealBytes * 16 / max(groupsCount, 16)
             let replica = try ReplicaInstance<MessageMachine>(
                 identity: identity, initialVoters: initialVoters, limits: plan.settings.limits,
-                recovery: recovery, settings: settings, random: random, at: moment.monotonic)
+                recovery: recovery, settings: shared, random: random, at: moment.monotonic)
+            history.open(group.id, at: replica.machine.lastSeal)
             delivery.replicaAdded(group.id, applied: replica.applied)
             replicas.add(replica)
         }
@@ -158,6 +164,7 @@ extension NodeInstance {
         if plan.coordinationGroup?.id == group { closeCoordinationClients(into: &directives) }
         endGroupChanges(of: group, under: raft.leader)
         delivery.replicaRemoved(group)
+        history.close(group, at: moment.monotonic)
         storage.removeReplica(of: group, in: raft.term)
         directives.append(.observe(.replicaRemoved(group, raft.identity.replica)))
     }

@@ -1,4 +1,5 @@
 import Base
+import HistoryStorage
 import LogStorage
 import Peering
 import Placement
@@ -76,6 +77,7 @@ extension NodeInstance {
     /// The node takes part from now on.
     mutating func beginIfReady(at moment: Moment) {
         guard isReady else { return }
+        history.begin(at: moment.monotonic)
         recoverCoordinationIfOrdered(at: moment)
         advanceTime(to: moment)
     }

@@ -1,5 +1,6 @@
 import Base
 import CoordinationService
+import HistoryStorage
 import LogStorage
 import Peering
 import Raft
@@ -18,6 +19,14 @@ extension NodeInstance {
             || group == plan.coordinationGroup?.id && !storage.isReserveSpent
     }
 
+    /// Why a leader here takes no commands; nil if it does. Seals that wait for the disk hold
+    /// memory, so they stop their group.
+    func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
+        guard takesCommands(in: group) else { return .diskFull }
+        guard replicas.isBackedUp(group) else { return nil }
+        return history.isOutOfSpace ? .diskFull : .overloaded
+    }
+
     /// Whether the command of a client of the coordination service may go into the log. A node's
     /// own session only registers it and writes the cluster's tables.
     func takesCommand(of stream: CoordinationStream) -> Bool {
@@ -32,8 +41,10 @@ extension NodeInstance {
     /// Whether a message to a replica here may be handled. Commands that are dropped look lost to
     /// the leader, which sends them again.
     func hasSpace(for message: RaftMessage, in group: ReplicaGroupID) -> Bool {
-        guard case .append(let request) = message, storage.level == .full else { return true }
-        return takesCommands(in: group) || !request.entries.contains { $0.kind == .command }
+        guard case .append(let request) = message, refusalOfCommands(in: group) != nil else {
+            return true
+        }
+        return !request.entries.contains { $0.kind == .command }
     }
 
     /// Asks the voters of the groups that this node leads to take over. Who has space claims them.

@@ -1,4 +1,5 @@
 import Base
+import HistoryStorage
 import LogStorage
 import Raft
 import Replication
@@ -16,7 +17,9 @@ extension NodeInstance {
                 drive(group, .recordsPersisted(awaited), at: moment)
                 snapshotRecorded(awaited, of: group)
             case .recovered: beginIfReady(at: moment)
-            case .marksSaved: rollback.didSave()
+            case .marksSaved:
+                rollback.didSave()
+                finishRepairs(rewritten: LogMarks.file)
             case .marksPostponed: rollback.couldNotSave(at: moment.monotonic)
             case .logLeft: directives.append(.restart)
             case .snapshotSaved(let material, let replica, let file):
@@ -51,6 +54,7 @@ extension NodeInstance {
         guard replicas.replicaID(of: material.group) == replica else {
             return storage.discard(file, of: material.group)
         }
+        finishRepairs(rewritten: file)
         observations.append(
             .snapshotKept(material.group, material.position.index, bytes: material.body.count))
         drive(material.group, .snapshotSaved(material, as: file), at: moment)

@@ -44,6 +44,8 @@ extension NodeStorage {
     /// Nothing may be written any more that can be refused, not even for the coordination group.
     package var isReserveSpent: Bool { log.isReserveSpent }
 
+    var freeBytes: Int { log.freeBytes }
+
     /// Whether a new file of this size fits, as far as is known.
     package func hasRoom(for bytes: Int) -> Bool { bytes < log.freeBytes }
 
@@ -56,6 +58,7 @@ extension NodeStorage {
         var steps: [StorageDirective] = []
         switch token.purpose {
         case .log: unreachable("\(token) belongs to the log, which has a reserve")
+        case .history: break
         case .upkeep: log.didRunOutOfSpace(token, into: &steps)
         case .snapshot where token == savingMarks:
             savingMarks = nil

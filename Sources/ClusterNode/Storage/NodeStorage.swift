@@ -42,7 +42,8 @@ package struct NodeStorage: Sendable {
     /// What follows when a record about a replica is durable.
     private enum Continuation: Sendable {
         case create(ReplicaGroupID, ReplicaID, requester: NodeID?)
-        case removeFile(FileName)
+        /// With the file of its snapshot.
+        case remove(ReplicaGroupID, FileName?)
     }
 
     private enum Leaving: Sendable {
@@ -73,6 +74,8 @@ package struct NodeStorage: Sendable {
     /// Files of an earlier log, kept until this node has replicas of everything again.
     private var leftFiles: [FileName] = []
     var savingMarks: StorageToken?
+    /// Whether their file was written, also by an earlier process.
+    var hasMarks = false
     private var leaving: Leaving?
     var directives = DirectiveQueue<Directive>()
     /// Nil until the shell has measured it.
@@ -159,8 +162,13 @@ package struct NodeStorage: Sendable {
         // This record outlives the replica. It shows that the group exists, so that this node does
         // not bootstrap it again.
         append(.hardState(group, term: max(term, Term(1)), vote: nil))
-        if let file = snapshotFiles.removeValue(forKey: group) {
-            continuations.append((lastRecord, .removeFile(file)))
+        continuations.append((lastRecord, .remove(group, snapshotFiles.removeValue(forKey: group))))
+    }
+
+    /// Whether a power cut could still bring back a removed replica of the group.
+    func isRemoving(_ group: ReplicaGroupID) -> Bool {
+        continuations.contains {
+            if case .remove(group, _) = $0.continuation { true } else { false }
         }
     }
 
@@ -178,7 +186,7 @@ package struct NodeStorage: Sendable {
         var steps: [StorageDirective] = []
         _ = log.maintain(into: &steps)
         perform(steps, on: .bulk)
-        guard log.segmentsCount > segmentsMaximum else { return }
+        guard log.segmentsCount > segmentsMaximum || log.hasDamage else { return }
         for group in log.groupsToSnapshot(keepingSegments: segmentsMaximum) {
             directives.append(.snapshotWanted(group))
         }
@@ -246,6 +254,22 @@ package struct NodeStorage: Sendable {
         return StorageToken(.snapshot, number: lastSnapshotToken)
     }
 
+    // MARK: Scrubs
+
+    /// Nil while the log is being left.
+    var check: LogCheck? {
+        leaving == nil
+            ? log.check(with: snapshotFiles.values + (hasMarks ? [LogMarks.file] : [])) : nil
+    }
+
+    /// Whether the next start would read the file.
+    func uses(_ file: FileName) -> Bool {
+        file == LogMarks.file || log.files.contains(file) || snapshotFiles.values.contains(file)
+    }
+
+    /// Whether a write of the log has been waiting for longer than syncs usually take.
+    func isSlow(at now: Instant) -> Bool { oldestWait.map { now - $0 > .milliseconds(4) } ?? false }
+
     // MARK: Rolled-back disks
 
     /// `marksSaved` follows, unless newer marks are saved meanwhile.
@@ -289,10 +313,11 @@ package struct NodeStorage: Sendable {
     package mutating func completed(_ token: StorageToken) {
         defer { leaveIfIdle() }
         switch token.purpose {
+        case .history: unreachable("\(token) belongs to the runs")
         case .upkeep: log.didComplete(token)
         case .log: logCompleted(token)
         case .snapshot where token == savingMarks:
-            savingMarks = nil
+            (savingMarks, hasMarks) = (nil, true)
             directives.append(.marksSaved)
         case .snapshot:
             if case .renames(token) = leaving { return directives.append(.logLeft) }
@@ -315,7 +340,7 @@ package struct NodeStorage: Sendable {
         while let first = continuations.first, first.token <= token {
             continuations.removeFirst()
             switch first.continuation {
-            case .removeFile(let file): remove([file])
+            case .remove(_, let file): if let file { remove([file]) }
             case .create(let group, let replica, let requester):
                 directives.append(.replicaCreated(group, replica, requester: requester))
             }

@@ -218,6 +218,9 @@ package struct RollbackGuard: Sendable {
         directives.append(.save(saved))
     }
 
+    /// The file is damaged.
+    mutating func saveAgain(at now: Instant) { saveAt = now }
+
     /// The newest marks are durable.
     package mutating func didSave() {
         guard phase == .numbering else { return }

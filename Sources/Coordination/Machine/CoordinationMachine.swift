@@ -37,8 +37,6 @@ public struct CoordinationMachine: ReplicatedMachine {
         applied = AppliedPosition(index: .zero, time: WallTime(milliseconds: 0))
     }
 
-    public func needs(_ command: Bytes) -> [MachineKey] { [] }
-
     public mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [CoordinationEffect]
     ) -> CoordinationReply {

@@ -3,23 +3,22 @@ internal import Base
 /// One page of a search. It reads all chats backwards together, always the newest entry next.
 struct SearchReading: EntryReading {
     struct Source: Sendable {
-        let chat: ChatID
-        let entries: EntryLog
+        let history: ChatHistory
         /// The first entry that the user may read.
         let first: SequenceNumber
 
-        func place(at seq: UInt64) -> EntryPlace {
-            let seq = SequenceNumber(seq)
-            return EntryPlace(
-                time: entries.withContent(at: seq, ChatEntry.time), chat: chat, seq: seq)
-        }
-
         /// The newest readable entry below `end`.
-        func place(before end: EntryPlace?) -> EntryPlace? {
-            let all = Int(first.rawValue)..<entries.count + 1
-            let above =
-                end.map { end in all.lowerBound { place(at: UInt64($0)) < end } } ?? all.upperBound
-            return above > all.lowerBound ? place(at: UInt64(above - 1)) : nil
+        func place(before end: EntryPlace?, _ load: ChunkLoader) throws(SealedPlace) -> EntryPlace?
+        {
+            let last = EntryPlace(time: history.end.time, chat: history.chat, seq: history.head)
+            guard let end, end <= last else { return last }
+            var cursor = EntryCursor(history)
+            let above = try cursor.lowerBound(in: first.rawValue..<history.head.rawValue, load) {
+                FoundEntry(chat: history.chat, entry: $0).place < end
+            }
+            guard above > first.rawValue else { return nil }
+            let entry = try cursor.entry(at: SequenceNumber(above - 1), load)
+            return FoundEntry(chat: history.chat, entry: entry).place
         }
     }
 
@@ -28,32 +27,39 @@ struct SearchReading: EntryReading {
 
     /// A page ends after this much was read, which takes a few milliseconds.
     static let bytesMaximum = 512 << 10
+    /// What an entry counts besides its text or its users.
+    private static let entryBytes = 53
 
     let search: Search
     let sources: [Source]
 
-    var answer: MessageAnswer {
+    var isQuick: Bool { false }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
         guard var matcher = WordMatcher(search.words) else { return .refused(.invalidField("q")) }
         // A binary heap with the newest entry on top. A sorted array is one.
-        var heap: [Next] = sources.indices.compactMap { index in
-            sources[index].place(before: search.before).map { ($0, index) }
-        }.sorted { $1.place < $0.place }
+        var heap: [Next] = []
+        for (index, source) in sources.enumerated() {
+            if let place = try source.place(before: search.before, load) {
+                heap.append((place, index))
+            }
+        }
+        heap.sort { $1.place < $0.place }
+        var cursors = sources.map { EntryCursor($0.history) }
         var page = SearchPage(hits: [], reached: nil)
         var bytes = 0
         while let (place, index) = heap.first, bytes < Self.bytesMaximum,
             page.hits.count < max(1, search.limit)
         {
-            let isHit = sources[index].entries.withContent(at: place.seq) { content in
-                bytes += content.count
-                return ChatEntry.text(in: content).map { matcher.matches($0) } ?? false
-            }
-            if isHit {
-                page.hits.append(
-                    FoundEntry(chat: place.chat, entry: sources[index].entries.entry(at: place.seq))
-                )
+            let entry = try cursors[index].entry(at: place.seq, load)
+            bytes += Self.entryBytes + (entry.body?.text.count ?? 8 * entry.users.count)
+            if entry.body?.text.withUnsafeBytes({ matcher.matches($0) }) == true {
+                page.hits.append(FoundEntry(chat: place.chat, entry: entry))
             }
             if place.seq > sources[index].first {
-                heap[0].place = sources[index].place(at: place.seq.rawValue - 1)
+                let seq = SequenceNumber(place.seq.rawValue - 1)
+                heap[0].place = EntryPlace(
+                    time: try cursors[index].time(at: seq, load), chat: place.chat, seq: seq)
             } else {
                 heap.swapAt(0, heap.count - 1)
                 heap.removeLast()

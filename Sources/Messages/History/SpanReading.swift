@@ -5,20 +5,24 @@ struct SpanReading: EntryReading {
     private static let entriesMaximum = 1_000
     private static let bytesMaximum = 256 << 10
 
-    let sources: [(span: ChatSpan, entries: EntryLog)]
+    let sources: [(span: ChatSpan, history: ChatHistory)]
 
-    var answer: MessageAnswer {
+    var isQuick: Bool { false }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
         var found: [FoundEntry] = []
         var bytes = 0
-        for (span, entries) in sources {
+        for (span, history) in sources {
+            var cursor = EntryCursor(history)
             var seq = span.after
-            while seq < min(span.through, entries.head) {
+            while seq < min(span.through, history.head) {
                 guard found.count < Self.entriesMaximum, bytes < Self.bytesMaximum else {
                     return .entries(found)
                 }
                 seq = seq.next
-                bytes += entries.bytes(at: seq)
-                found.append(FoundEntry(chat: span.chat, entry: entries.entry(at: seq)))
+                let entry = try cursor.entry(at: seq, load)
+                bytes += entry.encodedBytesEstimate
+                found.append(FoundEntry(chat: span.chat, entry: entry))
             }
         }
         return .entries(found)

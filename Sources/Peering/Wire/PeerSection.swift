@@ -51,6 +51,8 @@ public struct PeerSection: Hashable, Sendable {
         case reconfigurationRefused = 23
         /// Sessions that were silent under the leader that transferred the group. Since format 2.
         case silentSessions = 24
+        /// A question or an answer about runs. Since format 2.
+        case history = 25
     }
 
     public var kind: Kind

@@ -81,7 +81,7 @@ public struct Simulation: Sendable {
             scheduleNemesis()
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
         case .sweep: sweep()
-        case .network, .turn, .disk, .work, .start, .grow, .powerLoss, .secondTurn:
+        case .network, .turn, .disk, .work, .history, .start, .grow, .powerLoss, .secondTurn:
             cluster.handle(event)
         }
     }

@@ -1,3 +1,4 @@
+public import HistoryStorage
 public import LogStorage
 public import Base
 
@@ -27,9 +28,11 @@ public struct VirtualDisk: Sendable {
     public init() {}
 
     /// All files as a process reads them.
-    public var contents: SortedMap<FileName, Bytes> {
+    public var contents: SortedMap<FileName, Bytes> { contents { _ in true } }
+
+    func contents(where isWanted: (FileName) -> Bool) -> SortedMap<FileName, Bytes> {
         var contents = SortedMap<FileName, Bytes>()
-        for (name, number) in names {
+        for (name, number) in names where isWanted(name) {
             if let file = files[number] { contents[name] = file.contents }
         }
         return contents
@@ -97,7 +100,10 @@ public struct VirtualDisk: Sendable {
 
     /// Applies a power cut to everything that was not synced.
     public mutating func losePower(random: inout SeededRandom) {
-        let outcome = random.choice(of: PowerLossOutcome.drawn)
+        losePower(random.choice(of: PowerLossOutcome.drawn), random: &random)
+    }
+
+    mutating func losePower(_ outcome: PowerLossOutcome, random: inout SeededRandom) {
         for number in files.keys.sorted() { files[number]?.losePower(outcome, random: &random) }
         var survivors = durableNames
         for pending in unsynchronizedNames {
@@ -153,6 +159,13 @@ public struct VirtualDisk: Sendable {
         return files[number]?.durableBytes == file.durableBytes ? nil : (name, offset)
     }
 
+    /// Flips any durable bit of a file.
+    mutating func flipBit(in name: FileName, random: inout SeededRandom) {
+        guard let number = names[name], let count = files[number]?.durableBytes.count, count > 0
+        else { return }
+        files[number]?.flipBit(at: random.below(count), bit: UInt8(random.below(8)))
+    }
+
     private mutating func create(_ name: FileName, zeroFilledBytes count: Int) {
         unreadable.removeValue(forKey: name)
         if let number = names[name] {
@@ -191,5 +204,17 @@ public struct VirtualDisk: Sendable {
         var kept: [Int: VirtualFile] = [:]
         for number in names.values { kept[number] = files[number] }
         files = kept
+    }
+}
+
+extension VirtualDisk: RunFiles {
+    public func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
+        guard let contents = names[file].flatMap({ files[$0]?.contents }) else {
+            throw UnreadableFile("no such file")
+        }
+        if let failure = unreadable[file], range.contains(failure.offset) {
+            throw UnreadableFile("error \(failure.code)")
+        }
+        return contents.slice(range.clamped(to: 0..<contents.count))
     }
 }

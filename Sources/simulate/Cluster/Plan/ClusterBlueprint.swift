@@ -25,6 +25,7 @@ struct ClusterBlueprint: Sendable {
         hasSmallLimits = random.chance(plan.smallLimitsProbability)
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
+        if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
@@ -115,6 +116,18 @@ struct ClusterBlueprint: Sendable {
         // A tree that is full at times. The cluster's own znodes count, too.
         if random.chance(0.3) { settings.limits.znodesMaximum = random.within(20...60) }
         if random.chance(0.1) { settings.limits.treeBytesMaximum = random.within(1_000...20_000) }
+    }
+
+    /// A seal after a few entries, so that every run has lookups, merges and fetches.
+    private static func shrinkHistory(_ settings: inout NodeSettings, _ chance: Chance) {
+        var random = chance.stream(.settings).stream(1)
+        settings.replica.sealBytes = random.choice(of: [400, 1 << 10, 2 << 10])
+        settings.history.runsMerged = random.choice(of: [2, 2, 3])
+        settings.history.blockBytes = random.choice(of: [64, 1 << 10])
+        settings.history.pageBlocks = random.choice(of: [1, 4])
+        settings.history.stepBytes = random.choice(of: [256, 64 << 10])
+        settings.history.scrubInterval = .seconds(random.choice(of: [3, 10]))
+        settings.history.answerTimeout = .milliseconds(500)
     }
 
     private static func shrink(_ settings: inout NodeSettings, _ random: inout SeededRandom) {

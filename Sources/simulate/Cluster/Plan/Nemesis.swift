@@ -86,6 +86,7 @@ struct Nemesis: Sendable {
             cluster.pause(node)
             endLater(.paused(node: node), milliseconds: 300...4_000, &cluster)
         case .damage: damage(node, &cluster)
+        case .harmRun: cluster.harmRun(on: node, random: &random)
         case .wipe: if cluster.canLoseDisk(node) { cluster.wipe(node) }
         case .rollBack:
             cluster.takeImage(node)

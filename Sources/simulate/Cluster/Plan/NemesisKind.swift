@@ -81,9 +81,12 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case secondProcess
     /// One node's data directory is copied. All copies are put back at the end of the run.
     case backUp
+    /// A bit flips in a run of one node, or the file is lost. Groups must keep their voters.
+    case harmRun
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.
     public static let ordinary = allCases.filter {
-        ![.logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp].contains($0)
+        ![.logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp, .harmRun]
+            .contains($0)
     }
 }

@@ -61,25 +61,35 @@ import Settings
         }
     }
 
+    extension PlantedHistoryFault {
+        var rule: String {
+            switch self {
+            case .inputsRemovedTooEarly: "the inputs of a merge stay until its output has its name"
+            case .blocksCutAsInputs: "same name, same bytes, however the run was merged"
+            case .runNamedBeforeSync: "a run with its name is complete"
+            case .runRemovedDuringRead: "a reading outlasts a merge"
+            case .holeTakenForEmpty: "a missing run is not an empty one"
+            case .otherLineageAccepted: "runs of another history are never read"
+            }
+        }
+    }
+
     extension PlantedMessageFault: DescribedFault {
         var rule: String {
             switch self {
-            case .duplicateWindowLostInSnapshot: "a snapshot contains the remembered message ids"
-            case .idRememberedByArrival: "message ids expire by their own time"
+            case .sealedIDsForgotten: "the leader looks for a repeated id among sealed entries"
+            case .aheadIgnored: "a lookup reaches back to entries that are older than their ids"
+            case .leaverForgotten: "a member who returns cannot send an old message again"
             case .changeMadeAgain: "a membership change takes effect once"
             case .joinNotListed: "a chat list has all chats of its user"
             case .mentionOfAllUncounted: "mentions are counted exactly"
-            case .idsLostWhenTimeIsSetBack:
-                "message ids that are accepted again are known again"
             }
         }
 
         var plan: String {
             switch self {
-            case .duplicateWindowLostInSnapshot: "tiny_limits"
-            case .idRememberedByArrival: "passing_weeks"
+            case .sealedIDsForgotten, .aheadIgnored, .leaverForgotten: "history"
             case .changeMadeAgain, .joinNotListed: "everything"
-            case .idsLostWhenTimeIsSetBack: "clocks_ahead"
             case .mentionOfAllUncounted: "live"
             }
         }
@@ -92,6 +102,9 @@ import Settings
             case .readAnsweredWithoutRound: "only a confirmed leader answers reads"
             case .entriesTakenDuringInstallation:
                 "a replica appends nothing while it installs a snapshot"
+            case .commandPassesSeal: "no command is proposed while a seal is in flight"
+            case .snapshotBeforeRun: "a snapshot counts only seals whose runs are durable"
+            case .installedWithoutRuns: "a received snapshot is installed only with its runs"
             case .limitsTakenFromFile: "limits come from the log"
             case .termUsedTwice: "voters that may be restored from backups use no term twice"
             case .logTimeNeverSetBack: "log time is not far ahead of the voters' clocks"
@@ -103,6 +116,8 @@ import Settings
             case .appliedTwiceAfterRestart, .readAnsweredWithoutRound, .limitsTakenFromFile:
                 "everything"
             case .entriesTakenDuringInstallation: "tiny_limits"
+            case .commandPassesSeal, .snapshotBeforeRun, .installedWithoutRuns:
+                "history"
             case .logTimeNeverSetBack: "clocks_ahead"
             case .termUsedTwice: "copied_folders"
             }

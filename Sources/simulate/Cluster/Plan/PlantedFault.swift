@@ -17,6 +17,8 @@ public struct PlantedFault: Hashable, Sendable {
         case raft
         /// Runs of one write-ahead log.
         case log
+        /// Scenarios for one node's runs.
+        case history
         /// Runs of a whole cluster, under the plan of this name.
         case cluster(plan: String)
     }
@@ -45,6 +47,9 @@ public struct PlantedFault: Hashable, Sendable {
             all += PlantedStorageFault.allCases.map {
                 PlantedFault(name: $0.rawValue, rule: $0.rule, level: .log)
             }
+            all += PlantedHistoryFault.allCases.map {
+                PlantedFault(name: $0.rawValue, rule: $0.rule, level: .history)
+            }
             all += listed(PlantedMessageFault.self)
             all += listed(PlantedReplicationFault.self)
             all += listed(PlantedRoutingFault.self)
@@ -71,6 +76,7 @@ public struct PlantedFault: Hashable, Sendable {
     func plant(in settings: inout NodeSettings) {
         #if PLANTED_FAULTS
             settings.log.plantedFault = PlantedStorageFault(rawValue: name)
+            settings.history.plantedFault = PlantedHistoryFault(rawValue: name)
             settings.replica.plantedFault = PlantedReplicationFault(rawValue: name)
             if settings.replica.plantedFault == .termUsedTwice {
                 settings.replica.raft.termsSkippedMaximum = 0

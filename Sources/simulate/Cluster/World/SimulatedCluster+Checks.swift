@@ -29,6 +29,7 @@ extension SimulatedCluster {
     /// Runs the checks that are too expensive after each turn.
     mutating func sweep() {
         for node in nodes.indices {
+            checkRuns(on: node)
             guard let instance = nodes[node].process.first else { continue }
             instance.forEachReplica { $0.checkInvariants() }
             coordination.sweep(instance, on: node, into: &violations)
@@ -170,14 +171,15 @@ extension SimulatedCluster {
 
     /// Whether the cluster is stable: exactly the nodes that may run are running, registered and
     /// ready; all follow one ring, in which only registered nodes own arcs; all members of a group
-    /// have applied the same entries, and no node has a replica that is no member.
+    /// have applied the same entries and have their runs, and no node has a replica that is no
+    /// member.
     var hasConverged: Bool {
         var applied = SortedMap<ReplicaMember, LogIndex>()
         let registrable = nodes.filter { $0.status != .refused }.map {
             NodeID(UInt16($0.index + 1))
         }
         for node in nodes where node.status != .refused {
-            guard node.status == .running else { return false }
+            guard node.status == .running, hasAllRuns(node.index) else { return false }
             guard let process = node.process.first, process.isRegistered,
                 process.registeredNodes == registrable
             else { return false }
@@ -223,6 +225,7 @@ extension SimulatedCluster {
             if let process = node.process.first {
                 text += process.isRegistered ? "" : " not registered"
                 text += process.isReadyForClients ? "" : " not ready"
+                text += hasAllRuns(node.index) ? "" : " lacks runs"
                 text += " \(process.registeredNodes ?? [])"
             }
             node.process.first?.forEachReplica {

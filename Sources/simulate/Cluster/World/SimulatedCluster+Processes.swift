@@ -46,6 +46,7 @@ extension SimulatedCluster {
                         "n\(node + 1) starts with \(plans[node].partitions.shardsCount) shards"))
             }
             checkDamageReport(node, directives)
+            checkCoverage(of: instance, on: node)
             raft.processStarted(node: node)
             nodes[node].incarnation = incarnation
             nodes[node].startedAt = now

@@ -2,9 +2,11 @@ import Base
 import ClusterNode
 import CoordinationService
 import Gateway
+import HistoryStorage
 import LogStorage
 import Peering
 import Raft
+import Settings
 
 /// A cluster on one thread: the nodes' real code in a simulated environment.
 ///
@@ -50,6 +52,7 @@ public struct SimulatedCluster: Sendable {
     /// Common offset of all wall clocks.
     var wallOffsetMilliseconds: Int64 = 0
     var second: SecondProcess?
+    var runs = RunLedger()
     var hook = SimulatedHook()
     /// Whether all nodes have got their backups, which ends the checks of Raft.
     var isRestored = false
@@ -113,6 +116,10 @@ public struct SimulatedCluster: Sendable {
         case .work(let node, let processNumber, let id, let result):
             guard nodes[node].processNumber == processNumber else { return }
             notify(node, .workCompleted(id, result))
+        case .history(let node, let processNumber, let id, let step):
+            guard isCurrentProcess(node, processNumber) else { return }
+            var worker = HistoryWorker(settings: plans[node].settings.history)
+            notify(node, .workCompleted(id, .history(worker.run(step, on: nodes[node].disk))))
         case .start(let node): start(node)
         case .grow(let node): grow(node)
         case .powerLoss(let node): end(node, by: .powerLoss)
@@ -277,6 +284,11 @@ public struct SimulatedCluster: Sendable {
                 from: endpoint(node, connection), to: Int(peer.rawValue) - 1,
                 port: .peer(channel), at: now, into: &events)
         case .storage(let lane, let list): enqueue(list, lane, node)
+        case .work(let id, .history(let step)):
+            // It reads the disk later, when a run may be gone.
+            events.schedule(
+                .history(node: node, processNumber: nodes[node].processNumber, id, step),
+                at: now.advanced(by: processRandom.delay(around: 2 * Nanoseconds.millisecond)))
         case .work(let id, let request):
             let result =
                 if case .post(let wanted) = request { post(wanted) } else {

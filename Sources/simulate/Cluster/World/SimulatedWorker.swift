@@ -12,7 +12,7 @@ enum SimulatedWorker {
         case .encode(let snapshot): .encoded(encode(snapshot))
         case .restore(let restoration): .restored(restoration.restore())
         case .release: .released
-        case .read(let reading): .encoded(reading.run())
+        case .history: unreachable("a node's `HistoryWorker` reads its disk")
         case .post: unreachable("the simulated hook answers posts")
         }
     }

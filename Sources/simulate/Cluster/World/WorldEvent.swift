@@ -1,4 +1,5 @@
 import ClusterNode
+import HistoryStorage
 import LogStorage
 
 /// An event of the simulation.
@@ -9,6 +10,8 @@ public enum WorldEvent: Sendable {
     /// The current operation of a storage lane completes.
     case disk(node: Int, processNumber: UInt32, StorageLane)
     case work(node: Int, processNumber: UInt32, WorkID, WorkResult)
+    /// A worker takes a step on the node's runs.
+    case history(node: Int, processNumber: UInt32, WorkID, HistoryWork)
     /// A node's process starts.
     case start(node: Int)
     /// The node starts with a configuration that names more nodes.

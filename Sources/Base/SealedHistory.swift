@@ -1,0 +1,122 @@
+// What a state machine and the storage of its history know of each other.
+
+/// A command at which a group's entries leave its state for a run.
+public struct Seal: Hashable, Sendable {
+    /// The stamp of the group's first seal. Runs of other lineages belong to other histories.
+    public let lineage: UInt64
+    /// 1, 2, 3, ...
+    public let number: UInt64
+    /// Chosen by the leader. It tells this seal from one of the same number in a history that has
+    /// branched off, after a lost majority or a restored backup.
+    public let stamp: UInt64
+
+    /// Before the first.
+    public static let none = Seal(lineage: 0, number: 0, stamp: 0)
+
+    public init(lineage: UInt64, number: UInt64, stamp: UInt64) {
+        self.lineage = lineage
+        self.number = number
+        self.stamp = stamp
+    }
+
+    public func next(stamp: UInt64) -> Seal {
+        Seal(lineage: number == 0 ? stamp : lineage, number: number + 1, stamp: stamp)
+    }
+}
+
+extension Seal: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        for word in [lineage, number, stamp] { writer.write(word) }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(lineage: try reader.read(), number: try reader.read(), stamp: try reader.read())
+        try reader.expect(number < 1 << 62, "seal \(number)")
+    }
+}
+
+/// Consecutive entries of one chat from one seal. Only the state machine can read the bytes.
+public struct EntryChunk: Hashable, Sendable {
+    public let chat: ChatID
+    public let first: SequenceNumber
+    /// At least 1.
+    public let count: Int
+    /// The last earlier seal with entries of the chat, or 0. Runs keep it only for the first chunk
+    /// of each chat.
+    public let previousSeal: UInt64
+    public let bytes: Bytes
+
+    public init(
+        chat: ChatID, first: SequenceNumber, count: Int, previousSeal: UInt64, bytes: Bytes
+    ) {
+        self.chat = chat
+        self.first = first
+        self.count = count
+        self.previousSeal = previousSeal
+        self.bytes = bytes
+    }
+
+    /// The position after its last entry.
+    public var end: SequenceNumber { SequenceNumber(first.rawValue &+ UInt64(count)) }
+
+    public func contains(_ seq: SequenceNumber) -> Bool { first <= seq && seq < end }
+}
+
+/// Where to look for a sealed entry. As an error: it cannot be read.
+public struct SealedPlace: Hashable, Error {
+    public let chat: ChatID
+    public let seq: SequenceNumber
+    /// A seal with entries of the chat, from `seq` on.
+    public let seal: UInt64
+
+    public init(chat: ChatID, seq: SequenceNumber, seal: UInt64) {
+        self.chat = chat
+        self.seq = seq
+        self.seal = seal
+    }
+}
+
+/// Returns consecutive chunks, one of which contains the entry.
+public typealias ChunkLoader = (SealedPlace) throws(SealedPlace) -> [EntryChunk]
+
+/// An immutable view of entries, from which a worker makes an answer while the state machine goes
+/// on.
+public protocol HistoryReading: Sendable {
+    /// The bytes of the answer.
+    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes
+
+    /// The answer if no replica can read the entries.
+    var refusal: Bytes { get }
+}
+
+/// Bytes that a state machine has at once, or that a worker must read.
+public enum MachineResponse: Sendable {
+    case now(Bytes)
+    case reading(any HistoryReading)
+}
+
+/// The entries of one seal, for a worker. Equal seals give equal chunks.
+public protocol MachineSealing: Sendable {
+    var seal: Seal { get }
+
+    /// Ascending by chat and position; nil after the last.
+    mutating func nextChunk() -> EntryChunk?
+
+    /// What remains of the state without the entries, for `ReplicatedMachine.adopt`.
+    func packRows() -> any Sendable
+}
+
+/// The state at a seal whose run is written.
+public struct AdoptedSeal: Sendable {
+    public let snapshot: any MachineSnapshot
+    /// About the size of the snapshot.
+    public let rowBytes: Int
+    /// What the state no longer needs. A worker frees it.
+    public let released: any Sendable
+
+    public init(snapshot: any MachineSnapshot, rowBytes: Int, released: any Sendable) {
+        self.snapshot = snapshot
+        self.rowBytes = rowBytes
+        self.released = released
+    }
+}

@@ -1,0 +1,113 @@
+import Base
+import HistoryStorage
+import LogStorage
+import Peering
+import Placement
+import Raft
+import Replication
+
+/// What the runs of this node want from workers, the disk, replicas and peers.
+extension NodeInstance {
+    mutating func carryOutHistory(at moment: Moment, into directives: inout [NodeDirective]) {
+        let taken = history.takeDirectives()
+        for directive in taken {
+            switch directive {
+            case .disk(let steps): directives.append(.storage(.bulk, steps))
+            case .work(let job, let step):
+                startWork(.history(step), for: .history(job), into: &directives)
+            case .ask(let group, let question, let attempt):
+                let sources = replicas.runSources(of: group).filter { peers.isOpen($0.node, .bulk) }
+                guard !sources.isEmpty else {
+                    history.unanswered(question.job, at: moment.monotonic)
+                    continue
+                }
+                sendBulk(.history, question, of: group, to: sources[attempt % sources.count])
+            case .answer(let group, let answer, let peer):
+                sendBulk(
+                    .history, answer, of: group,
+                    to: RaftMember(node: peer.node, replica: peer.replica))
+            case .read(let ticket, let bytes, let isRefusal):
+                readingEnded(WorkID(ticket), with: bytes, isRefusal: isRefusal, at: moment)
+            case .sealed(let group, let seal, let rows):
+                drive(group, .sealWritten(seal, rows: rows), at: moment)
+            case .arrived(let group, let seal):
+                drive(group, .runsArrived(through: seal), at: moment)
+            case .outdated(let group): drive(group, .runsOutdated, at: moment)
+            case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
+            case .logChecked(let damage): for file in damage { repair(file, at: moment) }
+            case .observe(let observation):
+                repairs.note(observation, at: moment.wall)
+                directives.append(.observe(.history(observation)))
+            }
+        }
+        history.reuse(taken)
+    }
+
+    // MARK: Readings
+
+    mutating func read(
+        _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
+        at moment: Moment
+    ) {
+        history.read(
+            reading, of: group, ticket: work.begin(for: purpose).rawValue, at: moment.monotonic)
+    }
+
+    private mutating func readingEnded(
+        _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
+    ) {
+        switch work.end(ticket) {
+        case .reading(let group, let requester):
+            reply(.done(bytes), to: requester, of: group, at: moment)
+        case .lookup(let group, let replica, let lookup):
+            guard replicas.replicaID(of: group) == replica else { return }
+            drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
+            replicas.isAsked = true
+        case let other: unreachable("a reading ended for \(String(describing: other))")
+        }
+    }
+
+    // MARK: Peers
+
+    /// Only the replica that was asked answers: another one may have another history.
+    mutating func handleHistory(
+        _ section: PeerSection, from node: NodeID, at moment: Moment
+    ) throws(DecodeFailure) {
+        let envelope = try ReplicaEnvelope<HistoryMessage>(decoding: section.body)
+        guard replicas.replicaID(of: section.group) == envelope.to else {
+            return peers.drop(.otherReplica)
+        }
+        history.receive(
+            envelope.content, of: section.group, from: RunPeer(node: node, replica: envelope.from),
+            at: moment.monotonic)
+    }
+
+    // MARK: The disk
+
+    /// Call it when the disk was measured.
+    mutating func tendHistory(at now: Instant) {
+        history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
+        guard isReady else { return }
+        for group in history.orphans where !storage.isRemoving(group) {
+            // The runs of a log that was left may be the last ones until the node is whole again.
+            let isElsewhere =
+                !isFenced && !storage.hasLeftFiles
+                && tables.assignments[group]?.voters.contains(plan.node) == false
+            if isElsewhere || replicas.wasRemoved(group) { history.discard(group) }
+        }
+    }
+
+    /// Refuses runs that would be taken for the group's own, and holes that nobody can fill.
+    func checkRuns(among files: [FileName]) throws(NodeStartFailure) {
+        for replica in replicas.messages where replica.machine.lastSeal.number > 0 {
+            let (group, lineage) = (replica.group, replica.machine.lastSeal.lineage)
+            for name in files.compactMap(RunName.init)
+            where name.group == group && name.last.lineage != lineage {
+                throw .otherLineage(name.file)
+            }
+            if replica.runSources.isEmpty, let seals = history.missingSeals(of: group).first {
+                throw .runsMissing(group, seals: seals)
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+public import Base
+
+/// A question or an answer between two replicas about their runs.
+public struct HistoryMessage: Hashable, Sendable {
+    public enum Content: Hashable, Sendable {
+        /// Which run covers this seal?
+        case wantRun(seal: UInt64)
+        case run(Run)
+        case wantPart(RunName, offset: Int, count: Int)
+        case part(RunName, offset: Int, Bytes)
+        case wantChunks(SealedPlace)
+        /// A list of `EntryChunk`.
+        case chunks(Bytes)
+        /// The replica does not have it, or not intact.
+        case nothing
+    }
+
+    public static let partBytesMaximum = 1 << 20
+
+    /// Of the replica that asks.
+    public let job: HistoryJob
+    public let content: Content
+
+    public init(job: HistoryJob, _ content: Content) {
+        self.job = job
+        self.content = content
+    }
+}
+
+extension HistoryMessage: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(job.rawValue)
+        switch content {
+        case .wantRun(let seal):
+            writer.write(UInt8(0))
+            writer.write(seal)
+        case .run(let run):
+            writer.write(UInt8(1))
+            writer.write(run.name)
+            writer.writeVarint(count: run.bytes)
+        case .wantPart(let name, let offset, let count):
+            writer.write(UInt8(2))
+            writer.write(name)
+            writer.writeVarint(count: offset)
+            writer.writeVarint(count: count)
+        case .part(let name, let offset, let bytes):
+            writer.write(UInt8(3))
+            writer.write(name)
+            writer.writeVarint(count: offset)
+            writer.writeCounted(bytes)
+        case .wantChunks(let place):
+            writer.write(UInt8(4))
+            writer.write(place.chat)
+            writer.write(place.seq)
+            writer.write(place.seal)
+        case .chunks(let bytes):
+            writer.write(UInt8(5))
+            writer.writeCounted(bytes)
+        case .nothing: writer.write(UInt8(6))
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        job = HistoryJob(try reader.read())
+        content =
+            switch try reader.read(UInt8.self) {
+            case 0: .wantRun(seal: try reader.read())
+            case 1: .run(Run(try reader.read(), bytes: try reader.readSize()))
+            case 2:
+                .wantPart(
+                    try reader.read(), offset: try reader.readSize(),
+                    count: try reader.readSize(upTo: Self.partBytesMaximum))
+            case 3:
+                .part(try reader.read(), offset: try reader.readSize(), try reader.readCounted())
+            case 4:
+                .wantChunks(
+                    SealedPlace(
+                        chat: try reader.read(), seq: try reader.read(), seal: try reader.read()))
+            case 5: .chunks(try reader.readCounted())
+            case 6: .nothing
+            case let tag: throw reader.unknown("message about runs", tag: tag)
+            }
+    }
+}
+
+extension ByteReader {
+    fileprivate mutating func readSize(upTo maximum: Int = 1 << 50) throws(DecodeFailure) -> Int {
+        let size = try readVarint()
+        try expect(size <= maximum, "a size of \(size)")
+        return Int(size)
+    }
+}
+
+/// Reads a block for another replica.
+struct ChunkReading: HistoryReading {
+    let place: SealedPlace
+
+    var refusal: Bytes { Bytes() }
+
+    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+        var writer = ByteWriter()
+        writer.writeList(try load(place)) { writer, chunk in
+            writer.write(chunk.chat)
+            writer.write(chunk.first)
+            writer.writeVarint(count: chunk.count)
+            writer.writeCounted(chunk.bytes)
+        }
+        return writer.take()
+    }
+
+    /// Nil unless the bytes are chunks, and one contains the entry.
+    func chunks(in bytes: Bytes) -> [EntryChunk]? {
+        var reader = ByteReader(bytes.detached())
+        do throws(DecodeFailure) {
+            let chunks = try reader.readList { (reader) throws(DecodeFailure) in
+                EntryChunk(
+                    chat: try reader.read(), first: try reader.read(),
+                    count: try reader.readVarintCount(), previousSeal: 0,
+                    bytes: try reader.readCounted())
+            }
+            return chunks.contains { $0.chat == place.chat && $0.contains(place.seq) }
+                ? chunks : nil
+        } catch {
+            // The caller asks another replica.
+            return nil
+        }
+    }
+}

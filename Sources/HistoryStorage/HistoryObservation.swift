@@ -1,0 +1,49 @@
+public import Base
+public import LogStorage
+
+/// What happened to the files of a node, for operators.
+public enum HistoryObservation: Hashable, Sendable {
+    case wrote(Run)
+    case fetched(Run, from: NodeID)
+    case damaged(FileName, what: String)
+    /// The file is whole again, or others have replaced it.
+    case repaired(FileName)
+    /// No replica could read an entry, so a request was refused.
+    case unreadable(ReplicaGroupID, SealedPlace)
+    case outOfSpace(RunName)
+    case scrubbed(bytes: Int)
+}
+
+extension HistoryObservation: Loggable {
+    public var logLine: LogLine {
+        switch self {
+        case .wrote(let run):
+            .debug(
+                "history.wrote_run", "wrote \(run.name), \(run.bytes) bytes", .file("\(run.name)"),
+                .bytes(run.bytes))
+        case .fetched(let run, let node):
+            .info(
+                "history.fetched_run", "fetched \(run.name) from \(node), \(run.bytes) bytes",
+                .file("\(run.name)"), .peer(node), .bytes(run.bytes))
+        case .damaged(let file, let what):
+            .error(
+                "history.detected_damage",
+                "\(file) is damaged: \(what); repairing it, check the disk",
+                .file(file.text), .reason(what))
+        case .repaired(let file):
+            .info("history.repaired_file", "repaired \(file)", .file(file.text))
+        case .unreadable(let group, let place):
+            .error(
+                "history.failed_read",
+                "no replica that answers can read \(place.chat):\(place.seq.digits): start the"
+                    + " other nodes, or restore the damaged run", .chat(place.chat)
+            ).of(group).oncePerMinute
+        case .outOfSpace(let name):
+            .warn(
+                "history.postponed_run", "postponed \(name): no space on the disk", .file("\(name)")
+            ).of(name.group).oncePerMinute
+        case .scrubbed(let bytes):
+            .info("history.finished_scrub", "scrubbed \(bytes) bytes of runs", .bytes(bytes))
+        }
+    }
+}

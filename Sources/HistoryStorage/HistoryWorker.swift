@@ -1,0 +1,135 @@
+import Base
+import LogStorage
+public import Settings
+
+/// One step of a job, for a `HistoryWorker`.
+public struct HistoryWork: Sendable {
+    /// Who waits for a step. Each urgency should have threads of its own.
+    public enum Urgency: Sendable {
+        /// A client or another replica.
+        case reading
+        /// Memory, which a seal sets free.
+        case sealing
+        /// Nobody.
+        case upkeep
+    }
+
+    enum Step: Sendable {
+        case read(SealedReading, in: [Run], cluster: UInt64)
+        case copy(RunFile, Range<Int>)
+        case seal(RunSealer)
+        case merge(RunMerger)
+        case check(RunScanner)
+        case checkLog(LogCheck)
+    }
+
+    let step: Step
+    public let urgency: Urgency
+}
+
+/// What a `HistoryWorker` reports to the `HistoryStore`.
+public struct HistoryResult: Sendable {
+    enum Outcome: Sendable {
+        case bytes(Bytes)
+        case unreadable(SealedPlace, RunDamage?)
+        /// The last piece comes with the packed rows.
+        case sealed(RunSealer, piece: Bytes, rows: (any Sendable)?)
+        case merged(RunMerger, piece: Bytes)
+        case checked(RunScanner)
+        case checkedLog([LogDamage])
+        case damaged(RunDamage)
+    }
+
+    let outcome: Outcome
+    let cacheHits: UInt64
+    let cacheMisses: UInt64
+}
+
+/// A reading, with the chunks that other replicas have lent it.
+struct SealedReading: Sendable {
+    let reading: any HistoryReading
+    var borrowed: [[EntryChunk]] = []
+
+    func borrowedChunks(at place: SealedPlace) -> [EntryChunk]? {
+        borrowed.first { $0.contains { $0.chat == place.chat && $0.contains(place.seq) } }
+    }
+}
+
+/// Does what takes long or reads a file. It writes nothing: the store does, by directives.
+public struct HistoryWorker: Sendable {
+    private var reader: RunReader
+    private let settings: HistorySettings
+
+    /// - Parameter sharers: how many workers share the memory for directories.
+    public init(settings: HistorySettings, sharers: Int = 1) {
+        reader = RunReader(cacheBytes: settings.directoryBytesMaximum / sharers)
+        self.settings = settings
+    }
+
+    public mutating func run(_ work: HistoryWork, on files: some RunFiles) -> HistoryResult {
+        (reader.cacheHits, reader.cacheMisses) = (0, 0)
+        let outcome: HistoryResult.Outcome
+        do throws(RunDamage) {
+            outcome = try self.outcome(of: work.step, files)
+        } catch {
+            outcome = .damaged(error)
+        }
+        return HistoryResult(
+            outcome: outcome, cacheHits: reader.cacheHits, cacheMisses: reader.cacheMisses)
+    }
+
+    private mutating func outcome(
+        of step: HistoryWork.Step, _ files: some RunFiles
+    ) throws(RunDamage) -> HistoryResult.Outcome {
+        switch step {
+        case .read(let reading, let runs, let cluster): return read(reading, runs, cluster, files)
+        case .copy(let file, let range): return .bytes(try file.read(range, from: files))
+        case .seal(var sealer):
+            let piece = sealer.nextPiece()
+            return .sealed(
+                sealer, piece: piece,
+                rows: sealer.writer.isFinished ? sealer.sealing.packRows() : nil)
+        case .merge(var merger):
+            let piece = try merger.nextPiece(from: files)
+            return .merged(merger, piece: piece)
+        case .check(var scanner):
+            try scanner.check(bytes: settings.stepBytes, from: files)
+            return .checked(scanner)
+        case .checkLog(let check):
+            return .checkedLog(
+                check.run { file in
+                    do throws(UnreadableFile) {
+                        return try files.read(file, 0..<Int.max)
+                    } catch {
+                        // The check reports a file without bytes as damaged.
+                        return Bytes()
+                    }
+                })
+        }
+    }
+
+    private mutating func read(
+        _ sealed: SealedReading, _ runs: [Run], _ cluster: UInt64, _ files: some RunFiles
+    ) -> HistoryResult.Outcome {
+        var damage: RunDamage?
+        do throws(SealedPlace) {
+            return .bytes(
+                try sealed.reading.run { (place) throws(SealedPlace) in
+                    if let chunks = sealed.borrowedChunks(at: place) { return chunks }
+                    do throws(RunReader.Failure) {
+                        return try reader.chunks(at: place, in: runs, cluster: cluster, from: files)
+                    } catch {
+                        if case .damage(let found) = error { damage = found }
+                        #if PLANTED_FAULTS
+                            if damage == nil, settings.plantedFault == .holeTakenForEmpty {
+                                return []
+                            }
+                        #endif
+                        throw place
+                    }
+                })
+        } catch {
+            return .unreadable(error, damage)
+        }
+    }
+}

@@ -1,0 +1,96 @@
+public import Base
+public import LogStorage
+
+/// The data directory as a worker reads it.
+public protocol RunFiles {
+    /// The bytes at `range`; fewer only at the end of the file.
+    func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes
+}
+
+/// The system refused to read a file.
+public struct UnreadableFile: Error, Hashable, Sendable {
+    public let reason: String
+
+    public init(_ reason: String) { self.reason = reason }
+}
+
+/// A run is missing, or its bytes are not what was written.
+struct RunDamage: Error, Hashable, Sendable {
+    let run: RunName
+    let what: String
+}
+
+/// Reads the parts of one run, and checks each.
+struct RunFile: Sendable {
+    let run: Run
+    /// Another name than the run's while it is fetched.
+    let file: FileName
+    let cluster: UInt64
+
+    init(_ run: Run, in file: FileName? = nil, cluster: UInt64) {
+        self.run = run
+        self.file = file ?? run.name.file
+        self.cluster = cluster
+    }
+
+    func damage(_ what: String) -> RunDamage { RunDamage(run: run.name, what: what) }
+
+    func read(_ range: Range<Int>, from files: some RunFiles) throws(RunDamage) -> Bytes {
+        let bytes: Bytes
+        do throws(UnreadableFile) {
+            bytes = try files.read(file, range)
+        } catch {
+            throw damage(error.reason)
+        }
+        guard bytes.count == range.count else {
+            throw damage("the file ends before offset \(range.upperBound)")
+        }
+        return bytes
+    }
+
+    /// Checks bytes that were read at `offset`, and decodes them.
+    func decode<Value>(
+        _ bytes: Bytes, at offset: Int, checksum: UInt32, seed: UInt32 = 0,
+        _ body: (inout ByteReader) throws(DecodeFailure) -> Value
+    ) throws(RunDamage) -> Value {
+        guard CRC32C.checksum(of: bytes, after: seed) == checksum else {
+            throw damage("\(bytes.count) bytes at offset \(offset) have a wrong checksum")
+        }
+        do throws(DecodeFailure) {
+            var reader = ByteReader(bytes)
+            return try body(&reader)
+        } catch {
+            throw damage("the bytes at offset \(offset) do not decode: \(error)")
+        }
+    }
+
+    /// The checksum of the table continues that of the header. So the table of another run or
+    /// cluster is refused, although readers never read the header.
+    func table(from files: some RunFiles) throws(RunDamage) -> [PagePlace] {
+        let header = RunLayout.header(of: run.name, cluster: cluster)
+        let end = run.bytes - RunLayout.footerBytes
+        guard end >= header.count else { throw damage("the file has only \(run.bytes) bytes") }
+        let (start, checksum) = RunLayout.footer(in: try read(end..<run.bytes, from: files))
+        guard (header.count...end).contains(start), end - start <= RunLayout.tableBytesMaximum
+        else { throw damage("the footer names offset \(start)") }
+        return try decode(
+            try read(start..<end, from: files), at: start, checksum: checksum,
+            seed: CRC32C.checksum(of: header)
+        ) { (reader) throws(DecodeFailure) in
+            try PagePlace.table(from: &reader, covering: header.count..<start)
+        }
+    }
+
+    func blocks(of page: PagePlace, in bytes: Bytes) throws(RunDamage) -> [BlockPlace] {
+        try decode(bytes, at: page.range.lowerBound, checksum: page.checksum) {
+            (reader) throws(DecodeFailure) in
+            try BlockPlace.page(from: &reader, covering: page.blocks)
+        }
+    }
+
+    func chunks(of block: BlockPlace, in bytes: Bytes) throws(RunDamage) -> [EntryChunk] {
+        try decode(bytes, at: block.range.lowerBound, checksum: block.checksum) {
+            (reader) throws(DecodeFailure) in try block.chunks(from: &reader)
+        }
+    }
+}

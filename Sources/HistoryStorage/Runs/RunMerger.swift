@@ -1,0 +1,87 @@
+import Base
+import Settings
+
+/// Copies the chunks of neighbouring runs into one. It checks them, so damage is never copied.
+struct RunMerger: Sendable {
+    private struct Input: Sendable {
+        var scanner: RunScanner
+        var chunks: [EntryChunk] = []
+        var next = 0
+    }
+
+    /// The oldest first.
+    private var inputs: [Input]
+    private(set) var writer: RunWriter
+    private let settings: HistorySettings
+
+    init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {
+        inputs = runs.map { Input(scanner: RunScanner(RunFile($0, cluster: cluster))) }
+        writer = RunWriter(name, cluster: cluster, settings: settings)
+        self.settings = settings
+    }
+
+    mutating func nextPiece(from files: some RunFiles) throws(RunDamage) -> Bytes {
+        writer.expect(settings.stepBytes + settings.blockBytes)
+        while writer.pieceBytes < settings.stepBytes {
+            guard let input = try nextInput(files) else {
+                writer.finish()
+                break
+            }
+            let chunk = inputs[input].chunks[inputs[input].next]
+            inputs[input].next += 1
+            guard writer.accepts(chunk) else {
+                throw inputs[input].scanner.file.damage(
+                    "\(chunk.chat):\(chunk.first) does not follow the run before")
+            }
+            writer.append(chunk, beginsBlock: chunk.previousSeal > 0 && cutsAsInputs)
+        }
+        return writer.takePiece()
+    }
+
+    /// The oldest of those with the lowest chat.
+    private mutating func nextInput(_ files: some RunFiles) throws(RunDamage) -> Int? {
+        var best: (input: Int, chat: ChatID)?
+        for input in inputs.indices {
+            if inputs[input].next == inputs[input].chunks.count {
+                let chunks = try inputs[input].scanner.nextChunks(from: files)
+                (inputs[input].chunks, inputs[input].next) = (chunks, 0)
+                if chunks.isEmpty { continue }
+            }
+            let chat = inputs[input].chunks[inputs[input].next].chat
+            if best.map({ chat < $0.chat }) ?? true { best = (input, chat) }
+        }
+        return best?.input
+    }
+
+    private var cutsAsInputs: Bool {
+        #if PLANTED_FAULTS
+            settings.plantedFault == .blocksCutAsInputs
+        #else
+            false
+        #endif
+    }
+}
+
+/// Writes the chunks of one seal as a run.
+struct RunSealer: Sendable {
+    private(set) var sealing: any MachineSealing
+    private(set) var writer: RunWriter
+    private let stepBytes: Int
+
+    init(
+        _ sealing: any MachineSealing, into name: RunName, cluster: UInt64,
+        settings: HistorySettings
+    ) {
+        self.sealing = sealing
+        writer = RunWriter(name, cluster: cluster, settings: settings)
+        stepBytes = settings.stepBytes
+    }
+
+    mutating func nextPiece() -> Bytes {
+        writer.expect(stepBytes + stepBytes / 16)
+        while writer.pieceBytes < stepBytes, !writer.isFinished {
+            if let chunk = sealing.nextChunk() { writer.append(chunk) } else { writer.finish() }
+        }
+        return writer.takePiece()
+    }
+}

@@ -1,0 +1,128 @@
+import Base
+
+/// Finds entries in the runs of a group. It keeps the tables and pages that it has read.
+///
+/// A row names the last seal with entries of its chat, and each run names the seal before. So a
+/// reader visits only runs that hold the chat, newest first, and reads one block.
+struct RunReader: Sendable {
+    enum Failure: Error, Sendable {
+        /// No run covers the seal.
+        case hole
+        case damage(RunDamage)
+    }
+
+    private struct Directory: Sendable {
+        let file: RunFile
+        let table: [PagePlace]
+    }
+
+    private struct PageKey: Hashable, Sendable {
+        let run: RunName
+        let offset: Int
+    }
+
+    private var directories: AgingCache<RunName, Directory>
+    private var pages: AgingCache<PageKey, [BlockPlace]>
+    var cacheHits: UInt64 = 0
+    var cacheMisses: UInt64 = 0
+
+    init(cacheBytes: Int) {
+        directories = AgingCache(bytesMaximum: cacheBytes / 2)
+        pages = AgingCache(bytesMaximum: cacheBytes / 2)
+    }
+
+    /// The chunks of the block with the entry.
+    ///
+    /// - Parameter runs: the first one that covers a seal is read.
+    mutating func chunks(
+        at place: SealedPlace, in runs: [Run], cluster: UInt64, from files: some RunFiles
+    ) throws(Failure) -> [EntryChunk] {
+        var seal = place.seal
+        while let run = runs.first(where: { $0.name.seals.contains(seal) }) {
+            do throws(RunDamage) {
+                let directory = try directory(of: run, cluster: cluster, from: files)
+                let block = try block(at: place, in: directory, from: files)
+                if block.first <= place.seq {
+                    return try directory.file.chunks(
+                        of: block, in: try directory.file.read(block.range, from: files))
+                }
+                guard block.previousSeal < run.name.first else {
+                    throw directory.file.damage("\(place.chat) continues in the same run")
+                }
+                seal = block.previousSeal
+            } catch {
+                throw .damage(error)
+            }
+        }
+        throw .hole
+    }
+
+    /// The chat's first block that ends after the entry.
+    private mutating func block(
+        at place: SealedPlace, in directory: Directory, from files: some RunFiles
+    ) throws(RunDamage) -> BlockPlace {
+        let (table, key) = (directory.table, (place.chat, place.seq))
+        let page = table.indices.lowerBound { (table[$0].chat, table[$0].end) <= key }
+        if page < table.count {
+            let blocks = try blocks(of: table[page], in: directory.file, from: files)
+            let row = blocks.indices.lowerBound { (blocks[$0].chat, blocks[$0].end) <= key }
+            if row < blocks.count, blocks[row].chat == place.chat { return blocks[row] }
+        }
+        throw directory.file.damage("it lacks \(place.chat):\(place.seq)")
+    }
+
+    private mutating func directory(
+        of run: Run, cluster: UInt64, from files: some RunFiles
+    ) throws(RunDamage) -> Directory {
+        if let known = directories.use(run.name) { return known }
+        let file = RunFile(run, cluster: cluster)
+        let directory = Directory(file: file, table: try file.table(from: files))
+        directories.insert(
+            directory, for: run.name, bytes: directory.table.count * MemoryLayout<PagePlace>.stride)
+        return directory
+    }
+
+    private mutating func blocks(
+        of page: PagePlace, in file: RunFile, from files: some RunFiles
+    ) throws(RunDamage) -> [BlockPlace] {
+        let key = PageKey(run: file.run.name, offset: page.range.lowerBound)
+        if let known = pages.use(key) {
+            cacheHits += 1
+            return known
+        }
+        cacheMisses += 1
+        let blocks = try file.blocks(of: page, in: try file.read(page.range, from: files))
+        pages.insert(blocks, for: key, bytes: blocks.capacity * MemoryLayout<BlockPlace>.stride)
+        return blocks
+    }
+}
+
+/// Keeps what was used lately, in two generations: when the young one is full, the old one goes.
+private struct AgingCache<Key: Hashable & Sendable, Value: Sendable>: Sendable {
+    private typealias Generation = [Key: (value: Value, bytes: Int)]
+
+    /// About what a key and its slot take.
+    private static var slotBytes: Int { 256 }
+
+    private let bytesMaximum: Int
+    private var young = Generation()
+    private var old = Generation()
+    private var youngBytes = 0
+
+    init(bytesMaximum: Int) { self.bytesMaximum = bytesMaximum }
+
+    mutating func use(_ key: Key) -> Value? {
+        if let found = young[key] { return found.value }
+        guard let found = old.removeValue(forKey: key) else { return nil }
+        insert(found.value, for: key, bytes: found.bytes)
+        return found.value
+    }
+
+    mutating func insert(_ value: Value, for key: Key, bytes: Int) {
+        youngBytes += bytes + Self.slotBytes
+        if youngBytes > bytesMaximum / 2 {
+            (old, young, youngBytes) = (young, Generation(), bytes + Self.slotBytes)
+        }
+        young[key] = (value, bytes)
+    }
+}

@@ -1,0 +1,107 @@
+import Base
+import Settings
+
+/// Makes the bytes of a run from its chunks, piece by piece.
+///
+/// Blocks are cut greedily from a chat's first chunk on. So the bytes depend on the chunks alone,
+/// not on the merges that led to the run.
+struct RunWriter: Sendable {
+    private let blockBytes: Int
+    private let pageBlocks: Int
+    private let headerChecksum: UInt32
+    private var piece = ByteWriter()
+    /// Bytes of the pieces that were taken.
+    private var takenBytes = 0
+    /// Of the page that is being filled. The last one may grow.
+    private var blocks: [BlockPlace] = []
+    private var table = ByteWriter()
+    private var last: (chat: ChatID, end: SequenceNumber)?
+    private(set) var isFinished = false
+
+    init(_ name: RunName, cluster: UInt64, settings: HistorySettings) {
+        blockBytes = settings.blockBytes
+        pageBlocks = settings.pageBlocks
+        let header = RunLayout.header(of: name, cluster: cluster)
+        headerChecksum = CRC32C.checksum(of: header)
+        piece.writeRaw(header)
+    }
+
+    var pieceBytes: Int { piece.count }
+    private var offset: Int { takenBytes + piece.count }
+
+    mutating func expect(_ bytes: Int) { piece.expect(bytes) }
+
+    /// Whether `chunk` continues the last chat without a gap, or begins a later one.
+    func accepts(_ chunk: EntryChunk) -> Bool {
+        guard let last else { return true }
+        return chunk.chat > last.chat || chunk.chat == last.chat && chunk.first == last.end
+    }
+
+    /// - Parameter beginsBlock: only for a planted fault.
+    mutating func append(_ chunk: EntryChunk, beginsBlock: Bool = false) {
+        invariant(accepts(chunk), "\(chunk.chat):\(chunk.first) is out of order")
+        let isSameChat = chunk.chat == last?.chat
+        if !isSameChat || beginsBlock
+            || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes
+        {
+            beginBlock(with: chunk, previousSeal: isSameChat ? 0 : chunk.previousSeal)
+        }
+        let start = piece.count
+        piece.writeVarint(count: chunk.count)
+        piece.writeVarint(count: chunk.bytes.count)
+        piece.writeRaw(chunk.bytes)
+        var block = blocks[blocks.count - 1]
+        block.checksum = piece.withUnsafeBytes {
+            CRC32C.checksum(
+                of: UnsafeRawBufferPointer(rebasing: $0[start...]), after: block.checksum)
+        }
+        block.count += UInt64(chunk.count)
+        block.range = block.range.lowerBound..<offset
+        blocks[blocks.count - 1] = block
+        last = (chunk.chat, chunk.end)
+    }
+
+    private mutating func beginBlock(with chunk: EntryChunk, previousSeal: UInt64) {
+        if let first = blocks.first,
+            blocks.count == pageBlocks || offset - first.range.lowerBound >= RunLayout.pageSpanBytes
+        {
+            endPage()
+        }
+        blocks.append(
+            BlockPlace(
+                chat: chunk.chat, first: chunk.first, count: 0, previousSeal: previousSeal,
+                range: offset..<offset, checksum: 0))
+    }
+
+    private mutating func endPage() {
+        guard let first = blocks.first, let last = blocks.last else { return }
+        var page = ByteWriter(reserving: blocks.count * 16)
+        var previous = ChatID(0)
+        for block in blocks {
+            block.encode(after: previous, into: &page)
+            previous = block.chat
+        }
+        let bytes = page.take()
+        PagePlace(
+            chat: last.chat, end: last.end, blocks: first.range.lowerBound..<offset,
+            range: offset..<offset + bytes.count, checksum: CRC32C.checksum(of: bytes)
+        ).encode(into: &table)
+        piece.writeRaw(bytes)
+        blocks.removeAll(keepingCapacity: true)
+    }
+
+    mutating func finish() {
+        endPage()
+        let (start, bytes) = (offset, table.take())
+        piece.writeRaw(bytes)
+        piece.write(UInt64(start))
+        piece.write(CRC32C.checksum(of: bytes, after: headerChecksum))
+        isFinished = true
+    }
+
+    /// The bytes since the last call.
+    mutating func takePiece() -> Bytes {
+        takenBytes = offset
+        return piece.take()
+    }
+}

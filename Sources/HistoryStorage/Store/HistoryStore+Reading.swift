@@ -1,0 +1,119 @@
+public import Base
+import Settings
+
+/// Readings run on workers. One that meets a damaged or missing run borrows the block from another
+/// replica and runs again, so it does not wait for the repair.
+extension HistoryStore {
+    struct Reading: Sendable {
+        enum Reader: Sendable {
+            case node(ticket: UInt64)
+            case peer(RunPeer, HistoryJob)
+        }
+
+        var sealed: SealedReading
+        let group: ReplicaGroupID
+        let reader: Reader
+        let deadline: Instant
+        /// The runs that the worker was given.
+        var runs: [Run] = []
+        var missing: SealedPlace?
+        var attempt = 0
+        var failures = 0
+    }
+
+    /// Within the time that a request waits.
+    private static var readingTimeout: Duration { .seconds(8) }
+    private static var borrowedBlocksMaximum: Int { 1_024 }
+    /// Enough to ask each of the largest number of voters.
+    private static var failuresMaximum: Int { Limits.votersMaximum }
+
+    /// `read` follows, with the same ticket.
+    public mutating func read(
+        _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
+    ) {
+        begin(reading, of: group, for: .node(ticket: ticket), at: now)
+    }
+
+    mutating func begin(
+        _ reading: any HistoryReading, of group: ReplicaGroupID, for reader: Reading.Reader,
+        at now: Instant
+    ) {
+        run(
+            nextJob(),
+            Reading(
+                sealed: SealedReading(reading: reading), group: group, reader: reader,
+                deadline: now + Self.readingTimeout))
+    }
+
+    private mutating func run(_ job: HistoryJob, _ reading: Reading) {
+        var reading = reading
+        reading.runs = groups[reading.group]?.runs.readable ?? []
+        jobs[job] = .reading(reading)
+        work(job, .read(reading.sealed, in: reading.runs, cluster: cluster), .reading)
+    }
+
+    mutating func continueReading(
+        _ job: HistoryJob, _ reading: Reading, _ event: JobEvent, at now: Instant
+    ) {
+        var reading = reading
+        switch event {
+        case .worked(.bytes(let bytes)): finish(job, reading, with: bytes)
+        case .worked(.unreadable(let place, let damage)):
+            // Merges and repairs remove runs without waiting for readers.
+            let hasOtherRuns = groups[reading.group]?.runs.readable ?? [] != reading.runs
+            if hasOtherRuns, now < reading.deadline {
+                return givesUpRemovedRuns ? finish(job, reading, with: nil) : run(job, reading)
+            }
+            if let damage { noteDamage(damage, at: now) }
+            reading.missing = place
+            borrow(job, reading, at: now)
+        case .answered(let content, _):
+            guard case .chunks(let bytes) = content, let place = reading.missing,
+                let chunks = ChunkReading(place: place).chunks(in: bytes)
+            else {
+                (reading.attempt, reading.failures) = (reading.attempt + 1, reading.failures + 1)
+                return borrow(job, reading, at: now)
+            }
+            counts.peerReads += 1
+            reading.failures = 0
+            reading.sealed.borrowed.append(chunks)
+            run(job, reading)
+        case .worked, .written, .outOfSpace, .woke: unreachable("a reading got \(event)")
+        }
+    }
+
+    private mutating func borrow(_ job: HistoryJob, _ reading: Reading, at now: Instant) {
+        guard let place = reading.missing, case .node = reading.reader,
+            reading.sealed.borrowedChunks(at: place) == nil, now < reading.deadline,
+            reading.failures < Self.failuresMaximum,
+            reading.sealed.borrowed.count < Self.borrowedBlocksMaximum
+        else { return finish(job, reading, with: nil) }
+        jobs[job] = .reading(reading)
+        ask(job, .wantChunks(place), of: reading.group, attempt: reading.attempt, at: now)
+    }
+
+    private mutating func finish(_ job: HistoryJob, _ reading: Reading, with bytes: Bytes?) {
+        end(job)
+        switch reading.reader {
+        case .node(let ticket):
+            if bytes == nil, let place = reading.missing, groups[reading.group]?.isOpen == true {
+                directives.append(.observe(.unreadable(reading.group, place)))
+            }
+            directives.append(
+                .read(
+                    ticket: ticket, bytes ?? reading.sealed.reading.refusal, isRefusal: bytes == nil
+                ))
+        case .peer(let peer, let question):
+            let answer = HistoryMessage(job: question, bytes.map { .chunks($0) } ?? .nothing)
+            directives.append(.answer(reading.group, answer, to: peer))
+        }
+    }
+
+    private var givesUpRemovedRuns: Bool {
+        #if PLANTED_FAULTS
+            settings.plantedFault == .runRemovedDuringRead
+        #else
+            false
+        #endif
+    }
+}

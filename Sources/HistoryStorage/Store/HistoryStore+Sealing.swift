@@ -1,0 +1,66 @@
+import Base
+import LogStorage
+import Settings
+
+/// Seals become runs, one after the other in each group.
+extension HistoryStore {
+    struct Sealing: Sendable {
+        var output: RunOutput
+        /// Nil while a worker has it.
+        var sealer: RunSealer?
+        var rows: (any Sendable)?
+    }
+
+    mutating func sealIfDue(_ group: ReplicaGroupID, at now: Instant) {
+        guard let state = groups[group], state.sealing == nil, let next = state.unwritten.first,
+            !isOutOfSpace || space.freeBytes > 2 * settings.stepBytes
+        else { return }
+        let job = nextJob()
+        let name = RunName(group: group, first: next.seal.number, last: next.seal)
+        groups.update(group) { $0.sealing = job }
+        jobs[job] = .sealing(Sealing(output: RunOutput(name, by: job)))
+        work(
+            job, .seal(RunSealer(next, into: name, cluster: cluster, settings: settings)), .sealing)
+    }
+
+    mutating func continueSealing(
+        _ job: HistoryJob, _ sealing: Sealing, _ event: JobEvent, at now: Instant
+    ) {
+        var sealing = sealing
+        let name = sealing.output.name
+        switch event {
+        case .worked(.sealed(let sealer, let piece, let rows)):
+            (sealing.sealer, sealing.rows) = (rows == nil ? sealer : nil, rows)
+            write(piece, isLast: rows != nil, to: &sealing.output, by: job)
+            counts.sealedBytes += UInt64(piece.count)
+        case .written:
+            guard let sealer = sealing.sealer.take() else { return finish(job, sealing, at: now) }
+            work(job, .seal(sealer), .sealing)
+        case .outOfSpace:
+            // It begins again when the disk has been measured with space.
+            isOutOfSpace = true
+            remove([sealing.output.file])
+            groups.update(name.group) { $0.sealing = nil }
+            directives.append(.observe(.outOfSpace(name)))
+            return end(job)
+        case .worked, .woke, .answered: unreachable("\(name) is sealed, and got \(event)")
+        }
+        jobs[job] = .sealing(sealing)
+    }
+
+    private mutating func finish(_ job: HistoryJob, _ sealing: Sealing, at now: Instant) {
+        let run = sealing.output.run
+        guard let rows = sealing.rows else { unreachable("\(run.name) ended without rows") }
+        end(job)
+        isOutOfSpace = false
+        groups.update(run.name.group) {
+            $0.sealing = nil
+            $0.unwritten.removeFirst()
+            $0.runs.sealed(run)
+        }
+        // First: runs of other histories must be gone before a snapshot covers their seals.
+        proceed(at: now)
+        directives.append(.observe(.wrote(run)))
+        directives.append(.sealed(run.name.group, run.name.last, rows: rows))
+    }
+}

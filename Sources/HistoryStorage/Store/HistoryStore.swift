@@ -1,0 +1,394 @@
+public import Base
+public import LogStorage
+public import Settings
+
+/// Something that the store does in several steps.
+public struct HistoryJob: Identifier {
+    public static let symbol = "j"
+    public let rawValue: UInt64
+    public init(rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// The runs of one node: it writes, reads, merges, fetches and scrubs them.
+///
+/// Each job waits for exactly one thing at a time: a worker, the disk, another replica or a moment.
+public struct HistoryStore: Sendable {
+    /// What the store wants done, or reports, in array order.
+    public enum Directive: Sendable {
+        /// For the bulk lane.
+        case disk([StorageDirective])
+        /// Report with `completed(_:with:at:)`.
+        case work(HistoryJob, HistoryWork)
+        /// Send it to one of the group's other replicas: the same for the same `attempt`.
+        case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
+        case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
+        /// The result of `read`. If `isRefusal`, nobody could read the entries.
+        case read(ticket: UInt64, Bytes, isRefusal: Bool)
+        /// The run of a seal is durable.
+        case sealed(ReplicaGroupID, Seal, rows: any Sendable)
+        /// All runs up to the awaited seal are durable.
+        case arrived(ReplicaGroupID, Seal)
+        /// Other replicas have merged the awaited seal with later ones: await a newer snapshot.
+        case outdated(ReplicaGroupID)
+        /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
+        case wantLogCheck
+        case logChecked([LogDamage])
+        case observe(HistoryObservation)
+    }
+
+    enum Job: Sendable {
+        case sealing(Sealing)
+        case merging(Merging)
+        case fetching(Fetching)
+        case reading(Reading)
+        case copying(Copying)
+        case scrubbing
+    }
+
+    enum JobEvent: Sendable {
+        case worked(HistoryResult.Outcome)
+        case written
+        case outOfSpace
+        case woke
+        /// Silence counts as `nothing`.
+        case answered(HistoryMessage.Content, from: NodeID?)
+    }
+
+    struct Group: Sendable {
+        var runs = RunSet()
+        /// Whether the node has a replica.
+        var isOpen = false
+        /// Seals without a run, the oldest first.
+        var unwritten: [any MachineSealing] = []
+        var sealing: HistoryJob?
+        var fetching: HistoryJob?
+        /// Whether `arrived` was reported for the awaited seal.
+        var hasArrived = false
+    }
+
+    let cluster: UInt64
+    let settings: HistorySettings
+    let transfer: ReplicaSettings
+    var random: SeededRandom
+    var groups: SortedMap<ReplicaGroupID, Group> = SortedMap()
+    var jobs: SortedMap<HistoryJob, Job> = SortedMap()
+    private var lastJob: UInt64 = 0
+    /// Jobs that wait for a moment, or until then for an answer.
+    private var timers: SortedMap<HistoryJob, (at: Instant, isAsking: Bool)> = SortedMap()
+    /// What earlier processes left unfinished; nil once the store has begun.
+    private var leftovers: [FileName]?
+    var merging: HistoryJob?
+    var scrub: Scrub?
+    var nextScrub: Instant?
+    /// When all fetched parts would have arrived at the permitted rate.
+    var fetchesFreeAt = Instant(nanoseconds: 0)
+    var space = (freeBytes: Int.max, isAmple: true)
+    var directives = DirectiveQueue<Directive>()
+
+    public internal(set) var counts = HistoryCounts()
+    /// Whether the last attempt to write a seal found no space.
+    public internal(set) var isOutOfSpace = false
+    /// Merging slows down while this is set.
+    public var isLogSlow = false
+    public private(set) var nextDeadline: Instant?
+
+    /// Takes the names and sizes of the files. It changes none of them before `begin`.
+    public init(
+        files: StoredFiles, cluster: UInt64, settings: HistorySettings, transfer: ReplicaSettings,
+        random: SeededRandom
+    ) {
+        self.cluster = cluster
+        self.settings = settings
+        self.transfer = transfer
+        self.random = random
+        let names = files.contents.keys.filter(RunName.isHistory)
+        leftovers = names.filter { $0.text.hasSuffix(RunName.unfinishedSuffix) }
+        for name in names.compactMap(RunName.init) {
+            groups[name.group, default: Group()].runs.add(
+                Run(name, bytes: files.byteCount(of: name.file)), isConfirmed: false)
+        }
+    }
+
+    public var hasDirectives: Bool { !directives.isEmpty }
+    public mutating func takeDirectives() -> [Directive] { directives.take() }
+    public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
+
+    /// The recovered log is durable again, and so are the snapshots that `open` was told of.
+    public mutating func begin(at now: Instant) {
+        guard let files = leftovers.take() else { return }
+        // What a process finds may be in the kernel's memory only. Nothing is removed in favour of
+        // a name that a power cut could take back.
+        if !groups.isEmpty { directives.append(.disk([.synchronizeDirectory])) }
+        remove(files)
+        nextScrub = now + min(settings.scrubInterval, Self.firstScrubDelay)
+        proceed(at: now)
+    }
+
+    // MARK: Replicas
+
+    /// The node has a replica, whose snapshot reaches `seal`.
+    public mutating func open(_ group: ReplicaGroupID, at seal: Seal) {
+        #if PLANTED_FAULTS
+            let trustsAll = settings.plantedFault == .otherLineageAccepted
+        #else
+            let trustsAll = false
+        #endif
+        groups[group, default: Group()].isOpen = true
+        groups.update(group) { $0.runs.open(at: seal, trustsAll: trustsAll) }
+    }
+
+    /// The replica was removed. Its readings still get an answer.
+    public mutating func close(_ group: ReplicaGroupID, at now: Instant) {
+        guard var state = groups[group] else { return }
+        for job in [state.sealing, state.fetching, merging].compactMap(\.self) {
+            guard let output = output(of: job), output.name.group == group else { continue }
+            if output.isNamed { state.runs.add(output.run, isConfirmed: false) }
+            remove([output.file])
+            end(job)
+        }
+        if let job = state.fetching { end(job) }
+        state.runs.close()
+        groups[group] = Group(runs: state.runs)
+        proceed(at: now)
+    }
+
+    /// Removes the runs of a group without a replica here.
+    public mutating func discard(_ group: ReplicaGroupID) {
+        guard leftovers == nil, let state = groups[group], !state.isOpen else { return }
+        groups[group] = nil
+        remove(state.runs.all.map(\.name.file))
+    }
+
+    /// The groups that have runs here, but no replica.
+    public var orphans: [ReplicaGroupID] { groups.filter { !$0.value.isOpen }.map(\.key) }
+
+    /// Writes the run of the replica's next seal. `sealed` follows.
+    public mutating func write(
+        _ sealing: any MachineSealing, of group: ReplicaGroupID, at now: Instant
+    ) {
+        groups.update(group) { $0.unwritten.append(sealing) }
+        proceed(at: now)
+    }
+
+    /// The replica's durable snapshot reaches `seal`.
+    public mutating func keep(_ seal: Seal, of group: ReplicaGroupID, at now: Instant) {
+        groups.update(group) { $0.runs.keep(seal) }
+        proceed(at: now)
+    }
+
+    /// Fetches the runs of a received snapshot, then `arrived` or `outdated` follows. Nil gives
+    /// that snapshot up.
+    public mutating func expect(_ seal: Seal?, of group: ReplicaGroupID, at now: Instant) {
+        groups.update(group) {
+            $0.runs.expect(seal)
+            $0.hasArrived = false
+        }
+        if let job = groups[group]?.fetching, case .fetching(var fetching)? = jobs[job] {
+            fetching.isConfirmed = false
+            jobs[job] = .fetching(fetching)
+        }
+        proceed(at: now)
+    }
+
+    // MARK: Events
+
+    public mutating func completed(_ job: HistoryJob, with result: HistoryResult, at now: Instant) {
+        counts.cacheHits += result.cacheHits
+        counts.cacheMisses += result.cacheMisses
+        handle(.worked(result.outcome), for: job, at: now)
+    }
+
+    public mutating func completed(_ token: StorageToken, at now: Instant) {
+        handle(.written, for: HistoryJob(token.number), at: now)
+    }
+
+    public mutating func ranOutOfSpace(_ token: StorageToken, at now: Instant) {
+        space = (0, false)
+        handle(.outOfSpace, for: HistoryJob(token.number), at: now)
+    }
+
+    /// - Parameter isAmple: whether merges may use space.
+    public mutating func measured(freeBytes: Int, isAmple: Bool, at now: Instant) {
+        space = (freeBytes, isAmple)
+        proceed(at: now)
+    }
+
+    public mutating func receive(
+        _ message: HistoryMessage, of group: ReplicaGroupID, from peer: RunPeer, at now: Instant
+    ) {
+        switch message.content {
+        case .wantRun, .wantPart, .wantChunks: serve(message, of: group, to: peer, at: now)
+        case .run, .part, .chunks, .nothing:
+            guard timers[message.job]?.isAsking == true else { return }
+            handle(.answered(message.content, from: peer.node), for: message.job, at: now)
+        }
+    }
+
+    /// There is no replica to ask.
+    public mutating func unanswered(_ job: HistoryJob, at now: Instant) {
+        guard timers[job]?.isAsking == true else { return }
+        handle(.answered(.nothing, from: nil), for: job, at: now)
+    }
+
+    public mutating func timeDidAdvance(to now: Instant) {
+        guard let nextDeadline, nextDeadline <= now else { return }
+        for (job, timer) in timers where timer.at <= now {
+            handle(timer.isAsking ? .answered(.nothing, from: nil) : .woke, for: job, at: now)
+        }
+        if let due = nextScrub, due <= now {
+            // A scrub that takes longer than the interval goes on.
+            if scrub == nil {
+                beginScrub(at: now)
+            } else {
+                nextScrub = now + settings.scrubInterval
+            }
+        }
+        updateDeadline()
+    }
+
+    private mutating func handle(_ event: JobEvent, for job: HistoryJob, at now: Instant) {
+        timers[job] = nil
+        defer { updateDeadline() }
+        switch jobs[job] {
+        case .sealing(let sealing): continueSealing(job, sealing, event, at: now)
+        case .merging(let merging): continueMerging(job, merging, event, at: now)
+        case .fetching(let fetching): continueFetching(job, fetching, event, at: now)
+        case .reading(let reading): continueReading(job, reading, event, at: now)
+        case .copying(let copying): continueCopying(job, copying, event, at: now)
+        case .scrubbing: continueScrubbing(job, event, at: now)
+        case nil: break
+        }
+    }
+
+    // MARK: Jobs
+
+    /// Removes what is no longer needed, and begins the jobs that are due.
+    mutating func proceed(at now: Instant) {
+        guard leftovers == nil else { return }
+        for group in groups.keys where groups[group]?.isOpen == true {
+            tidy(group)
+            sealIfDue(group, at: now)
+            fetchIfDue(group, at: now)
+        }
+        mergeIfDue()
+        updateDeadline()
+    }
+
+    private mutating func tidy(_ group: ReplicaGroupID) {
+        guard var state = groups[group] else { return }
+        let awaited = state.runs.holes.isEmpty ? state.runs.awaited : nil
+        let repaired = state.runs.takeRepaired()
+        let useless = state.runs.takeUseless(
+            at: awaited == nil ? state.runs.seal : state.runs.wanted)
+        // A run of the same name has replaced the file, or is about to.
+        let kept =
+            state.runs.all.map(\.name)
+            + [state.sealing, state.fetching, merging].compactMap { job in
+                job.flatMap(output).flatMap { $0.isNamed ? $0.name : nil }
+            }
+        remove((repaired + useless).map(\.name).filter { !kept.contains($0) }.map(\.file))
+        for run in repaired { noteRepair(of: run.name.file) }
+        if let awaited, !state.hasArrived {
+            state.hasArrived = true
+            directives.append(.arrived(group, awaited))
+        }
+        groups[group] = state
+    }
+
+    private func output(of job: HistoryJob) -> RunOutput? {
+        switch jobs[job] {
+        case .sealing(let sealing): sealing.output
+        case .merging(let merging): merging.output
+        case .fetching(let fetching): fetching.output
+        case .reading, .copying, .scrubbing, nil: nil
+        }
+    }
+
+    mutating func nextJob() -> HistoryJob {
+        lastJob += 1
+        return HistoryJob(lastJob)
+    }
+
+    mutating func end(_ job: HistoryJob) {
+        jobs[job] = nil
+        timers[job] = nil
+        if merging == job { merging = nil }
+    }
+
+    mutating func work(_ job: HistoryJob, _ step: HistoryWork.Step, _ urgency: HistoryWork.Urgency)
+    {
+        directives.append(.work(job, HistoryWork(step: step, urgency: urgency)))
+    }
+
+    mutating func pause(_ job: HistoryJob, until moment: Instant) { timers[job] = (moment, false) }
+
+    mutating func ask(
+        _ job: HistoryJob, _ content: HistoryMessage.Content, of group: ReplicaGroupID,
+        attempt: Int, at now: Instant
+    ) {
+        timers[job] = (now + settings.answerTimeout, true)
+        directives.append(.ask(group, HistoryMessage(job: job, content), attempt: attempt))
+    }
+
+    mutating func updateDeadline() {
+        nextDeadline = timers.values.reduce(nextScrub) { Instant.earliest($0, $1.at) }
+    }
+
+    /// The time that so many bytes take at a rate; none at a rate of 0.
+    func duration(ofBytes bytes: Int, perSecond rate: Int) -> Duration {
+        rate > 0 ? .microseconds(bytes * 1_000_000 / rate) : .zero
+    }
+
+    // MARK: Files
+
+    /// `written` or `outOfSpace` follows.
+    mutating func write(
+        _ piece: Bytes, isLast: Bool, to output: inout RunOutput, by job: HistoryJob
+    ) {
+        #if PLANTED_FAULTS
+            let syncs = settings.plantedFault != .runNamedBeforeSync
+        #else
+            let syncs = true
+        #endif
+        var steps = piece.isEmpty ? [] : output.append(piece, syncBytes: settings.stepBytes)
+        if isLast { steps += output.finish(syncs: syncs) }
+        directives.append(.disk(steps + [.complete(StorageToken(.history, number: job.rawValue))]))
+    }
+
+    mutating func remove(_ files: [FileName]) {
+        guard !files.isEmpty else { return }
+        directives.append(.disk(files.map(StorageDirective.remove) + [.synchronizeDirectory]))
+    }
+
+    /// Returns false if the run is gone, or was known to be damaged.
+    @discardableResult
+    mutating func noteDamage(_ damage: RunDamage, at now: Instant) -> Bool {
+        guard groups.update(damage.run.group, { $0.runs.noteDamage(of: damage.run) }) == true
+        else { return false }
+        noteDamage(of: damage.run.file, damage.what)
+        proceed(at: now)
+        return true
+    }
+
+    /// Counts and reports damage, also of files that are no runs.
+    public mutating func noteDamage(of file: FileName, _ what: String) {
+        counts.damagedCount += 1
+        directives.append(.observe(.damaged(file, what: what)))
+    }
+
+    public mutating func noteRepair(of file: FileName) {
+        counts.repairedCount += 1
+        directives.append(.observe(.repaired(file)))
+    }
+}
+
+/// Another replica of a group.
+public struct RunPeer: Hashable, Sendable {
+    public let node: NodeID
+    public let replica: ReplicaID
+
+    public init(node: NodeID, replica: ReplicaID) {
+        self.node = node
+        self.replica = replica
+    }
+}

@@ -1,0 +1,39 @@
+import Base
+import LogStorage
+
+/// A run while it is written under another name. A file with its final name is complete.
+struct RunOutput: Sendable {
+    let name: RunName
+    let file: FileName
+    private(set) var bytes = 0
+    private var unsyncedBytes = 0
+    /// Whether the directives that give it its name are on their way.
+    private(set) var isNamed = false
+
+    init(_ name: RunName, by job: HistoryJob) {
+        self.name = name
+        file = FileName(made: "\(name).\(job.digits)\(RunName.unfinishedSuffix)")
+    }
+
+    var run: Run { Run(name, bytes: bytes) }
+
+    /// Syncs after each `syncBytes`, so that the log's syncs never wait for much.
+    mutating func append(_ piece: Bytes, syncBytes: Int) -> [StorageDirective] {
+        var steps: [StorageDirective] = bytes == 0 ? [.create(file, zeroFilledBytes: 0)] : []
+        steps.append(.write(file, offset: bytes, piece))
+        bytes += piece.count
+        unsyncedBytes += piece.count
+        if unsyncedBytes >= syncBytes {
+            steps.append(.synchronize(file))
+            unsyncedBytes = 0
+        }
+        return steps
+    }
+
+    /// - Parameter syncs: false only for a planted fault.
+    mutating func finish(syncs: Bool) -> [StorageDirective] {
+        isNamed = true
+        return (unsyncedBytes > 0 && syncs ? [.synchronize(file)] : [])
+            + [.rename(file, to: name.file), .synchronizeDirectory]
+    }
+}

@@ -1,0 +1,170 @@
+import Base
+import Settings
+
+/// The runs of one group on this disk. Their names say what they cover, so no manifest exists.
+struct RunSet: Sendable {
+    /// Ascending. None contains another.
+    private(set) var intact: [Run] = []
+    /// Their other blocks are still read, until intact runs cover them.
+    private(set) var damaged: [Run] = []
+    /// Runs that reach beyond `seal`. They may be of a history that has branched off, so nothing
+    /// reads them.
+    private(set) var ahead: [Run] = []
+    /// Those of `ahead` that a replica of the awaited history has named.
+    private var confirmed: [RunName] = []
+    /// The replica's state needs runs up to here.
+    private(set) var seal = Seal.none
+    /// The last seal in the replica's durable snapshot. A start trusts runs only that far, so only
+    /// these are merged.
+    private(set) var keptCount: UInt64 = 0
+    /// The last seal of a received snapshot, which waits for its runs.
+    private(set) var awaited: Seal?
+
+    var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
+    var all: [Run] { intact + damaged + ahead }
+
+    /// The seal up to which runs are wanted.
+    var wanted: Seal { awaited.flatMap { $0.number > seal.number ? $0 : nil } ?? seal }
+
+    /// The seals up to `wanted` that no intact or confirmed run covers, ascending.
+    var holes: [ClosedRange<UInt64>] {
+        var holes: [ClosedRange<UInt64>] = []
+        var next: UInt64 = 1
+        for name in (intact.map(\.name) + confirmed).sorted(by: { $0.first < $1.first }) {
+            if name.first > next { holes.append(next...name.first - 1) }
+            next = max(next, name.last.number + 1)
+        }
+        let end = wanted.number
+        if next <= end { holes.append(next...end) }
+        return holes.filter { $0.lowerBound <= end }
+    }
+
+    // MARK: The replica's state
+
+    /// A replica begins with a snapshot at `seal`. Runs up to there were written for it.
+    mutating func open(at seal: Seal, trustsAll: Bool) {
+        (self.seal, keptCount) = (seal, seal.number)
+        let trusted = ahead.filter { $0.name.last.number <= seal.number || trustsAll }
+        ahead.removeAll(where: trusted.contains)
+        intact = trusted.sorted { $0.name.first < $1.name.first }
+    }
+
+    /// The replica is gone. The files stay until they are discarded, or another one uses them.
+    mutating func close() {
+        let files = all
+        self = RunSet()
+        ahead = files
+    }
+
+    /// The replica has written the run of its next seal.
+    mutating func sealed(_ run: Run) {
+        if run.name.last.number > seal.number { seal = run.name.last }
+        add(run, isConfirmed: true)
+    }
+
+    /// The replica's durable snapshot reaches `kept`.
+    mutating func keep(_ kept: Seal) {
+        keptCount = max(keptCount, kept.number)
+        if kept.number > seal.number { seal = kept }
+        for run in ahead where confirmed.contains(run.name) { add(run, isConfirmed: true) }
+    }
+
+    mutating func expect(_ seal: Seal?) {
+        awaited = seal
+        confirmed = []
+    }
+
+    // MARK: Files
+
+    /// The file is durable under its name.
+    mutating func add(_ run: Run, isConfirmed: Bool) {
+        let name = run.name
+        ahead.removeAll { $0.name == name }
+        confirmed.removeAll { $0 == name }
+        guard isConfirmed, name.last.number <= seal.number else {
+            if intact.contains(run) { return }
+            ahead.append(run)
+            if isConfirmed { confirmed.append(name) }
+            return
+        }
+        intact.removeAll { $0.name == name }
+        intact.insert(run, at: intact.indices.lowerBound { intact[$0].name.first < name.first })
+    }
+
+    /// Returns false unless the run counted as intact.
+    mutating func noteDamage(of name: RunName) -> Bool {
+        guard let index = intact.firstIndex(where: { $0.name == name }) else { return false }
+        damaged.append(intact.remove(at: index))
+        return true
+    }
+
+    /// Takes the damaged runs whose seals are covered again.
+    mutating func takeRepaired() -> [Run] {
+        guard !damaged.isEmpty else { return [] }
+        let holes = holes
+        let repaired = damaged.filter { run in
+            !holes.contains { $0.overlaps(run.name.seals) }
+                && !confirmed.contains { $0.seals.overlaps(run.name.seals) }
+        }
+        damaged.removeAll(where: repaired.contains)
+        return repaired
+    }
+
+    /// Takes the runs that a larger one contains, and unconfirmed ones that a start with a snapshot
+    /// at `end` would trust or refuse.
+    mutating func takeUseless(at end: Seal) -> [Run] {
+        var useless = ahead.filter { run in
+            end.number > 0 && !confirmed.contains(run.name)
+                && (run.name.first <= end.number || run.name.last.lineage != end.lineage)
+        }
+        ahead.removeAll(where: useless.contains)
+        var kept: [Run] = []
+        for run in intact {
+            if kept.last?.name.contains(run.name) == true {
+                useless.append(run)
+                continue
+            }
+            while let last = kept.last, run.name.contains(last.name) {
+                useless.append(kept.removeLast())
+            }
+            kept.append(run)
+        }
+        intact = kept
+        return useless
+    }
+
+    // MARK: Merges
+
+    /// Groups of runs that can become one, the smallest first.
+    ///
+    /// Seals 1 to 8, 9 to 16, ..., then 1 to 64, and so on: every node merges the same ranges, each
+    /// at its own time. A node that is behind skips the smaller ones.
+    func merges(under settings: HistorySettings) -> [[Run]] {
+        var merges: [(runs: [Run], bytes: Int)] = []
+        var start = 0
+        while start < intact.count {
+            let runs = largestMerge(from: start, under: settings)
+            if runs.count > 1 { merges.append((Array(runs), runs.reduce(0) { $0 + $1.bytes })) }
+            start += runs.count
+        }
+        return merges.sorted { $0.bytes < $1.bytes }.map(\.runs)
+    }
+
+    private func largestMerge(from start: Int, under settings: HistorySettings) -> ArraySlice<Run> {
+        let before = intact[start].name.first - 1
+        var (end, bytes, reached) = (start + 1, 0, before)
+        for index in start..<intact.count {
+            let name = intact[index].name
+            bytes += intact[index].bytes
+            guard name.first == reached + 1, name.last.number <= keptCount,
+                bytes <= settings.runBytesMaximum
+            else { break }
+            reached = name.last.number
+            var count: UInt64 = 1
+            while count < reached - before { count *= UInt64(settings.runsMerged) }
+            guard before.isMultiple(of: count) else { break }
+            if count == reached - before { end = index + 1 }
+        }
+        return intact[start..<end]
+    }
+}

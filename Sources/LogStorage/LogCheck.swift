@@ -1,0 +1,79 @@
+public import Base
+
+/// Finds damage in the log, the snapshots and the marks of a running node, before a start needs
+/// them.
+///
+/// A file may be replaced while it is read. So a finding counts only if the node still uses the
+/// file afterwards.
+public struct LogCheck: Sendable {
+    let identity: LogIdentity
+    let segments: [UInt64]
+    /// The log reaches at least this far.
+    let durableFrame: UInt64
+    let others: [FileName]
+
+    /// - Parameter read: the bytes of a whole file; none if it cannot be read.
+    public func run(reading read: (FileName) -> Bytes) -> [LogDamage] {
+        damageOfSegments(read) + others.compactMap { damage(of: $0, read($0)) }
+    }
+
+    private func damageOfSegments(_ read: (FileName) -> Bytes) -> [LogDamage] {
+        var found: [LogDamage] = []
+        var end: UInt64? = durableFrame + 1
+        for sequence in segments.reversed() {
+            let name = SegmentNames.segment(sequence)
+            do throws(LogStorageFailure) {
+                let scan = try SegmentScan.read(
+                    read(name), of: sequence, failure: nil, identity: identity,
+                    formats: ClusterFormat.supported)
+                if let objection = scan.objection {
+                    found.append(objection)
+                } else if let end, scan.position.next < end {
+                    found.append(
+                        LogDamage(name, offset: scan.end, "frame \(scan.position.next) is missing"))
+                }
+                end = scan.header?.position.next
+            } catch {
+                found.append(LogDamage(name, offset: 0, "\(error)"))
+                end = nil
+            }
+        }
+        return found
+    }
+
+    private func damage(of name: FileName, _ bytes: Bytes) -> LogDamage? {
+        do {
+            if name == LogMarks.file {
+                _ = try LogMarks(decoding: bytes)
+            } else {
+                _ = try SnapshotFile.decode(bytes, file: name, cluster: identity.cluster)
+            }
+            return nil
+        } catch {
+            return LogDamage(name, offset: 0, "\(error)")
+        }
+    }
+}
+
+extension WriteAheadLog {
+    /// A check of the durable segments, and of these snapshots and marks.
+    public func check(with others: [FileName]) -> LogCheck {
+        // A batch in flight may begin the last segment, which has no name before.
+        let isBeingBorn = flight?.beginsSegment == true
+        return LogCheck(
+            identity: identity, segments: segments.dropLast(isBeingBorn ? 1 : 0).map(\.sequence),
+            durableFrame: durableFrame, others: others)
+    }
+
+    /// Goes on in a new segment. The damaged one is recycled when its groups have saved snapshots,
+    /// see `groupsToSnapshot`.
+    public mutating func leave(damaged file: FileName) {
+        guard let sequence = SegmentNames.sequence(ofSegment: file) else { return }
+        damagedThrough = max(damagedThrough, sequence)
+        guard queue.isEmpty else { return }
+        // A batch without records begins the segment.
+        let token = StorageToken(.log, number: nextToken)
+        nextToken += 1
+        queue.append(QueuedBatch(token: token, bytes: StoredRecord.overheadBytes))
+    }
+}

@@ -1,0 +1,55 @@
+internal import Base
+
+/// What follows from a chat's entries up to some position. It is enough to add the next one.
+struct ChatPosition: Hashable, Sendable {
+    var head = SequenceNumber.zero
+    var ord: UInt64 = 0
+    var digest: UInt64 = 0
+    /// Of the entry at `head`.
+    var time = WallTime(milliseconds: .min)
+    /// The last entry that is no message.
+    var lastOther = SequenceNumber.zero
+    /// The last seal with entries of the chat; 0 before the first.
+    var seal: UInt64 = 0
+
+    /// The `ord` at an earlier position, if only messages lie in between.
+    func ord(at seq: SequenceNumber) -> UInt64? {
+        seq >= lastOther && seq <= head ? ord - (head.rawValue - seq.rawValue) : nil
+    }
+}
+
+extension ChatPosition: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.writeVarint(head.rawValue)
+        writer.writeVarint(head.rawValue - ord)
+        writer.write(digest)
+        writer.writeVarint(signed: time.milliseconds)
+        writer.writeVarint(head.rawValue - lastOther.rawValue)
+        writer.writeVarint(seal)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        head = SequenceNumber(try reader.readVarint(upTo: 1 << 62))
+        ord = head.rawValue - (try reader.readVarint(upTo: head.rawValue))
+        digest = try reader.read()
+        time = WallTime(milliseconds: try reader.readSignedVarint())
+        lastOther = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: ord)))
+        seal = try reader.readVarint()
+    }
+}
+
+extension ByteReader {
+    mutating func readVarint(upTo maximum: UInt64) throws(DecodeFailure) -> UInt64 {
+        let value = try readVarint()
+        try expect(value <= maximum, "\(value) instead of at most \(maximum)")
+        return value
+    }
+
+    /// Reads the distance from `previous` to a position up to `head`.
+    mutating func readPosition(
+        after previous: SequenceNumber, upTo head: SequenceNumber
+    ) throws(DecodeFailure) -> SequenceNumber {
+        SequenceNumber(
+            previous.rawValue + (try readVarint(upTo: head.rawValue - previous.rawValue)))
+    }
+}

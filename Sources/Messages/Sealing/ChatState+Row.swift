@@ -1,0 +1,137 @@
+internal import Base
+
+/// A row is a chat without its entries, packed into varints.
+///
+///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids, former
+///
+/// What a chat list needs comes first.
+extension ChatState {
+    /// What the totals and updates of a member need.
+    struct Summary {
+        let end: ChatPosition
+        let changedAt: LogIndex
+        let read: SequenceNumber
+        /// The log index at which `read` last changed.
+        let readAt: LogIndex
+        let unreadCount: UInt32
+
+        init(end: ChatPosition, changedAt: LogIndex, member: borrowing MemberState) {
+            self.end = end
+            self.changedAt = changedAt
+            read = member.read
+            readAt = member.changedAt
+            unreadCount = UInt32(clamping: member.unread(headOrd: end.ord))
+        }
+    }
+
+    func summary(for member: Int) -> Summary {
+        Summary(end: entries.end, changedAt: changedAt, member: members[member])
+    }
+
+    /// Reads no more of a row than it must. Nil if the user is no member.
+    static func summary(for user: UserID, in row: Bytes) throws(DecodeFailure) -> Summary? {
+        var reader = ByteReader(row)
+        try reader.skip(8)
+        let end: ChatPosition = try reader.read()
+        let changedAt = LogIndex(try reader.readVarint())
+        var found: UInt64 = 0
+        for _ in 0..<(try reader.readVarintCount()) {
+            found &+= try reader.readVarint()
+            if found == user.rawValue {
+                let member = try MemberState(user, packedIn: &reader, at: end)
+                return Summary(end: end, changedAt: changedAt, member: member)
+            }
+            try MemberState.skipPacked(in: &reader)
+        }
+        return nil
+    }
+
+    func packRow(into writer: inout ByteWriter) {
+        let end = entries.end
+        writer.write(chat)
+        writer.write(end)
+        writer.writeVarint(changedAt.rawValue)
+        writer.writeVarint(count: members.count)
+        var previous: UInt64 = 0
+        for member in members {
+            writer.writeVarint(member.user.rawValue - previous)
+            member.pack(at: end, into: &writer)
+            previous = member.user.rawValue
+        }
+        writer.write(kind)
+        writer.write(history)
+        writer.writeVarint(count: title.utf8.count)
+        if !title.isEmpty { writer.writeRaw(Bytes(title)) }
+        writer.writeVarint(membersVersion)
+        writer.writeVarint(count: changes.count)
+        for seq in changes { writer.writeVarint(seq.rawValue) }
+        writer.writeVarint(signed: aheadMilliseconds)
+        writer.writeVarint(signed: newestFormerID.milliseconds)
+        writer.writeVarint(count: formerMembers.count)
+        for user in formerMembers { writer.writeVarint(user.rawValue) }
+    }
+
+    init(row reader: inout ByteReader) throws(DecodeFailure) {
+        let chat: ChatID = try reader.read()
+        let end: ChatPosition = try reader.read()
+        let changedAt = LogIndex(try reader.readVarint())
+        let count = try reader.readVarintCount()
+        var members: [MemberState] = []
+        members.reserveCapacity(min(count, 1_024))
+        var user: UInt64 = 0
+        for _ in 0..<count {
+            let step = try reader.readVarint(upTo: .max - user)
+            try reader.expect(step > 0 || members.isEmpty, "members of \(chat)")
+            user += step
+            members.append(try MemberState(UserID(user), packedIn: &reader, at: end))
+        }
+        let (kind, history): (ChatKind, HistoryAccess) = (try reader.read(), try reader.read())
+        guard let title = try reader.readRaw(try reader.readVarintCount()).text else {
+            throw .invalid(what: "title of \(chat)", offset: reader.offset)
+        }
+        self.init(chat: chat, kind: kind, history: history, title: title)
+        (entries, self.changedAt, self.members) = (EntryLog(after: end), changedAt, members)
+        membersDidChange()
+        membersVersion = try reader.readVarint(upTo: 1 << 62)
+        for _ in 0..<(try reader.readVarintCount()) {
+            changes.append(try reader.readPosition(after: .zero, upTo: end.head))
+        }
+        try reader.expect(
+            !changes.isEmpty && changes.count <= membersVersion && end.head > .zero,
+            "changes of \(chat)")
+        aheadMilliseconds = try reader.readSignedVarint()
+        try reader.expect(aheadMilliseconds >= 0, "ids of \(chat)")
+        newestFormerID = WallTime(milliseconds: try reader.readSignedVarint())
+        for _ in 0..<(try reader.readVarintCount()) {
+            formerMembers.append(UserID(try reader.readVarint()))
+        }
+    }
+
+    /// The chat after `seal` has taken its entries: what its row unpacks to.
+    func sealed(by seal: UInt64) -> ChatState {
+        var chat = self
+        var end = entries.end
+        if entries.count > 0 { end.seal = seal }
+        chat.entries = EntryLog(after: end)
+        chat.index = MessageIndex()
+        if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }
+        return chat
+    }
+
+    // MARK: Chats with open entries
+
+    func encodeOpen(into writer: inout ByteWriter) {
+        packRow(into: &writer)
+        writer.write(entries.base)
+        entries.encodeContents(into: &writer)
+    }
+
+    /// The entries must lead to the position in the row.
+    init(open reader: inout ByteReader) throws(DecodeFailure) {
+        try self.init(row: &reader)
+        let end = entries.end
+        entries = EntryLog(after: try reader.read())
+        while head < end.head { try appendStored(try ChatEntry(contentFrom: &reader), reader) }
+        try reader.expect(entries.end == end, "digest of \(chat)")
+    }
+}

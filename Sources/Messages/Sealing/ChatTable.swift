@@ -1,0 +1,145 @@
+internal import Base
+
+/// All chats of a group. A chat is looked for among the open ones, then in the held tables, newest
+/// first, then in the sheets.
+///
+///     open ──seal──▶ held ──run written──▶ sheets, and held until the next run is written
+struct ChatTable: Sendable {
+    private static let emptyPartitions = Array(
+        repeating: MessagePartition(), count: Int(Limits.partitionsCount))
+
+    /// The chats that commands have touched since the last seal.
+    var open = emptyPartitions
+    /// The oldest first.
+    private(set) var held: [HeldTable] = []
+    /// Whether the sheets contain the first held table. It then only serves readers and streams.
+    private var isFirstAdopted = false
+    private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
+    private(set) var lastSeal = Seal.none
+    /// Entries that were added up to this log index are not in memory.
+    private(set) var forgottenThrough = LogIndex.zero
+    private(set) var rowBytes = 0
+    /// About what the open chats take without their entries.
+    private(set) var openChatsBytes = 0
+
+    init() {}
+
+    init(open: [MessagePartition], sheets: [Sheet], lastSeal: Seal) {
+        self.open = open
+        self.sheets = sheets
+        self.lastSeal = lastSeal
+        rowBytes = sheets.reduce(0) { $0 + $1.bytesCount }
+        openChatsBytes = open.reduce(0) { $1.chats.reduce($0) { $0 + $1.bytesEstimate } }
+    }
+
+    /// The held tables that the sheets do not contain yet.
+    var unwritten: ArraySlice<HeldTable> { held.dropFirst(isFirstAdopted ? 1 : 0) }
+
+    static func partition(of chat: ChatID) -> Int { Int(PartitionID.of(chat: chat).rawValue) }
+
+    // MARK: Changing
+
+    /// The chat's place among the open chats, to which it is added if need be.
+    mutating func openSlot(of chat: ChatID, in partition: Int) -> Int? {
+        if let slot = open[partition].slot(of: chat) { return slot }
+        guard var state = sealedChat(chat, in: partition) else { return nil }
+        state.reopen()
+        return insert(state, in: partition)
+    }
+
+    mutating func insert(_ state: consuming ChatState, in partition: Int) -> Int {
+        openChatsBytes += state.bytesEstimate
+        open[partition].insert(state)
+        return open[partition].chats.count - 1
+    }
+
+    /// Moves references only.
+    mutating func seal(stamp: UInt64, at applied: AppliedPosition, hooks: HookPositions) {
+        lastSeal = lastSeal.next(stamp: stamp)
+        held.append(HeldTable(seal: lastSeal, applied: applied, hooks: hooks, partitions: open))
+        open = Self.emptyPartitions
+        openChatsBytes = 0
+    }
+
+    /// Returns the table that `rows` are of, and what is no longer needed.
+    mutating func adopt(_ rows: MessageSealing.Rows) -> (HeldTable, released: any Sendable) {
+        let forgotten = isFirstAdopted ? held.removeFirst() : nil
+        if let forgotten { forgottenThrough = forgotten.applied.index }
+        defer { (sheets, rowBytes, isFirstAdopted) = (rows.sheets, rows.bytesCount, true) }
+        return (held[0], released: (forgotten, sheets))
+    }
+
+    // MARK: Reading
+
+    private func sealedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
+        for table in held.reversed() {
+            guard let slot = table.partitions[partition].slot(of: chat) else { continue }
+            return table.partitions[partition].chats[slot].sealed(by: table.seal.number)
+        }
+        return sheets[partition].chat(chat)
+    }
+
+    /// Lends the chat if it is open or held: a copy costs more than most reads. Its entries are
+    /// those of one table; `history` has all.
+    func withChat<Result>(
+        _ chat: ChatID, _ body: (borrowing ChatState, _ isOpen: Bool) -> Result?
+    ) -> Result? {
+        let partition = Self.partition(of: chat)
+        if let result = withUnpacked(chat, in: partition, body) { return result }
+        return sheets[partition].chat(chat).flatMap { body($0, false) }
+    }
+
+    private func withUnpacked<Result>(
+        _ chat: ChatID, in partition: Int, _ body: (borrowing ChatState, _ isOpen: Bool) -> Result
+    ) -> Result? {
+        if let slot = open[partition].slot(of: chat) {
+            return open[partition].withChat(at: slot) { body($0, true) }
+        }
+        for table in held.indices.reversed() {
+            guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
+            return held[table].partitions[partition].withChat(at: slot) { body($0, false) }
+        }
+        return nil
+    }
+
+    /// Nil if the chat does not exist or `user` is no member.
+    func summary(of chat: ChatID, for user: UserID) -> ChatState.Summary? {
+        let partition = Self.partition(of: chat)
+        let unpacked: ChatState.Summary?? = withUnpacked(chat, in: partition) { state, _ in
+            guard let member = state.memberIndex(of: user) else { return nil }
+            return state.summary(for: member)
+        }
+        return unpacked ?? sheets[partition].summary(of: chat, for: user)
+    }
+
+    /// The chat's states in the held tables, the newest first.
+    func heldStates(of chat: ChatID) -> [ChatState] {
+        let partition = Self.partition(of: chat)
+        return held.reversed().compactMap { table in
+            table.partitions[partition].slot(of: chat).map { table.partitions[partition].chats[$0] }
+        }
+    }
+
+    /// - Parameter state: as `withChat` has it.
+    func history(of state: borrowing ChatState) -> ChatHistory {
+        let start = state.entries.base.head
+        let older = heldStates(of: state.chat).map(\.entries).filter { $0.base.head < start }
+        return ChatHistory(chat: state.chat, newest: state.entries, older: older)
+    }
+
+    /// Lends the log with an entry that was added after `forgottenThrough`.
+    func withLog<Result>(
+        of chat: ChatID, at seq: SequenceNumber, _ body: (borrowing EntryLog) -> Result
+    ) -> Result {
+        let partition = Self.partition(of: chat)
+        if let slot = open[partition].slot(of: chat),
+            open[partition].withChat(at: slot, { $0.entries.contains(seq) })
+        {
+            return open[partition].withChat(at: slot) { body($0.entries) }
+        }
+        guard let state = heldStates(of: chat).first(where: { $0.entries.contains(seq) }) else {
+            unreachable("\(chat):\(seq) is not in memory")
+        }
+        return body(state.entries)
+    }
+}

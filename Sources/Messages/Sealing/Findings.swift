@@ -1,0 +1,85 @@
+internal import Base
+
+/// What sealed entries say about a command. The leader looks it up and puts it in front of the
+/// command, so that `apply` never reads a run.
+struct Findings: Sendable {
+    /// The message that a post repeats.
+    struct Original: Sendable {
+        let seq: SequenceNumber
+        let ord: UInt64
+        let time: WallTime
+        let hasSameBody: Bool
+    }
+
+    /// The `ord` at a position that is marked as read.
+    struct Ordinal: Sendable {
+        let chat: ChatID
+        let seq: SequenceNumber
+        let ord: UInt64
+    }
+
+    /// A command that begins with it has findings, and then the bytes of a `MessageCommand`.
+    static let commandTag: UInt8 = 6
+
+    var original: Original?
+    /// Whether the message that a post follows is sealed.
+    var hasPrevious = false
+    /// Ascending.
+    var ordinals: [Ordinal] = []
+
+    func ord(of chat: ChatID, at seq: SequenceNumber) -> UInt64? {
+        let index = ordinals.indices.lowerBound {
+            (ordinals[$0].chat, ordinals[$0].seq) < (chat, seq)
+        }
+        guard index < ordinals.count, (ordinals[index].chat, ordinals[index].seq) == (chat, seq)
+        else { return nil }
+        return ordinals[index].ord
+    }
+
+    /// The command as it goes into the log.
+    func prepended(to command: Bytes) -> Bytes {
+        guard original != nil || hasPrevious || !ordinals.isEmpty else { return command }
+        var writer = ByteWriter(reserving: command.count + 64)
+        writer.write(Self.commandTag)
+        writer.write(self)
+        writer.writeRaw(command)
+        return writer.take()
+    }
+}
+
+extension Findings.Original {
+    init(_ entry: ChatEntry, repeatedBy post: Post) {
+        self.init(
+            seq: entry.seq, ord: entry.ord, time: entry.time,
+            hasSameBody: entry.body?.isSame(as: post.body) == true)
+    }
+}
+
+extension Findings: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.writeOptional(original) { writer, original in
+            writer.write(original.seq)
+            writer.write(original.ord)
+            writer.write(original.time)
+            writer.write(original.hasSameBody)
+        }
+        writer.write(hasPrevious)
+        writer.writeList(ordinals) { writer, ordinal in
+            writer.write(ordinal.chat)
+            writer.write(ordinal.seq)
+            writer.write(ordinal.ord)
+        }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        original = try reader.readOptional { (reader) throws(DecodeFailure) in
+            Original(
+                seq: try reader.read(), ord: try reader.read(), time: try reader.read(),
+                hasSameBody: try reader.readBool())
+        }
+        hasPrevious = try reader.readBool()
+        ordinals = try reader.readList { (reader) throws(DecodeFailure) in
+            Ordinal(chat: try reader.read(), seq: try reader.read(), ord: try reader.read())
+        }
+    }
+}

@@ -1,0 +1,144 @@
+public import Base
+import Settings
+
+/// What the leader looks up in sealed entries before it proposes a command.
+///
+/// Only sealed entries count here, and commands in flight do not change them. `apply` searches the
+/// open ones itself.
+extension MessageMachine {
+    public func chat(keepingOrderOf command: Bytes) -> ChatID? {
+        if case .post(let post)? = Self.decode(command) { post.chat } else { nil }
+    }
+
+    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
+        guard chats.lastSeal.number > 0 else { return nil }
+        var lookup = Lookup(command: command)
+        switch Self.decode(command) {
+        case .post(let post):
+            plan(post.clientID, of: post, at: now, in: &lookup)
+            if let previous = post.follows { plan(previous, of: post, at: now, in: &lookup) }
+            if let seen = post.seen {
+                plan(read: seen, of: post.chat, by: post.sender, in: &lookup)
+            }
+        case .mark(let marks):
+            for mark in marks {
+                if let read = mark.read {
+                    plan(read: read, of: mark.chat, by: mark.user, in: &lookup)
+                }
+            }
+        case .change, .moveHook, nil: break
+        }
+        guard lookup.isNeeded else { return nil }
+        guard lookup.searches.isEmpty else { return .reading(lookup) }
+        do throws(SealedPlace) {
+            return .now(try lookup.run(loading: ChatHistory.loadNothing))
+        } catch {
+            return .reading(lookup)
+        }
+    }
+
+    /// Nil for bytes that `apply` will refuse.
+    private static func decode(_ command: Bytes) -> MessageCommand? {
+        do throws(DecodeFailure) {
+            return try MessageCommand(decoding: command)
+        } catch {
+            return nil
+        }
+    }
+
+    /// An id that is newer than all sealed ones of its sender is not among them. Nearly all are.
+    private func plan(
+        _ id: ClientMessageID, of post: Post, at now: WallTime, in lookup: inout Lookup
+    ) {
+        guard id.time <= newestSealedID, !id.isExpired(at: now) else { return }
+        let key = MessageKey(sender: post.sender, id: id)
+        let search: Lookup.IDSearch? = chats.withChat(post.chat) { state, isOpen in
+            guard id.time <= state.newestSealedID(of: post.sender, isOpen: isOpen) else {
+                return nil
+            }
+            #if PLANTED_FAULTS
+                let ahead = plantedFault == .aheadIgnored ? 0 : state.aheadMilliseconds
+            #else
+                let ahead = state.aheadMilliseconds
+            #endif
+            return Lookup.IDSearch(
+                key: key, post: post, history: chats.history(of: state),
+                since: id.time.advanced(byMilliseconds: -ahead))
+        }
+        guard var search else { return }
+        lookup.isNeeded = true
+        search.start = search.history.newest.base
+        for state in chats.heldStates(of: post.chat) {
+            if let seq = state.index.position(of: key, in: state.entries) {
+                return search.note(state.entries.entry(at: seq), in: &lookup.findings)
+            }
+            search.start = state.entries.base
+        }
+        if search.start.time >= search.since { lookup.searches.append(search) }
+    }
+
+    private func plan(
+        read seq: SequenceNumber, of chat: ChatID, by user: UserID, in lookup: inout Lookup
+    ) {
+        let history: ChatHistory? = chats.withChat(chat) { state, isOpen in
+            let sealed = isOpen ? state.entries.base : state.entries.end
+            guard seq < sealed.lastOther, let member = state.memberIndex(of: user),
+                seq > state.members[member].read
+            else { return nil }
+            return chats.history(of: state)
+        }
+        guard let history else { return }
+        lookup.isNeeded = true
+        lookup.positions.append((history, seq))
+    }
+}
+
+/// Completes a command with its `Findings`.
+private struct Lookup: HistoryReading {
+    /// Reads a chat backwards for a message.
+    struct IDSearch: Sendable {
+        let key: MessageKey
+        let post: Post
+        let history: ChatHistory
+        /// No earlier entry can have the id.
+        let since: WallTime
+        /// The newest entry that may have it.
+        var start = ChatPosition()
+
+        func note(_ entry: ChatEntry, in findings: inout Findings) {
+            if key.id == post.clientID { findings.original = .init(entry, repeatedBy: post) }
+            if key.id == post.follows { findings.hasPrevious = true }
+        }
+    }
+
+    let command: Bytes
+    var isNeeded = false
+    var findings = Findings()
+    var searches: [IDSearch] = []
+    var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
+
+    var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
+
+    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+        var findings = findings
+        for search in searches {
+            var cursor = EntryCursor(search.history)
+            for seq in (0..<search.start.head.rawValue).reversed() {
+                let entry = try cursor.entry(at: SequenceNumber(seq + 1), load)
+                guard entry.time >= search.since else { break }
+                guard entry.clientID == search.key.id, entry.from == search.key.sender else {
+                    continue
+                }
+                search.note(entry, in: &findings)
+                break
+            }
+        }
+        for (history, seq) in positions {
+            var cursor = EntryCursor(history)
+            let ord = try cursor.entry(at: seq, load).ord
+            findings.ordinals.append(Findings.Ordinal(chat: history.chat, seq: seq, ord: ord))
+        }
+        findings.ordinals.sort { ($0.chat, $0.seq) < ($1.chat, $1.seq) }
+        return findings.prepended(to: command)
+    }
+}

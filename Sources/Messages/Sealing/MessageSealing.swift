@@ -1,0 +1,65 @@
+internal import Base
+
+/// The chats that changed between two seals, as they were at the second.
+struct HeldTable: Sendable {
+    let seal: Seal
+    let applied: AppliedPosition
+    let hooks: HookPositions
+    let partitions: [MessagePartition]
+}
+
+extension [Sheet] {
+    func updated(with table: HeldTable) -> [Sheet] {
+        zip(self, table.partitions).map { $0.updated(with: $1, by: table.seal.number) }
+    }
+}
+
+/// A held table on its way into a run and into the sheets.
+struct MessageSealing: MachineSealing {
+    struct Rows: Sendable {
+        let sheets: [Sheet]
+        let bytesCount: Int
+    }
+
+    private typealias Place = (chat: ChatID, partition: Int, slot: Int)
+
+    private let table: HeldTable
+    /// As of the seal before.
+    private let sheets: [Sheet]
+    /// The chats with entries that remain, ascending. The worker sorts them at its first step.
+    private var places: ArraySlice<Place>?
+    /// Of the first of them, if some of its entries are done.
+    private var next: SequenceNumber?
+
+    init(_ table: HeldTable, over sheets: [Sheet]) {
+        self.table = table
+        self.sheets = sheets
+    }
+
+    var seal: Seal { table.seal }
+
+    mutating func nextChunk() -> EntryChunk? {
+        if places == nil { places = sortedPlaces()[...] }
+        guard let (chat, partition, slot) = places?.first else { return nil }
+        let log = table.partitions[partition].chats[slot].entries
+        let chunk = EntryChunk(of: chat, packing: log, from: next ?? log.base.head.next)
+        next = chunk.end <= log.head ? chunk.end : nil
+        if next == nil { places?.removeFirst() }
+        return chunk
+    }
+
+    private func sortedPlaces() -> [Place] {
+        var places: [Place] = []
+        for (number, partition) in table.partitions.enumerated() {
+            for slot in partition.chats.indices where partition.chats[slot].entries.count > 0 {
+                places.append((partition.chats[slot].chat, number, slot))
+            }
+        }
+        return places.sorted { $0.chat < $1.chat }
+    }
+
+    func packRows() -> any Sendable {
+        let sheets = sheets.updated(with: table)
+        return Rows(sheets: sheets, bytesCount: sheets.reduce(0) { $0 + $1.bytesCount })
+    }
+}

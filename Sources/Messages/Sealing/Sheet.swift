@@ -1,0 +1,107 @@
+internal import Base
+
+/// The packed rows of one partition as of a seal, ascending by chat. It never changes.
+struct Sheet: Sendable {
+    /// To unpack a larger chat for each query would take a good part of a turn.
+    private static let packedMembersMaximum = 256
+
+    private(set) var bytes = Bytes()
+    private var starts: [UInt32] = []
+    /// The large chats once more, unpacked.
+    private var unpacked: SortedMap<ChatID, ChatState> = SortedMap()
+
+    init() {}
+
+    /// Checks each row, and shows it to `visit`.
+    init(
+        _ stored: Bytes, of id: PartitionID, visit: (ChatState) -> Void
+    ) throws(DecodeFailure) {
+        bytes = stored.detached()
+        var reader = ByteReader(bytes)
+        var previous: ChatID?
+        while !reader.isAtEnd {
+            try reader.expect(reader.offset <= UInt32.max, "rows of \(id)")
+            starts.append(UInt32(reader.offset))
+            let state = try ChatState(row: &reader)
+            try reader.expect(
+                PartitionID.of(chat: state.chat) == id && previous.map { $0 < state.chat } ?? true,
+                "\(state.chat) in \(id)")
+            if state.members.count > Self.packedMembersMaximum { unpacked[state.chat] = state }
+            previous = state.chat
+            visit(state)
+        }
+    }
+
+    /// The memory that it takes, without large chats.
+    var bytesCount: Int { bytes.count + 4 * starts.count }
+
+    func chat(_ chat: ChatID) -> ChatState? {
+        if let state = unpacked[chat] { return state }
+        return read(chat) { (row) throws(DecodeFailure) in
+            var reader = ByteReader(row)
+            return try ChatState(row: &reader)
+        }
+    }
+
+    func summary(of chat: ChatID, for user: UserID) -> ChatState.Summary? {
+        if let state = unpacked[chat] { return state.memberIndex(of: user).map(state.summary) }
+        return read(chat) { (row) throws(DecodeFailure) in
+            try ChatState.summary(for: user, in: row)
+        }
+    }
+
+    private func read<Value>(
+        _ chat: ChatID, _ body: (Bytes) throws(DecodeFailure) -> Value?
+    ) -> Value? {
+        let row = lowerBound(of: chat, from: 0)
+        guard row < starts.count, self.chat(at: row) == chat else { return nil }
+        do throws(DecodeFailure) {
+            return try body(bytes.slice(start(of: row)..<start(of: row + 1)))
+        } catch {
+            unreachable("the row of \(chat) does not decode: \(error)")
+        }
+    }
+
+    /// This sheet with the rows of the chats that `seal` has taken.
+    func updated(with changed: MessagePartition, by seal: UInt64) -> Sheet {
+        guard !changed.chats.isEmpty else { return self }
+        var sheet = Sheet()
+        sheet.unpacked = unpacked
+        sheet.starts.reserveCapacity(starts.count)
+        var writer = ByteWriter(reserving: bytes.count + 128 * changed.chats.count)
+        var next = 0
+        func copyRows(upTo end: Int) {
+            let shift = writer.count - start(of: next)
+            for row in next..<end { sheet.starts.append(UInt32(start(of: row) + shift)) }
+            writer.writeRaw(bytes.slice(start(of: next)..<start(of: end)))
+            next = end
+        }
+        for slot in changed.sortedSlots {
+            let state = changed.chats[slot].sealed(by: seal)
+            copyRows(upTo: lowerBound(of: state.chat, from: next))
+            if next < starts.count, chat(at: next) == state.chat { next += 1 }
+            sheet.starts.append(UInt32(writer.count))
+            state.packRow(into: &writer)
+            sheet.unpacked[state.chat] =
+                state.members.count > Self.packedMembersMaximum ? state : nil
+        }
+        copyRows(upTo: starts.count)
+        sheet.bytes = writer.take().detached()
+        return sheet
+    }
+
+    private func start(of row: Int) -> Int { row < starts.count ? Int(starts[row]) : bytes.count }
+
+    private func chat(at row: Int) -> ChatID {
+        bytes.withUnsafeBytes {
+            ChatID(
+                UInt64(
+                    littleEndian: $0.loadUnaligned(
+                        fromByteOffset: Int(starts[row]), as: UInt64.self)))
+        }
+    }
+
+    private func lowerBound(of chat: ChatID, from first: Int) -> Int {
+        (first..<starts.count).lowerBound { self.chat(at: $0) < chat }
+    }
+}

@@ -1,0 +1,101 @@
+import Base
+import Raft
+
+/// `apply` reads no sealed entries. The leader looks up what a command needs of them before it
+/// proposes the command.
+///
+///     queued ──▶ lookup? no ──▶ an earlier command of the chat held? no ──▶ proposed
+///                   └─ held ◀──────────────┘ yes
+///
+/// No seal is in flight then, so the command is applied with the seals that the leader has seen.
+extension ReplicaInstance {
+    /// Further commands are rejected while this many are held.
+    private static var heldCommandsMaximum: Int { 8_192 }
+    /// A command is rejected if so many seals came between its lookups and its proposal.
+    private static var lookupsMaximum: Int { 4 }
+
+    /// Leaves in `queued` what may go into the log now, held commands first.
+    mutating func passLookups(
+        _ queued: inout [QueuedRequest], at time: WallTime,
+        into directives: inout [ReplicaDirective]
+    ) {
+        guard Machine.keepsHistory, isLeader, machine.lastSeal.number > 0 else { return }
+        if held.isEmpty,
+            queued.allSatisfy({ machine.lookUp(before: $0.payload, at: time) == nil })
+        {
+            return
+        }
+        let arrived = queued.map {
+            HeldCommands.Command(request: $0, chat: machine.chat(keepingOrderOf: $0.payload))
+        }
+        queued.removeAll(keepingCapacity: true)
+        // Once a command is rejected, so are the later ones of its chat.
+        var rejected: [ChatID] = []
+        for var command in (held.hasNews ? held.takeAll() : []) + arrived {
+            if command.chat.map(rejected.contains) != true,
+                lookUp(for: &command, at: time, into: &directives)
+            {
+                if let payload = payload(of: command), !held.holds(command.chat) {
+                    queued.append(command.request)
+                    queued[queued.count - 1].payload = payload
+                    continue
+                }
+                if held.commands.count < Self.heldCommandsMaximum {
+                    held.append(command)
+                    continue
+                }
+            }
+            if let chat = command.chat, !rejected.contains(chat) { rejected.append(chat) }
+            directives.append(.reply(command.request.requester, .overloaded))
+        }
+    }
+
+    /// Nil while its lookup runs.
+    private func payload(of command: HeldCommands.Command) -> Bytes? {
+        switch command.lookup {
+        case .unneeded: command.request.payload
+        case .running: nil
+        case .done(let bytes, _): bytes
+        }
+    }
+
+    /// Begins the lookup that the command needs now. Returns false if it has had too many.
+    private mutating func lookUp(
+        for command: inout HeldCommands.Command, at time: WallTime,
+        into directives: inout [ReplicaDirective]
+    ) -> Bool {
+        let seal = machine.lastSeal.number
+        switch command.lookup {
+        case .running, .done(_, seal): return true
+        case .unneeded, .done: break
+        }
+        switch machine.lookUp(before: command.request.payload, at: time) {
+        case nil: command.lookup = .unneeded
+        case .now(let bytes): command.lookup = .done(bytes, seal: seal)
+        case .reading(let reading):
+            guard command.lookupsCount < Self.lookupsMaximum else { return false }
+            let lookup = held.nextLookup()
+            (command.lookup, command.lookupsCount) = (
+                .running(lookup, seal: seal), command.lookupsCount + 1
+            )
+            directives.append(.lookUp(lookup, reading))
+        }
+        return true
+    }
+
+    /// - Parameter isRefusal: `bytes` are the reply instead of the command.
+    mutating func lookupEnded(
+        _ lookup: RequestID, with bytes: Bytes, isRefusal: Bool,
+        into directives: inout [ReplicaDirective]
+    ) {
+        guard let failed = held.finish(lookup, with: isRefusal ? nil : bytes) else { return }
+        directives.append(.reply(failed.request.requester, .done(bytes)))
+    }
+
+    /// This replica no longer leads.
+    mutating func refuseHeld(into directives: inout [ReplicaDirective]) {
+        for command in held.takeAll() {
+            directives.append(.reply(command.request.requester, .notLeader(leader: leader)))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+/// The settings of the runs that hold chat history.
+public struct HistorySettings: Hashable, Sendable {
+    /// Runs that would become larger are not merged.
+    public var runBytesMaximum = 4 << 30
+    /// Bytes that merging writes in a second.
+    public var bytesPerSecondMaximum = 40 << 20
+    /// Bytes that a scrub reads in a second.
+    public var scrubBytesPerSecondMaximum = 4 << 20
+    /// The interval between the starts of two scrubs.
+    public var scrubInterval: Duration = .seconds(14 * 24 * 60 * 60)
+    /// Memory for the directories of runs.
+    public var directoryBytesMaximum = 64 << 20
+    /// Bytes that a worker writes, merges or checks in one step.
+    public var stepBytes = 1 << 20
+    /// How long a replica waits for another one's answer about a run.
+    public var answerTimeout: Duration = .seconds(2)
+
+    // These belong to the format, so that all nodes make the same files. Only tests change them.
+
+    /// Neighbouring runs that become one.
+    public var runsMerged = 8
+    /// Bytes of a block, unless it has a single chunk.
+    public var blockBytes = 16 << 10
+    /// Blocks that one page of a directory lists.
+    public var pageBlocks = 64
+    #if PLANTED_FAULTS
+        /// A planted fault, to test the tests.
+        public var plantedFault: PlantedHistoryFault?
+    #endif
+
+    public init() {}
+}
+
+#if PLANTED_FAULTS
+    /// Faults in the storage of history that the simulator must find.
+    public enum PlantedHistoryFault: String, Hashable, Sendable, CaseIterable {
+        /// The inputs of a merge are removed before its output has its name.
+        case inputsRemovedTooEarly
+        /// A merge cuts its blocks where its inputs ended.
+        case blocksCutAsInputs
+        /// A run gets its name before its content is durable.
+        case runNamedBeforeSync
+        /// A reading whose run was merged away meanwhile is given up.
+        case runRemovedDuringRead
+        /// A seal without a run counts as one without entries.
+        case holeTakenForEmpty
+        /// Runs that a snapshot does not cover are trusted, whatever history they are of.
+        case otherLineageAccepted
+    }
+#endif

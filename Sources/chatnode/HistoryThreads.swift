@@ -1,0 +1,98 @@
+import Base
+import ClusterNode
+import HistoryStorage
+import LogStorage
+import Settings
+import SystemIO
+
+/// The threads that read, seal, merge and check runs. A slow kind of work delays no other.
+struct HistoryThreads {
+    /// Readers wait for the disk, so there are more of them than processors.
+    static let readersCount = 4
+
+    private let readers: [HistoryThread]
+    private let sealing: HistoryThread
+    private let upkeep: HistoryThread
+    /// The reader of each unfinished reading, and how many each has.
+    private var assigned = HashTable<WorkID, Int>()
+    private var loads = [Int](repeating: 0, count: readersCount)
+
+    init(
+        in folder: Folder, settings: HistorySettings, results: Mailbox<ShellMessage>
+    ) throws(SystemCallFailure) {
+        let worker = HistoryWorker(settings: settings, sharers: Self.readersCount)
+        readers = try (0..<Self.readersCount).map { (_) throws(SystemCallFailure) in
+            try HistoryThread(worker, in: folder, results: results)
+        }
+        sealing = try HistoryThread(worker, in: folder, results: results)
+        upkeep = try HistoryThread(worker, in: folder, results: results)
+    }
+
+    func start() throws(SystemCallFailure) {
+        for reader in readers { _ = try WorkerThread.start(name: "reading", reader) }
+        _ = try WorkerThread.start(name: "sealing", sealing)
+        _ = try WorkerThread.start(name: "merging", urgency: .patient, upkeep)
+    }
+
+    mutating func begin(_ work: WorkID, _ step: HistoryWork) {
+        switch step.urgency {
+        case .sealing: sealing.tasks.post((work, step))
+        case .upkeep: upkeep.tasks.post((work, step))
+        case .reading:
+            let reader = loads.indices.min { loads[$0] < loads[$1] } ?? 0
+            assigned[work] = reader
+            loads[reader] += 1
+            readers[reader].tasks.post((work, step))
+        }
+    }
+
+    mutating func finished(_ work: WorkID) {
+        if let reader = assigned.removeValue(forKey: work) { loads[reader] -= 1 }
+    }
+}
+
+private final class HistoryThread: ThreadBody {
+    let tasks: Mailbox<(WorkID, HistoryWork)>
+    private let results: Mailbox<ShellMessage>
+    private let files: FolderFiles
+    private let firstWorker: HistoryWorker
+
+    init(
+        _ worker: HistoryWorker, in folder: Folder, results: Mailbox<ShellMessage>
+    ) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        self.results = results
+        files = FolderFiles(folder: folder)
+        firstWorker = worker
+    }
+
+    func run() {
+        var worker = firstWorker
+        var batch = ContiguousArray<(WorkID, HistoryWork)>()
+        while true {
+            tasks.receive(into: &batch)
+            for (work, step) in batch {
+                results.post(.workCompleted(work, .history(worker.run(step, on: files))))
+            }
+            batch.removeAll(keepingCapacity: true)
+        }
+    }
+}
+
+/// Opens a file for each read. So no descriptor keeps a removed run on the disk.
+private struct FolderFiles: RunFiles, Sendable {
+    let folder: Folder
+
+    func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
+        do throws(SystemCallFailure) {
+            let opened = try OpenFile(folder.path(of: file.text), .read)
+            // A range beyond the file must not be allocated.
+            let end =
+                range.count > 1 << 20
+                ? min(range.upperBound, try opened.byteCount) : range.upperBound
+            return try opened.read(range.lowerBound..<max(end, range.lowerBound))
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
+    }
+}

@@ -1,0 +1,71 @@
+import Base
+import ClusterNode
+import HistoryStorage
+import LogStorage
+
+/// What is known of the runs on all disks.
+struct RunLedger: Sendable {
+    /// The hash of each run that any node had.
+    var hashes = SortedMap<FileName, UInt64>()
+    /// The only node whose runs are harmed, so that the others can repair them.
+    var victim: Int?
+    /// The files of that node that were harmed.
+    var harmed: [FileName] = []
+}
+
+/// Faults and checks of the runs.
+extension SimulatedCluster {
+    /// Flips a bit in a run or removes it, also while the node runs.
+    mutating func harmRun(on node: Int, random: inout SeededRandom) {
+        let victim = runs.victim ?? node
+        let names = nodes[victim].disk.contents.keys.filter { RunName($0) != nil }
+        guard nodes.count >= 3, !names.isEmpty else { return }
+        checkRuns(on: victim)
+        let name = random.choice(of: names)
+        runs.victim = victim
+        runs.harmed.append(name)
+        if random.chance(0.7) {
+            transcript.note(now, "n\(victim + 1): a bit flips in \(name)")
+            nodes[victim].disk.flipBit(in: name, random: &random)
+        } else {
+            transcript.note(now, "n\(victim + 1): \(name) is lost")
+            nodes[victim].disk.perform(.remove(name))
+        }
+    }
+
+    /// Runs of the same name have the same bytes on all nodes.
+    mutating func checkRuns(on node: Int) {
+        for (name, bytes) in nodes[node].disk.contents(where: { RunName($0) != nil })
+        where node != runs.victim || !runs.harmed.contains(name) {
+            let hash = XXH64.hash(bytes)
+            if runs.hashes[name, default: hash] != hash {
+                violations.append(
+                    Violation("RunsAreEqual", "n\(node + 1) has other bytes in \(name)"))
+            }
+            runs.hashes[name] = hash
+        }
+    }
+
+    /// A process finds the runs of all seals that its snapshots count.
+    mutating func checkCoverage(of process: NodeInstance, on node: Int) {
+        for group in process.groups where node != runs.victim {
+            guard let hole = process.missingSeals(of: group).first else { continue }
+            violations.append(
+                Violation("RunsCoverSnapshot", "n\(node + 1) starts \(group) without seals \(hole)")
+            )
+        }
+    }
+
+    /// Whether each replica has intact runs of all its seals.
+    func hasAllRuns(_ node: Int) -> Bool {
+        guard let process = nodes[node].process.first else { return false }
+        return process.groups.allSatisfy { group in
+            process.missingSeals(of: group).isEmpty
+                && process.runs(of: group).map(\.name.file).allSatisfy { name in
+                    node != runs.victim || !runs.harmed.contains(name)
+                        || nodes[node].disk.contents[name].map { XXH64.hash($0) }
+                            == runs.hashes[name]
+                }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+import Base
+import HistoryStorage
+import LogStorage
+import Settings
+
+/// A `HistoryStore` with its disk, its worker, and as much of a replica as it needs.
+struct HistoryHost: Sendable {
+    static let group = ReplicaGroupID(100)
+
+    let model: SealedModel
+    let settings: HistorySettings
+    var disk: VirtualDisk
+    var store: HistoryStore
+    var now = Instant(nanoseconds: 0)
+    /// What the disk and the worker have yet to do.
+    var lane: [StorageDirective] = []
+    var works: [(job: HistoryJob, work: HistoryWork)] = []
+    var outbox: [HistoryMessage] = []
+    /// Counts of seals: given to the store, written by it, and in the durable snapshot.
+    var applied: UInt64
+    var written: UInt64
+    private(set) var kept: UInt64
+    var isKeeping = false
+    var isAwaiting = false
+    /// How many writes find no space.
+    var refusalsLeft = 0
+    /// The expected answers by ticket, until they are given.
+    private(set) var readings = SortedMap<UInt64, Bytes>()
+    private var lastTicket: UInt64 = 0
+    var violations: [Violation] = []
+
+    /// A process that starts with a snapshot at so many seals.
+    init(_ model: SealedModel, _ settings: HistorySettings, on disk: VirtualDisk, kept: UInt64 = 0)
+    {
+        self.model = model
+        self.settings = settings
+        self.disk = disk
+        (applied, written, self.kept) = (kept, kept, kept)
+        var transfer = ReplicaSettings()
+        transfer.snapshotPartBytes = 400
+        store = HistoryStore(
+            files: StoredFiles(disk.contents), cluster: 1, settings: settings, transfer: transfer,
+            random: SeededRandom(seed: kept))
+        store.open(Self.group, at: model.seal(kept))
+        store.begin(at: now)
+        takeDirectives()
+    }
+
+    var isBusy: Bool { !lane.isEmpty || !works.isEmpty || !outbox.isEmpty }
+
+    mutating func applySeal() {
+        store.write(model.sealings[Int(applied)], of: Self.group, at: now)
+        applied += 1
+    }
+
+    /// The snapshot goes through the lane behind everything before it, like its file.
+    mutating func keep(_ count: UInt64) {
+        isKeeping = true
+        lane += [.synchronizeDirectory, .complete(StorageToken(.snapshot, number: count))]
+    }
+
+    mutating func read(_ chat: ChatID) {
+        guard let last = model.last(of: chat, at: written) else { return }
+        let reading = SealedModel.Reading(last: last)
+        lastTicket += 1
+        readings[lastTicket] = model.answer(to: reading)
+        store.read(reading, of: Self.group, ticket: lastTicket, at: now)
+    }
+
+    mutating func performWork(_ index: Int = 0) {
+        let (job, work) = works.remove(at: index)
+        var worker = HistoryWorker(settings: settings)
+        store.completed(job, with: worker.run(work, on: disk), at: now)
+    }
+
+    mutating func performDirective() {
+        switch lane.removeFirst() {
+        case .complete(let token) where token.purpose == .snapshot:
+            (kept, isKeeping) = (token.number, false)
+            store.keep(model.seal(kept), of: Self.group, at: now)
+            guard isAwaiting, kept == model.count else { return }
+            (applied, written, isAwaiting) = (kept, kept, false)
+            store.expect(nil, of: Self.group, at: now)
+        case .complete(let token): store.completed(token, at: now)
+        case .write where refusalsLeft > 0:
+            refusalsLeft -= 1
+            while !lane.isEmpty {
+                guard case .complete(let token) = lane.removeFirst() else { continue }
+                return store.ranOutOfSpace(token, at: now)
+            }
+        case let directive:
+            guard !disk.perform(directive) else { return }
+            violations.append(Violation("DiskIsUsedRightly", "no such file: \(directive)"))
+        }
+    }
+
+    /// Goes to the next moment at which something is due, and measures the disk.
+    mutating func passTime() {
+        now = max(now, min(store.nextDeadline ?? now, now + .seconds(1)))
+        store.timeDidAdvance(to: now)
+        store.measured(freeBytes: 1 << 30, isAmple: true, at: now)
+    }
+
+    mutating func takeDirectives() {
+        while store.hasDirectives {
+            for directive in store.takeDirectives() { carryOut(directive) }
+        }
+    }
+
+    private mutating func carryOut(_ directive: HistoryStore.Directive) {
+        switch directive {
+        case .disk(let steps): lane += steps
+        case .work(let job, let work): works.append((job, work))
+        case .ask(_, let message, _), .answer(_, let message, _): outbox.append(message)
+        case .read(let ticket, let bytes, let isRefusal):
+            guard readings.removeValue(forKey: ticket) != bytes else { return }
+            let what = isRefusal ? "is refused" : "differs from the model"
+            violations.append(Violation("PagesAreRight", "a reading \(what)"))
+        case .sealed(_, let seal, _): written = max(written, seal.number)
+        case .arrived(_, let seal): keep(seal.number)
+        case .wantLogCheck: store.scrub(nil, at: now)
+        case .outdated, .logChecked, .observe: break
+        }
+    }
+
+    /// Does everything that needs no other replica.
+    mutating func settle() {
+        takeDirectives()
+        while !lane.isEmpty || !works.isEmpty || !store.isIdle && outbox.isEmpty {
+            if !lane.isEmpty {
+                performDirective()
+            } else if !works.isEmpty {
+                performWork()
+            } else {
+                passTime()
+            }
+            takeDirectives()
+        }
+    }
+}
