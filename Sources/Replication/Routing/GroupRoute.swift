@@ -45,6 +45,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     private var stream: UInt64 = 1
     /// The receiver refused a request of this stream: nothing more is sent in it.
     private var isBroken = false
+    /// The leader has no room for a request of this stream: the next one begins after a delay.
+    private var isOverloaded = false
     /// Requests of this stream without an answer.
     private var unansweredCount = 0
     /// The node to which this stream goes.
@@ -135,6 +137,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             return continueIfAnswered(environment, at: now, into: &directives)
         }
         isBroken = true
+        if result == .overloaded { isOverloaded = true }
         if result == .unknown, refused.repetition == .harmful {
             finish(request, .unknown, into: &directives)
         } else {
@@ -177,7 +180,10 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             retryAt = now + min(delay, environment.settings.retryIntervalMaximum)
             failures += 1
             guesses += 1
+        } else if isOverloaded {
+            retryAt = now + environment.settings.retryInterval
         }
+        isOverloaded = false
         sendQueued(environment, at: now, into: &directives)
     }
 

@@ -197,7 +197,9 @@ public struct HistoryRun: Sendable {
             return [Violation("WorkCompletes", "no end with \(host.disk.contents.keys)")]
         }
         if let difference = difference() { return [difference] }
-        let (own, expected) = (host.disk.contents.keys, peer.disk.contents.keys)
+        // A run of a longer history that branched off stays until its seals are written.
+        let own = host.disk.contents.keys.filter { RunName($0)?.first ?? 0 <= host.model.count }
+        let expected = peer.disk.contents.keys
         guard own == expected else {
             return [Violation("RunsAreEqual", "the files are \(own) instead of \(expected)")]
         }
