@@ -42,6 +42,14 @@ enum BenchProgram {
         case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)
         case .crowd(let settings): return try run(CrowdRun.measure, settings, invocation)
         case .planCosts(let settings): return try run(PlanCostsRun.measure, settings, invocation)
+        case .history(let settings):
+            try raiseDescriptorLimit()
+            let table = HistoryTable(isSilent: invocation.isJSON)
+            try HistoryRun.measure(settings, config: invocation.config, table: table)
+            let line = FigureLine(
+                peer: Comparison.ourName, caseName: "history", values: table.values)
+            if invocation.isJSON { print(line.encoded().text ?? "") }
+            return true
         case .version:
             print("chatbench \(Release.version)")
             return true

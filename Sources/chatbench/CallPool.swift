@@ -41,20 +41,23 @@ struct CallPool: ~Copyable {
         }
     }
 
-    private static let retryPause: Duration = .milliseconds(50)
-
     private var poll: EventPoll
     private let buffer = ReadBuffer()
     private var ready: [EventPoll.Ready] = []
     private var slots: [Slot?] = []
 
     private let slotsPerServer: Int
+    private let retryPause: Duration
     private var answers: [Answer] = []
     private var waiting: [Attempt] = []
 
-    init(poll: consuming EventPoll, slotsPerServer: Int = 16) {
+    init(
+        poll: consuming EventPoll, slotsPerServer: Int = 16,
+        retryPause: Duration = .milliseconds(50)
+    ) {
         self.poll = poll
         self.slotsPerServer = slotsPerServer
+        self.retryPause = retryPause
     }
 
     /// Makes all calls and waits for the responses. Repeats calls that a server rejects as
@@ -87,13 +90,18 @@ struct CallPool: ~Copyable {
 
     /// Sends the calls that wait, and returns the first responses that arrive within `timeout`.
     mutating func collect(timeout: Duration = .milliseconds(20)) throws(BenchFailure) -> [Answer] {
+        try awaitActivity(timeout: timeout)
+        defer { answers = [] }
+        return answers
+    }
+
+    /// The same, but keeps the responses for the next `collect`.
+    mutating func awaitActivity(timeout: Duration) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             try turn(timeout: timeout)
         } catch {
             throw .unreachable(error.description)
         }
-        defer { answers = [] }
-        return answers
     }
 
     private mutating func turn(timeout: Duration) throws(SystemCallFailure) {
@@ -208,7 +216,7 @@ struct CallPool: ~Copyable {
     }
 
     private mutating func repeatLater(_ attempt: Attempt) {
-        let notBefore = SystemClock.instant() + Self.retryPause
+        let notBefore = SystemClock.instant() + retryPause
         waiting.append(Attempt(call: attempt.call, number: attempt.number, notBefore: notBefore))
     }
 }

@@ -92,6 +92,24 @@ extension HelpTopic {
 
         """
 
+    static let historyText = """
+        usage: chatbench --config FILE [--json] history [OPTIONS]
+               scripts/bench --history [--built] [OPTIONS]
+
+        Starts the nodes of a new cluster on this machine, with the chatnode beside this program,
+        and fills them with history. Measures writing, disk, pages, memory and restarts. Then, on
+        a new cluster, measures sends while a wiped replica joins. Prints each figure with its
+        target; a missed target does not change the exit status. The data directories must be
+        empty, and a complete run empties them again. scripts/bench makes configuration and secrets.
+
+          --messages N         messages of 100 bytes, in bursts of 10 to one chat (20000000)
+          --chats N            direct chats (100000)
+          --seconds S          length of the measurement of pages (3)
+          --join GIB           only the joining replica, with so much history (5 in a whole run)
+          --no-join            all but the joining replica
+
+        """
+
     static let ceilingText = """
         usage: chatbench [--json] ceiling [fan-out|sync] [OPTIONS]
 

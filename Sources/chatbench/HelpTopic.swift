@@ -10,6 +10,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case search
     case crowd
     case planCosts
+    case history
     case ceiling
     case failover
     case compare
@@ -26,6 +27,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: "search"
         case .crowd: "crowd"
         case .planCosts: "plan-costs"
+        case .history: "history"
         case .ceiling: "ceiling"
         case .failover: "failover"
         case .compare: "compare"
@@ -41,7 +43,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: ["--chats", "--count", "--seconds"]
         case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]
         case .planCosts: ["--seconds"]
-        case .program, .send, .latency, .deliver, .ceiling, .failover, .compare: nil
+        case .program, .send, .latency, .deliver, .history, .ceiling, .failover, .compare: nil
         }
     }
 
@@ -58,6 +60,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: Self.searchText
         case .crowd: Self.crowdText
         case .planCosts: Self.planCostsText
+        case .history: Self.historyText
         case .ceiling: Self.ceilingText
         case .failover: Self.failoverText
         case .compare: Self.compareText
@@ -79,6 +82,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           search     look for a word that no message has: how long that takes
           crowd      many idle sockets: their cost, and how they fare when a node dies
           plan-costs what accounts, sockets and messages cost, for "clusterctl plan"
+          history    a large history on nodes of its own: writing, pages, restarts, a new replica
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing
           failover   kill the leader of a coordination service: how long it accepts no write
           compare    compare figures of Rookery with those of other systems

@@ -14,6 +14,7 @@ public struct Invocation: Hashable, Sendable {
         case search(LoadSettings)
         case crowd(LoadSettings)
         case planCosts(LoadSettings)
+        case history(HistorySettings)
         case ceiling(CeilingSettings)
         case failover(FailoverSettings)
         case compare(CompareSettings)
@@ -30,6 +31,7 @@ public struct Invocation: Hashable, Sendable {
     public init(_ arguments: [String]) throws(BenchFailure) {
         var topic = HelpTopic.program
         var settings = LoadSettings()
+        var history = HistorySettings()
         var ceiling = CeilingSettings()
         var failover = FailoverSettings()
         var compare = CompareSettings()
@@ -45,6 +47,7 @@ public struct Invocation: Hashable, Sendable {
             case "--json": isJSON = true
             case "--config": config = try Self.value(of: argument, &rest)
             case _ where topic == .compare: try compare.take(argument)
+            case _ where topic == .history: try history.take(argument, &rest)
             case _ where topic == .ceiling: try ceiling.take(argument, &rest)
             case _ where topic == .failover: try failover.take(argument, &rest)
             case _ where argument.hasPrefix("-"):
@@ -72,6 +75,7 @@ public struct Invocation: Hashable, Sendable {
         case .search: command = .search(settings)
         case .crowd: command = .crowd(settings)
         case .planCosts: command = .planCosts(settings)
+        case .history: command = .history(history)
         case .ceiling: command = .ceiling(ceiling)
         case .failover: command = .failover(try failover.checked())
         case .compare: command = .compare(try compare.checked())

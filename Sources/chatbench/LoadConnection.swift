@@ -28,6 +28,7 @@ final class LoadConnection {
     var generation: UInt64 = 0
     var lastPush: UInt64 = 0
     private var turn = 0
+    private var burstCount = 0
 
     init(
         index: Int, token: Bytes, conversations: [Int], server: SocketAddress,
@@ -49,8 +50,10 @@ final class LoadConnection {
 
     var isReceiver: Bool { conversations.isEmpty }
 
-    func takeConversation() -> Int {
-        turn += 1
+    /// - Parameter burst: how many messages in a row go to one conversation.
+    func takeConversation(burst: Int) -> Int {
+        if burstCount == 0 { (turn, burstCount) = (turn + 1, burst) }
+        burstCount -= 1
         return conversations[turn % conversations.count]
     }
 }

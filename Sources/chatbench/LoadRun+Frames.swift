@@ -17,7 +17,7 @@ extension LoadRun {
 
     /// Sends a new message to the connection's next chat.
     mutating func sendNext(on connection: LoadConnection, at now: Instant) {
-        let conversation = connection.takeConversation()
+        let conversation = connection.takeConversation(burst: settings.burst)
         let number = ledger.add(
             conversation: conversation, connection: connection.index, at: now)
         outstandingCount += 1

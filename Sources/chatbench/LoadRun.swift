@@ -141,6 +141,20 @@ struct LoadRun: ~Copyable {
         if isMeasured { tally.duration += SystemClock.instant() - start }
     }
 
+    /// Sends the messages that are due at a fixed rate, whether or not earlier ones are
+    /// acknowledged, and takes one turn.
+    mutating func pace(every interval: Duration, next dueAt: inout Instant) throws(BenchFailure) {
+        isMeasuring = true
+        let senders = connections.filter { !$0.isReceiver }
+        while dueAt <= SystemClock.instant() {
+            let connection = senders[ledger.count % senders.count]
+            sendNext(on: connection, at: SystemClock.instant())
+            flush(connection)
+            dueAt = dueAt + interval
+        }
+        try turn(timeout: interval)
+    }
+
     /// Stops sending new messages and waits for the outstanding acknowledgements.
     mutating func drain() throws(BenchFailure) {
         isSending = false
@@ -151,10 +165,11 @@ struct LoadRun: ~Copyable {
 
     // MARK: One turn of the loop
 
-    private mutating func turn() throws(BenchFailure) {
+    private mutating func turn(timeout: Duration = .milliseconds(50)) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             let isWaiting = waitingCount > 0 || !repeats.isEmpty
-            try poll.wait(timeout: .milliseconds(isWaiting ? 5 : 50), into: &ready)
+            try poll.wait(
+                timeout: isWaiting ? min(timeout, .milliseconds(5)) : timeout, into: &ready)
         } catch {
             throw .unreachable(error.description)
         }

@@ -42,6 +42,8 @@ public struct LoadSettings: Hashable, Sendable {
     public var connections = 64
     /// Unacknowledged messages of one connection. Each acknowledgement triggers the next message.
     public var inFlight = 1
+    /// Messages that a connection sends to one chat before it goes on to the next.
+    public var burst = 1
     /// Length of the measured window.
     public var seconds = 10
     /// Load before the measured window.

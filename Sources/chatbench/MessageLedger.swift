@@ -43,6 +43,8 @@ public struct MessageLedger: Sendable {
     private let text: BenchText
     private var records: [Record] = []
     private var changed = 0
+    /// So many records at the start are all acknowledged.
+    private var answeredCount = 0
 
     /// - Parameters:
     ///   - seed: distinguishes this run's messages from those of other runs.
@@ -54,6 +56,8 @@ public struct MessageLedger: Sendable {
     }
 
     public var count: Int { records.count }
+
+    public mutating func reserveCapacity(_ count: Int) { records.reserveCapacity(count) }
 
     /// Records a message that is about to be sent.
     ///
@@ -99,12 +103,13 @@ public struct MessageLedger: Sendable {
             return nil
         }
         records[Int(number) - 1].seq = seq
+        while answeredCount < records.count, records[answeredCount].seq != 0 { answeredCount += 1 }
         return record
     }
 
     /// Unacknowledged messages of `connection`, in the order of sending.
     public func unanswered(of connection: Int) -> [UInt64] {
-        records.indices.filter {
+        (answeredCount..<records.count).filter {
             records[$0].connection == UInt32(connection) && records[$0].seq == 0
         }.map { UInt64($0) + 1 }
     }

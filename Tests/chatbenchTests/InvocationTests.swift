@@ -156,6 +156,7 @@ struct InvocationTests {
             (["--help"], HelpTopic.program), (["-h"], .program), (["send", "--help"], .send),
             (["--help", "latency"], .latency), (["deliver", "--help"], .deliver),
             (["ceiling", "-h"], .ceiling), (["compare", "--help"], .compare),
+            (["history", "--help"], .history),
         ])
     func help(_ arguments: [String], _ topic: HelpTopic) throws {
         #expect(try Invocation(arguments).command == .help(topic))

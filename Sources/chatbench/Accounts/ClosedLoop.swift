@@ -12,12 +12,23 @@ struct ClosedLoop: ~Copyable {
         self.clientsCount = clientsCount
     }
 
+    /// Gets a client's last response, if any, and returns its next call.
+    typealias Next = (_ client: Int, HTTPResponse?) throws(BenchFailure) -> PooledCall?
+
     /// Runs until no client has another call, and returns the rate and the latencies of the calls.
-    ///
-    /// - Parameter next: gets a client's last response, if any, and returns its next call.
-    mutating func run(
-        _ next: (_ client: Int, HTTPResponse?) throws(BenchFailure) -> PooledCall?
-    ) throws(BenchFailure) -> [String: Double] {
+    mutating func run(_ next: Next) throws(BenchFailure) -> [String: Double] {
+        let start = SystemClock.instant()
+        let latencies = try latencies(next)
+        let seconds = BenchProgram.seconds(SystemClock.instant() - start)
+        var figures = ["ops_s": Double(latencies.count) / seconds]
+        for (name, value) in BenchReport.percentiles(of: latencies, named: "") {
+            figures[name] = value
+        }
+        return figures
+    }
+
+    /// Runs until no client has another call.
+    mutating func latencies(_ next: Next) throws(BenchFailure) -> Histogram {
         let start = SystemClock.instant()
         var sentAt = [Instant](repeating: start, count: clientsCount)
         var latencies = Histogram()
@@ -44,11 +55,6 @@ struct ClosedLoop: ~Copyable {
                 }
             }
         }
-        let seconds = BenchProgram.seconds(SystemClock.instant() - start)
-        var figures = ["ops_s": Double(latencies.count) / seconds]
-        for (name, value) in BenchReport.percentiles(of: latencies, named: "") {
-            figures[name] = value
-        }
-        return figures
+        return latencies
     }
 }

@@ -1,0 +1,34 @@
+/// The sizes and parts of `chatbench history`.
+public struct HistorySettings: Hashable, Sendable {
+    public var messages = 20_000_000
+    public var chats = 100_000
+    /// Length of each measurement of pages, and half the length of that of normal sends.
+    public var seconds = 3
+    /// Whether the run loads `messages`, reads them and restarts a node.
+    public var measuresLoad = true
+    /// The history that a wiped replica fetches; nil leaves that part out.
+    public var joinBytes: Int? = 5 << 30
+
+    public init() {}
+
+    /// Takes the next option from the command line.
+    mutating func take(_ option: String, _ rest: inout ArraySlice<String>) throws(BenchFailure) {
+        func number(in range: ClosedRange<Int>) throws(BenchFailure) -> Int {
+            try Invocation.number(try Invocation.value(of: option, &rest), of: option, in: range)
+        }
+        switch option {
+        case "--messages": messages = try number(in: 1_000...1_000_000_000)
+        case "--chats": chats = try number(in: 1...10_000_000)
+        case "--seconds": seconds = try number(in: 1...3_600)
+        case "--no-join" where measuresLoad: joinBytes = nil
+        case "--join" where joinBytes != nil:
+            let text = try Invocation.value(of: option, &rest)
+            guard let gibibytes = Double(text), (0.01...1_000).contains(gibibytes) else {
+                throw .usage("--join is a number from 0.01 to 1000, not \"\(text)\"")
+            }
+            (joinBytes, measuresLoad) = (Int(gibibytes * Double(1 << 30)), false)
+        case "--join", "--no-join": throw .usage("--join and --no-join exclude each other")
+        default: throw .usage("unknown option \"\(option)\"\n\n\(HelpTopic.history.text)")
+        }
+    }
+}

@@ -1,0 +1,69 @@
+import Configuration
+import Glibc
+import SystemIO
+
+/// The data directory of a node on this machine. The node may remove a file at any time.
+extension NodeConfiguration {
+    private var folder: Folder { Folder(dataDirectory) }
+
+    /// Empty if there is no directory.
+    func files() throws(BenchFailure) -> [String] {
+        do throws(SystemCallFailure) {
+            return try folder.names()
+        } catch {
+            guard error.isMissing else { throw .usage(error.description) }
+            return []
+        }
+    }
+
+    /// Leaves the directory itself, which may be a mount point.
+    func wipe() throws(BenchFailure) {
+        for name in try files() {
+            do throws(SystemCallFailure) {
+                _ = try folder.remove(name)
+            } catch {
+                throw .usage(error.description)
+            }
+        }
+    }
+
+    /// The size of the write-ahead log with its spare segments, and that of all other files.
+    func sizes() throws(BenchFailure) -> (logBytes: Int, otherBytes: Int) {
+        var sizes = (logBytes: 0, otherBytes: 0)
+        for name in try files() {
+            var status = stat()
+            guard stat(folder.path(of: name), &status) == 0 else {
+                try expectRemoved("stat", name)
+                continue
+            }
+            if name.hasPrefix("wal-") || name.hasPrefix("spare-") {
+                sizes.logBytes += Int(status.st_size)
+            } else {
+                sizes.otherBytes += Int(status.st_size)
+            }
+        }
+        return sizes
+    }
+
+    /// Makes the kernel forget what it has cached of the runs.
+    func dropRunsFromCache() throws(BenchFailure) {
+        for name in try files() where name.hasPrefix("history-") {
+            let descriptor = open(folder.path(of: name), O_RDONLY | O_CLOEXEC)
+            guard descriptor >= 0 else {
+                try expectRemoved("open", name)
+                continue
+            }
+            defer { close(descriptor) }
+            let code = posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
+            guard code == 0 else {
+                throw .usage("\(SystemCallFailure("posix_fadvise", code: code, subject: name))")
+            }
+        }
+    }
+
+    private func expectRemoved(_ call: String, _ name: String) throws(BenchFailure) {
+        let code = errno
+        guard code != ENOENT else { return }
+        throw .usage("\(SystemCallFailure(call, code: code, subject: folder.path(of: name)))")
+    }
+}
