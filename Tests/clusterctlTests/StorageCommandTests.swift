@@ -11,7 +11,7 @@ struct StorageCommandTests {
     private static func status(_ node: UInt16, events: [(Int64, String)] = []) -> StorageStatus {
         var status = StorageStatus(node: NodeID(node))
         (status.freeBytes, status.totalBytes) = (3 << 30, 8 << 30)
-        status.groups = [100, 101].map { number in
+        status.groups = [UInt32(100), 101].map { number in
             var group = StorageStatus.Group(group: ReplicaGroupID(number))
             (group.seals, group.runs, group.runBytes) = (9, 2, 3 << 20)
             (group.openBytes, group.rowBytes, group.chats) = (512, 660, 10)
@@ -67,7 +67,8 @@ struct StorageCommandTests {
         #expect(try StorageStatus.decodeList(Bytes(json)) == [first, third])
     }
 
-    @Test("the exit status is 3 if no node answers", arguments: [["storage"], ["storage", "scrub"]])
+    @Test(
+        "the exit status is 3 if no node answers", arguments: [["storage"], ["storage", "scrub"]])
     func allDown(_ words: [String]) throws {
         let (status, _, errors) = try TestCluster([nil, nil]).run(words)
         #expect(status == .unreachable)

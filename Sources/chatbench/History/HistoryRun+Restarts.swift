@@ -59,7 +59,8 @@ extension HistoryRun {
         table.values["\(ending.name)_leaders_lost"] = Double(lost.count)
         table.add(
             "restart after \(ending.rawValue), under load",
-            "serves after \(Figure.duration(serving)), caught up after \(Figure.duration(caughtUp))",
+            "serves after \(Figure.duration(serving)),"
+                + " caught up after \(Figure.duration(caughtUp))",
             .init(Figure.duration(ending.target), isMet: serving <= ending.target))
         table.add(
             "leaderships that other nodes lost meanwhile",

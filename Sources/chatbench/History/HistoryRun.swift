@@ -43,7 +43,9 @@ struct HistoryRun: ~Copyable {
         table.note("creating \(settings.chats) chats")
         let seed = SystemRandom.seed()
         var builder = try PopulationBuilder(own.cluster, shape, seed: seed)
-        load = try LoadRun.prepare(own.cluster, shape, try builder.populatePairs(), seed: seed)
+        let population = try builder.populatePairs()
+        table.note("sending \(settings.messages) messages")
+        load = try LoadRun.prepare(own.cluster, shape, population, seed: seed)
         self.settings = settings
         self.own = own
         self.table = table

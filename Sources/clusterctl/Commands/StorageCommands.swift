@@ -46,7 +46,9 @@ struct StorageCommand: Command {
         ]
         var table = Table(columns: [.init("NODE")] + titles.map { .init($0, .right) })
         var rows = responses.answered.map { (node: $0.node.id, cells: cells(of: $0.value)) }
-        for (node, _) in responses.failed { rows.append((node.id, titles.map { _ in Table.nothing })) }
+        for (node, _) in responses.failed {
+            rows.append((node.id, titles.map { _ in Table.nothing }))
+        }
         for row in rows.sorted(by: { $0.node < $1.node }) {
             table.append(["\(row.node)"] + row.cells)
         }
