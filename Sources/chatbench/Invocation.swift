@@ -14,7 +14,7 @@ public struct Invocation: Hashable, Sendable {
         case search(LoadSettings)
         case crowd(LoadSettings)
         case planCosts(LoadSettings)
-        case history(HistorySettings)
+        case history(HistoryRunSettings)
         case ceiling(CeilingSettings)
         case failover(FailoverSettings)
         case compare(CompareSettings)
@@ -31,7 +31,7 @@ public struct Invocation: Hashable, Sendable {
     public init(_ arguments: [String]) throws(BenchFailure) {
         var topic = HelpTopic.program
         var settings = LoadSettings()
-        var history = HistorySettings()
+        var history = HistoryRunSettings()
         var ceiling = CeilingSettings()
         var failover = FailoverSettings()
         var compare = CompareSettings()

@@ -71,18 +71,18 @@ struct PageCheckTests {
 }
 
 @Suite("The command line of history")
-struct HistorySettingsTests {
+struct HistoryRunSettingsTests {
     private func command(_ line: String) throws(BenchFailure) -> Invocation.Command {
         try Invocation(["history"] + line.split(separator: " ").map(String.init)).command
     }
 
     @Test("chooses sizes and parts")
     func reads() throws {
-        var settings = HistorySettings()
+        var settings = HistoryRunSettings()
         #expect(try command("") == .history(settings))
         (settings.joinBytes, settings.measuresLoad) = (1 << 29, false)
         #expect(try command("--join 0.5") == .history(settings))
-        settings = HistorySettings()
+        settings = HistoryRunSettings()
         (settings.messages, settings.chats, settings.seconds) = (5_000, 20_000, 1)
         settings.joinBytes = nil
         #expect(

@@ -13,11 +13,11 @@ struct HistoryRun: ~Copyable {
     let own: OwnNodes
     let table: HistoryTable
     var load: LoadRun
-    private let settings: HistorySettings
+    private let settings: HistoryRunSettings
 
     /// Runs the parts that `settings` asks for, each on a new cluster.
     static func measure(
-        _ settings: HistorySettings, config: String, table: HistoryTable
+        _ settings: HistoryRunSettings, config: String, table: HistoryTable
     ) throws(BenchFailure) {
         let own = try OwnNodes(config: config)
         if settings.measuresLoad {
@@ -34,7 +34,7 @@ struct HistoryRun: ~Copyable {
     }
 
     private init(
-        _ settings: HistorySettings, _ own: OwnNodes, _ table: HistoryTable
+        _ settings: HistoryRunSettings, _ own: OwnNodes, _ table: HistoryTable
     ) throws(BenchFailure) {
         var shape = LoadSettings()
         // A user can have 10,000 chats.
@@ -56,7 +56,7 @@ struct HistoryRun: ~Copyable {
         let writtenBefore = try own.diskBytes(.written)
         try fill()
         table.note("waiting for the merges")
-        let reports = try own.awaitMerges()
+        let reports = try own.awaitMerges(limit: .seconds(120))
         try measureDisk(writtenBytes: try own.diskBytes(.written) - writtenBefore, reports)
         measureRows(reports)
         var checkedCount = try measurePages()
@@ -104,7 +104,7 @@ struct HistoryRun: ~Copyable {
         table.add(
             "bytes written for each byte of entries, log included",
             "\(Figure.hundredths(written)); seals \(perByte(\.sealedBytes)),"
-                + " merges \(perByte(\.mergedBytes))",
+                + " merges \(perByte(\.mergedBytes))" + reports.mergeDebtRemark,
             .init("under \(writtenMaximum)", isMet: written < writtenMaximum))
         var (logBytes, otherBytes) = (0, 0)
         for node in own.nodes {

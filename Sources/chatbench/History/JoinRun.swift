@@ -38,7 +38,7 @@ struct JoinRun {
         }
         try filling.drainAll()
         table.note("waiting for the merges")
-        _ = try own.awaitMerges()
+        _ = try own.awaitMerges(limit: .seconds(45))
 
         shape = LoadSettings()
         shape.connections = 4
@@ -86,7 +86,10 @@ struct JoinRun {
             while SystemClock.instant() < end { try work() }
         }
         let normal = run.tally.latencies
-        table.add("1000 sends a second", table.percentiles(of: normal, named: "normal"))
+        let stored = try own.storage(of: leader, meanwhile: work).map { [$0] } ?? []
+        table.add(
+            "1000 sends a second",
+            table.percentiles(of: normal, named: "normal") + stored.mergeDebtRemark)
 
         table.note("wiping \(follower.id)")
         try own.stop(follower, meanwhile: work)

@@ -200,20 +200,31 @@ final class OwnNodes {
 
     func leaders() throws(BenchFailure) -> [GroupStatus] { try leaders(meanwhile: idle) }
 
-    /// Waits until all seals are written and all merges are done, and returns the nodes' reports.
-    func awaitMerges() throws(BenchFailure) -> [StorageStatus] {
+    /// Waits until all seals are written and all merges are done, but for merges no longer than
+    /// `limit`. Returns the nodes' reports.
+    func awaitMerges(limit: Duration) throws(BenchFailure) -> [StorageStatus] {
+        let end = SystemClock.instant() + limit
         var reports: [StorageStatus] = []
         try wait(
-            for: "the merges", timeout: .seconds(600), interval: .milliseconds(200), meanwhile: idle
+            for: "the last seals", timeout: limit + Self.timeout, interval: .milliseconds(200),
+            meanwhile: idle
         ) { () throws(BenchFailure) in
             reports = []
             for node in nodes {
                 if let report = try storage(of: node, meanwhile: idle) { reports.append(report) }
             }
             return reports.flatMap(\.groups).allSatisfy {
-                $0.unwrittenSeals == 0 && $0.mergeDebtBytes == 0
+                $0.unwrittenSeals == 0 && ($0.mergeDebtBytes == 0 || SystemClock.instant() > end)
             }
         }
         return reports
+    }
+}
+
+extension [StorageStatus] {
+    /// A remark for a figure that was measured before all merges were done; else empty.
+    var mergeDebtRemark: String {
+        let bytes = map { $0.groups.reduce(0) { $0 + Int(clamping: $1.mergeDebtBytes) } }.max() ?? 0
+        return bytes == 0 ? "" : "; \(Figure.mebibytes(bytes)) of a node's merges still due"
     }
 }

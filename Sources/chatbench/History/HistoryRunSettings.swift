@@ -1,5 +1,5 @@
 /// The sizes and parts of `chatbench history`.
-public struct HistorySettings: Hashable, Sendable {
+public struct HistoryRunSettings: Hashable, Sendable {
     public var messages = 20_000_000
     public var chats = 100_000
     /// Length of each measurement of pages, and half the length of that of normal sends.
