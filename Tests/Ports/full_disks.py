@@ -129,7 +129,7 @@ def main():
     ) as cluster:
         try:
             run(cluster)
-        except (AssertionError, ConnectionError):
+        except (AssertionError, OSError):
             print(*cluster.log().splitlines()[-40:], sep="\n", file=sys.stderr)
             raise
 

@@ -71,7 +71,7 @@ class Chat:
 
     def call(self, method, query="", body=None, node=0):
         """Returns the response and its JSON."""
-        client = http.client.HTTPConnection(*self.cluster.address("client", node), timeout=60)
+        client = http.client.HTTPConnection(*self.cluster.address("client", node), timeout=20)
         try:
             headers = {"Authorization": f"Bearer {self.user.token}"}
             client.request(method, self.user.messages + query, body and json.dumps(body), headers)

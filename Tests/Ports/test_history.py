@@ -85,15 +85,19 @@ class History(unittest.TestCase):
         table = self.cluster.run("clusterctl", "storage").stdout
         self.assertRegex(table, rf"n{NODE + 1} +{file.name} +(damaged|missing)")
 
-    def assert_runs_equal(self):
-        """Once all merges are done, the nodes have the same runs."""
-        runs = [
-            {file.name: file.read_bytes() for file in self.cluster.files(node, "history-")}
-            for node in [0, NODE]
-        ]
-        self.assertTrue(runs[0])
-        self.assertEqual(runs[0].keys(), runs[1].keys())
-        self.assertEqual([name for name in runs[0] if runs[0][name] != runs[1][name]], [])
+    def assert_runs_whole(self):
+        """The node's files cover all seals. Nodes merge at different times, but runs of the same
+        name are equal."""
+        runs = {file.name: content(file) for file in self.cluster.files(NODE, "history-")}
+        covered = set()
+        for name, data in runs.items():
+            first, last = map(int, name.split("-")[3:5])
+            covered.update(range(first, last + 1))
+            other = content(self.cluster.data(0) / name)
+            self.assertTrue(None in (data, other) or data == other, name)
+        (group,) = self.cluster.storage(NODE)["groups"]
+        self.assertGreater(group["seals"], 8)
+        self.assertEqual(covered, set(range(1, group["seals"] + 1)))
 
     def test_a_flipped_byte_in_each_file_of_the_leader_is_repaired_unnoticed(self):
         cluster, kinds = self.cluster, ["history-", "snapshot-", "marks", "wal-"]
@@ -116,7 +120,7 @@ class History(unittest.TestCase):
                 self.assertNotEqual((content(file) or b"")[offset : offset + 1], flipped, file.name)
                 flipped_count += 1
             self.assertGreater(flipped_count, 0, kind)
-        self.assert_runs_equal()
+        self.assert_runs_whole()
         # A start reads the log, the marks and the snapshots, so it shows that they are whole.
         cluster.kill(NODE)
         cluster.start()
@@ -131,7 +135,7 @@ class History(unittest.TestCase):
         flip_byte(run)
         self.scrub()
         self.assert_reported(run, before)
-        self.assert_runs_equal()
+        self.assert_runs_whole()
 
     def test_a_removed_run_is_fetched_again(self):
         self.cluster.lead(NODE)
@@ -141,7 +145,7 @@ class History(unittest.TestCase):
         self.scrub()
         self.check_pages()
         self.assert_reported(run, before)
-        self.assert_runs_equal()
+        self.assert_runs_whole()
 
     def test_a_wiped_node_gets_all_runs(self):
         cluster = self.cluster
@@ -151,7 +155,7 @@ class History(unittest.TestCase):
         cluster.start()
         cluster.await_runs()
         self.assertGreater(cluster.storage(NODE)["fetched_bytes"], 0)
-        self.assert_runs_equal()
+        self.assert_runs_whole()
         cluster.lead(NODE)
         self.check_pages()
 
@@ -168,7 +172,7 @@ class History(unittest.TestCase):
             writing.result()
         cluster.start()
         cluster.await_runs()
-        self.assert_runs_equal()
+        self.assert_runs_whole()
         cluster.lead(NODE)
         self.check_pages()
 
