@@ -34,6 +34,8 @@ public struct ConnectionCounts {
 
     private var counts: [NodePort: Int] = [:]
     private var hostCounts: [Source: Int] = [:]
+    /// Refused, but not closed yet. They borrow descriptors of clients.
+    public var refused = 0
 
     public init() {}
 
@@ -55,7 +57,13 @@ public struct ConnectionCounts {
         case .client, .coordination:
             let other = counts[port == .client ? .coordination : .client] ?? 0
             let reserved = min(256, budget.clientsMaximum / 8)
-            return own + max(other, reserved) < budget.clientsMaximum
+            return own + max(other, reserved) + refused < budget.clientsMaximum
         }
+    }
+
+    /// True while half of the clients' descriptors are free.
+    public func hasRoomForRefused(in budget: DescriptorBudget) -> Bool {
+        let clients = counts[.client, default: 0] + counts[.coordination, default: 0]
+        return clients + refused < budget.clientsMaximum / 2
     }
 }

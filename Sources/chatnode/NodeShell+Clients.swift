@@ -15,6 +15,9 @@ extension NodeShell {
     /// processors free for the node's other threads.
     private static var overloadCount: Int { 128 }
 
+    /// False for benchmarks.
+    var hasLimits: Bool { configuration.settings.node.gateway.messagesPerSecond > 0 }
+
     func handleClients(_ ready: [EventPoll.Ready]) {
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
@@ -56,7 +59,6 @@ extension NodeShell {
     {
         let start = now
         if connection.port == .admin { readVitals() }
-        let hasLimits = configuration.settings.node.gateway.messagesPerSecond > 0
         let count = read(
             connection, bytesMaximum: hasLimits && isCrowded ? connection.reads.nextBytes : .max)
         now = SystemClock.instant()

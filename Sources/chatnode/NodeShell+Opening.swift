@@ -16,21 +16,29 @@ extension NodeShell {
             do throws(SystemCallFailure) {
                 guard let socket = try listener.socket.accept() else { return }
                 let host = socket.peerAddress?.host ?? "?"
-                guard counts.hasRoom(on: listener.port, for: host, in: descriptors) else {
-                    printer.print(ShellObservation.connectionRefused(limit: descriptors.limit))
-                    continue
-                }
                 lastAccepted += 2
-                try admit(
-                    ShellConnection(
-                        id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
-                        phase: .open), from: host)
+                let connection = ShellConnection(
+                    id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
+                    phase: .open)
+                if counts.hasRoom(on: listener.port, for: host, in: descriptors) {
+                    try admit(connection, from: host)
+                } else {
+                    try refuse(connection)
+                }
             } catch {
                 printer.print(ShellObservation.acceptFailed(error))
                 if error.isOutOfDescriptors { pauseAccepting() }
                 return
             }
         }
+    }
+
+    private func refuse(_ connection: ShellConnection) throws(SystemCallFailure) {
+        printer.print(ShellObservation.connectionRefused(limit: descriptors.limit))
+        guard let end = delayOfRefusal() else { return }
+        try poll.add(connection.socket, key: connection.id.rawValue, for: [])
+        connections[connection.id] = connection
+        hold(connection, until: end)
     }
 
     private func admit(_ connection: ShellConnection, from host: String) throws(SystemCallFailure) {

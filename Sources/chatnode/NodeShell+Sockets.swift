@@ -16,7 +16,8 @@ extension NodeShell {
         if item.isWritable { flush(connection) }
         // The poll reports a broken connection again and again, whatever it waits for.
         if item.isBroken, !connection.wantsBytes, !connection.isQueued { drop(connection) }
-        return connection.phase != .closed && (item.isReadable || item.isBroken)
+        return connection.phase != .closed && connection.phase != .refused
+            && (item.isReadable || item.isBroken)
     }
 
     /// Returns how many bytes have come.
@@ -25,6 +26,7 @@ extension NodeShell {
         do {
             switch try connection.socket.read(into: buffer, bytesMaximum: bytesMaximum) {
             case .read(let count) where connection.phase != .lingering:
+                connection.wasRead = true
                 let bytes = try decrypt(buffer.bytes(count), from: connection)
                 if connection.phase == .open, !bytes.isEmpty {
                     handle(
@@ -155,10 +157,28 @@ extension NodeShell {
         guard let connection = connections[id] else { return }
         if connection.phase == .connecting { drop(connection) }
         guard connection.phase == .open else { return }
+        if connection.isUnwelcome, let end = delayOfRefusal() {
+            counts.change(connection.port, of: connection.host, by: -1)
+            return hold(connection, until: end)
+        }
         connection.phase = .draining
         connection.tls?.end()
         flush(connection)
         if connection.port == .peer { drop(connection) }
+    }
+
+    /// Until when a connection that is refused now stays open; nil if it is closed at once.
+    func delayOfRefusal() -> Instant? {
+        guard hasLimits, counts.hasRoomForRefused(in: descriptors) else { return nil }
+        return refusals.next(at: SystemClock.instant())
+    }
+
+    /// - Precondition: the connection is in the poll, and does not count for its port.
+    func hold(_ connection: ShellConnection, until end: Instant) {
+        connection.phase = .refused
+        counts.refused += 1
+        closing.set(connection.id, atNanoseconds: end.nanoseconds)
+        updateInterest(of: connection)
     }
 
     private func continueDraining(_ connection: ShellConnection, hasProgress: Bool)
@@ -186,9 +206,13 @@ extension NodeShell {
     func drop(_ connection: ShellConnection) {
         guard connections.removeValue(forKey: connection.id) != nil else { return }
         let wasOpen = connection.phase == .open
+        if connection.phase == .refused {
+            counts.refused -= 1
+        } else {
+            counts.change(connection.port, of: connection.host, by: -1)
+        }
         connection.phase = .closed
         closing.cancel(connection.id)
-        counts.change(connection.port, of: connection.host, by: -1)
         do throws(SystemCallFailure) { try poll.remove(connection.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }

@@ -65,6 +65,7 @@ final class NodeShell {
     var waiting = FairQueue()
     /// For all connections that flood an overloaded node.
     var floodBudget = TimeBudget(burst: .milliseconds(20))
+    var refusals = RefusalPace()
     var lastAccepted: UInt64 = 1
     /// There was no free descriptor: nothing is accepted before then.
     var acceptsAgainAt: Instant?

@@ -12,17 +12,19 @@ public struct ReadPattern {
     public private(set) var nextBytes = Self.bytesMinimum
     /// The last read was short. False before the first one, so connecting again gains nothing.
     public private(set) var isQuiet = false
-    /// Of all reads since the last short one.
+    /// Of the reads that belong together: some full ones, and the short one that ends them. Zero
+    /// for a single short one.
     private var cost = Duration.zero
 
     public init() {}
 
-    /// It sends faster than it is read.
+    /// It sends faster than it is read, or its last request was long and expensive.
     public var isFlooding: Bool { cost > Self.floodCost }
 
     public mutating func record(bytes: Int, cost: Duration) {
+        let earlier = isQuiet ? .zero : self.cost
         isQuiet = bytes < nextBytes
-        self.cost = isQuiet ? .zero : self.cost + cost
+        self.cost = isQuiet && earlier == .zero ? .zero : earlier + cost
         nextBytes =
             !isQuiet && cost < Self.cheapCost
             ? min(4 * nextBytes, Self.bytesMaximum) : Self.bytesMinimum

@@ -14,6 +14,8 @@ final class ShellConnection {
         case draining
         /// All is sent. A close now could reset the connection before the other side has read it.
         case lingering
+        /// Turned away without an answer. It is not read, and waits for the `RefusalPace`.
+        case refused
         case closed
     }
 
@@ -40,6 +42,8 @@ final class ShellConnection {
     /// The backlog that the node was told last.
     var reportedBacklog = 0
 
+    var wasRead = false
+    var wasAnswered = false
     /// The other side has ended its direction.
     var isHalfClosed = false
     /// The node asked not to read from it for now.
@@ -61,8 +65,13 @@ final class ShellConnection {
 
     var speaksHTTP: Bool { port == .client || port == .admin }
 
+    /// Whether closing it now refuses a client at the door, or a stranger on the peer port.
+    var isUnwelcome: Bool {
+        host != nil && !wasAnswered && (port == .peer || port == .coordination && !wasRead)
+    }
+
     var wantsBytes: Bool {
-        guard !isHalfClosed, !isResting, !isQueued else { return false }
+        guard phase != .refused, !isHalfClosed, !isResting, !isQueued else { return false }
         return phase != .open
             || !isPaused && (!speaksHTTP || queue.byteCount <= Self.unreadBytesMaximum)
     }
@@ -76,6 +85,7 @@ final class ShellConnection {
     var awaitsHandshake: Bool { held?.isEmpty == false || tls?.hasUnsent == true }
 
     func append(_ bytes: Bytes) {
+        wasAnswered = true
         if let tls {
             tls.send(bytes)
         } else if held != nil {

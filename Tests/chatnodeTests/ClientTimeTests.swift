@@ -45,8 +45,34 @@ struct ClientTimeTests {
         }
         #expect(message.nextBytes == 65_536 && !message.isFlooding)
         #expect(flood.nextBytes == 1_024 && flood.isFlooding)
-        flood.record(bytes: 200, cost: .microseconds(100))
+        for _ in 1...2 { flood.record(bytes: 200, cost: .microseconds(100)) }
         #expect(flood.isQuiet && !flood.isFlooding)
+    }
+
+    @Test func `a long, expensive request floods even if its sender waits for the answer`() {
+        var reads = ReadPattern()
+        for (microseconds, isFlooding) in [(300, true), (100, false), (100, false)] {
+            reads.record(bytes: reads.nextBytes, cost: .microseconds(10))
+            reads.record(bytes: 200, cost: .microseconds(microseconds))
+            #expect(reads.isFlooding == isFlooding)
+        }
+    }
+
+    @Test func `a short request never floods, even if the process pauses in it`() {
+        var reads = ReadPattern()
+        reads.record(bytes: 200, cost: TimeBudget.costMaximum)
+        #expect(!reads.isFlooding)
+    }
+
+    @Test func `many refused connections are closed one after the other, within 30 s`() {
+        var pace = RefusalPace()
+        let now = Instant(nanoseconds: 0)
+        let ends = (1...2_000).map { _ in pace.next(at: now) }
+        #expect(ends[..<100].allSatisfy { $0 == nil })
+        #expect(ends[100..<1_300].elementsEqual((1...1_200).map { now + .milliseconds(25 * $0) }))
+        #expect(ends[1_300...].allSatisfy { $0 == nil })
+        let later = pace.next(at: now + .seconds(33))
+        #expect(later == nil)
     }
 
     @Test func `a connection waits when its share is used up`() {

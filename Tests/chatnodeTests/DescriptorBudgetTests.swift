@@ -35,6 +35,21 @@ struct DescriptorBudgetTests {
             NodePort.allCases.filter { !counts.hasRoom(on: $0, for: "c", in: budget) } == [full])
     }
 
+    @Test("of clients are lent to refused connections, but at most half of them")
+    func refused() {
+        let budget = DescriptorBudget(limit: 200, otherNodes: 2)
+        var counts = ConnectionCounts()
+        while counts.hasRoomForRefused(in: budget) { counts.refused += 1 }
+        #expect(counts.refused == budget.clientsMaximum / 2)
+        #expect(NodePort.allCases.allSatisfy { counts.hasRoom(on: $0, for: "a", in: budget) })
+        var clients = 0
+        while counts.hasRoom(on: .client, for: "a", in: budget) {
+            counts.change(.client, of: "a", by: 1)
+            clients += 1
+        }
+        #expect(clients + counts.refused <= budget.clientsMaximum)
+    }
+
     @Test("are left for other hosts", arguments: [NodePort.peer, .admin])
     func hosts(port: NodePort) {
         let budget = DescriptorBudget(limit: 200, otherNodes: 2)

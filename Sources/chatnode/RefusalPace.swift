@@ -1,0 +1,24 @@
+public import Base
+
+/// When a node closes the connections that it refuses.
+///
+/// A client that is refused at once can come back at once, and each new connection costs the node
+/// and the kernel more than a request. So many refused connections are closed one after the other.
+public struct RefusalPace {
+    private static let interval: Duration = .milliseconds(25)
+    private static let delayMaximum: Duration = .seconds(30)
+
+    /// Lets 100 connections pass without a delay.
+    private var budget = TimeBudget(burst: interval * 100)
+
+    public init() {}
+
+    /// When to close the next one; nil for now, also if too many wait already.
+    public mutating func next(at now: Instant) -> Instant? {
+        var spent = budget
+        let end = spent.spend(Self.interval, percent: 100, at: now)
+        if let end, end - now > Self.delayMaximum { return nil }
+        budget = spent
+        return end
+    }
+}
