@@ -2,6 +2,10 @@
 
 usage: python3 Tests/Ports/fuzz.py [SECONDS [SEED]]
 
+A second node stores the same data, and gets no mutated traffic. So memory that grows on both is
+stored state, and memory that grows on one is a leak. In the end both stop, which lets the address
+sanitizer report what they have lost.
+
 ROOKERY_PROGRAMS names another folder of programs, such as those of `swift build --sanitize=address`.
 """
 
@@ -17,6 +21,7 @@ import sys
 import time
 
 from nodes import CONNECT, ROOT, UPGRADE, Cluster, User, frame, message, read_all
+from peers import with_payload
 
 PROTOCOL = ROOT / "Sources/chatnode/Manual/protocol.md"
 NUMBERS = [b"%d" % (sign * 2**bits - less)
@@ -51,11 +56,55 @@ PACKETS = [jute(*fields) for fields in [
     [16, "server.3=127.0.0.1:1:2:participant;3", "", "", ("q", -1)], [100, 0, "digest", "a:b"],
     [101, ("q", 1), 1, "/a", 1, "/b", 0], [102, ""], [102, 'username="a",nc=00000001,qop=auth'],
 ]]
+SETTINGS = {
+    # Mutated requests name another address, so that their wrong passwords do not lock out the checks.
+    "gateway": {"messagesPerSecond": 0, "proxiesCount": 1},
+    # Short logs and caches are full within the first minutes.
+    "replication": {"snapshotLogEntries": 200, "keptEntries": 50},
+    "delivery": {"recentEffectsMaximum": 50},
+}
 
 
-class Fuzzer:
+class Mutator:
+    def __init__(self, seed):
+        self.random, self.inputs = random.Random(seed), collections.Counter()
+
+    def mutate(self, data, kind):
+        self.inputs[kind] += 1
+        pick = self.random.choice
+        for _ in range(pick([1, 1, 1, 2, 4])):
+            start = self.random.randrange(len(data) + 1)
+            end, word = start + pick([1, 2, 8, 30]), pick(WORDS)
+            changes = [
+                (start, start + 1, self.random.randbytes(1)), (start, end, b""),
+                (start, start, data[start:end] * pick([1, 40, 300])),
+                (start, start, pick(PIECES)), (start, start + len(word), word)]
+            for pattern, values in [(rb"\d+", NUMBERS), (rb'"[^"]*"', PIECES)]:
+                if found := list(re.finditer(pattern, data)):
+                    changes += [(*pick(found).span(), pick(values))] * 2
+            start, end, new = pick(changes)
+            data = data[:start] + new + data[end:]
+        return data
+
+
+def finish(connection, data):
+    """The node may answer or hang up. Only silence is a failure."""
+    with contextlib.suppress(ConnectionError):
+        connection.sendall(data)
+        with contextlib.suppress(OSError):
+            connection.shutdown(socket.SHUT_WR)
+        read_all(connection)
+
+
+def resident_kib(process):
+    status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
+    return int(re.search(r"RssAnon:\s*(\d+)", status)[1])
+
+
+class Fuzzer(Mutator):
     def __init__(self, cluster, seed):
-        self.cluster, self.random, self.inputs = cluster, random.Random(seed), collections.Counter()
+        super().__init__(seed)
+        self.cluster = cluster
         self.greeting = self.start()
         self.witness = User(cluster, "witness", 1)
         self.admin = next(cluster.folder.rglob("admin")).read_text().strip()
@@ -82,41 +131,20 @@ class Fuzzer:
         self.cluster.start(nodes=self.cluster.nodes[1:])
         return greeting
 
-    def mutate(self, data, kind):
-        self.inputs[kind] += 1
-        pick = self.random.choice
-        for _ in range(pick([1, 1, 1, 2, 4])):
-            start = self.random.randrange(len(data) + 1)
-            end, word = start + pick([1, 2, 8, 30]), pick(WORDS)
-            changes = [
-                (start, start + 1, self.random.randbytes(1)), (start, end, b""),
-                (start, start, data[start:end] * pick([1, 40, 300])),
-                (start, start, pick(PIECES)), (start, start + len(word), word)]
-            for pattern, values in [(rb"\d+", NUMBERS), (rb'"[^"]*"', PIECES)]:
-                if found := list(re.finditer(pattern, data)):
-                    changes += [(*pick(found).span(), pick(values))] * 2
-            start, end, new = pick(changes)
-            data = data[:start] + new + data[end:]
-        return data
-
     def request(self, call, token):
         method, path, body = (call.split(b" ", 2) + [b"", b""])[:3]
-        head = b"%s %s HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer %s\r\n"
+        head = b"%s %s HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 127.0.0.2\r\nAuthorization: Bearer %s\r\n"
         return head % (method, path, token.encode()) + self.random.choice([
             b"Content-Length: %d\r\nCookie: a=b\r\nOrigin: http://a:1\r\n\r\n%s",
             b"Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"]) % (len(body), body)
 
     def talk(self, port, data, opening=b"", welcome=b""):
-        """The node may answer or hang up. Only silence is a failure."""
         with socket.create_connection(self.cluster.address(port, 1), timeout=60) as connection:
             with contextlib.suppress(ConnectionError):
                 connection.sendall(opening)
                 while opening and (answer := connection.recv(65536)) and welcome not in answer:
                     pass
-                connection.sendall(data)
-                with contextlib.suppress(OSError):
-                    connection.shutdown(socket.SHUT_WR)
-                read_all(connection)
+                finish(connection, data)
 
     def round(self):
         """For each protocol: a mutated message in whole framing, then mutated framing."""
@@ -135,18 +163,32 @@ class Fuzzer:
         self.talk("coordination", stream, CONNECT)
         self.talk("coordination", mutate(pick([CONNECT + stream, b"mntr"]), "coordination"))
         self.talk("peer", mutate(self.greeting, "peer"))
+        self.talk("peer", with_payload(self.greeting, mutate(self.greeting[48:], "peer")))
 
     def check(self):
-        """Both nodes still store messages. Returns the second one's resident memory."""
+        """Both nodes still store messages."""
         self.witness.post("alive")
         self.replace_user()
-        status = pathlib.Path(f"/proc/{self.cluster.processes[1].pid}/status").read_text()
-        return re.search(r"VmRSS:\s*(.*)", status)[1]
+
+    def memory(self):
+        spared, fuzzed = map(resident_kib, self.cluster.processes)
+        # A group's snapshot is its whole state. An old one can be deleted at any moment.
+        snapshots = {}
+        for path in sorted((self.cluster.folder / "state/n2").rglob("snapshot-*")):
+            with contextlib.suppress(FileNotFoundError):
+                snapshots[path.name.split("-")[1]] = path.stat().st_size
+        return f"KiB: {fuzzed} fuzzed, {spared} spared, {sum(snapshots.values()) >> 10} stored"
+
+    def stop(self):
+        for process in reversed(self.cluster.processes):
+            process.terminate()
+        statuses = [process.wait(60) for process in self.cluster.processes]
+        assert statuses == [0, 0], statuses
 
 
 @contextlib.contextmanager
 def fuzzing(seed):
-    with Cluster(2, gateway={"messagesPerSecond": 0}) as cluster:
+    with Cluster(2, **SETTINGS) as cluster:
         try:
             yield Fuzzer(cluster, seed)
         except Exception:
@@ -160,8 +202,11 @@ def main(seconds=1800, seed=1):
         for elapsed in range(30, int(seconds) + 30, 30):
             while time.monotonic() < start + elapsed:
                 fuzzer.round()
-            lines = fuzzer.cluster.log().count("\n")
-            print(f"{elapsed} s: {dict(fuzzer.inputs)}, {fuzzer.check()}, {lines} log lines", flush=True)
+            fuzzer.check()
+            inputs, lines = fuzzer.inputs.total(), fuzzer.cluster.log().count("\n")
+            print(f"{elapsed} s: {inputs} inputs, {lines} log lines, {fuzzer.memory()}", flush=True)
+        fuzzer.stop()
+        print(dict(fuzzer.inputs))
 
 
 if __name__ == "__main__":

@@ -1,11 +1,32 @@
-"""Addresses, damaged input, and clients that end their direction early."""
+"""Addresses, damaged input, floods, and clients that end their direction early."""
 
+import contextlib
 import json
+import pathlib
+import selectors
 import socket
+import time
 import unittest
 
-from fuzz import fuzzing
-from nodes import Cluster, User, message, read_all
+from fuzz import Mutator, fuzzing
+from fuzz_links import fuzz_cluster
+from nodes import UPGRADE, Cluster, User, frame, message, read_all
+
+
+def thread_seconds(process):
+    """The processor time of a node's thread."""
+    return int(pathlib.Path(f"/proc/{process.pid}/schedstat").read_text().split()[0]) / 1e9
+
+
+def flood(selector, request, answers):
+    """Sends `request` over each connection that has got an answer."""
+    while answers > 0:
+        ready = selector.select(60)
+        assert ready, "the node answers no flooding connection"
+        for key, _ in ready:
+            assert key.fileobj.recv(1 << 20), "the node has closed a flooding connection"
+            key.fileobj.sendall(request)
+            answers -= 1
 
 
 class Sockets(unittest.TestCase):
@@ -30,6 +51,42 @@ class Sockets(unittest.TestCase):
                 fuzzer.round()
             fuzzer.check()
             self.assertEqual([node.poll() for node in fuzzer.cluster.processes], [None, None])
+
+    def test_nodes_run_after_mutated_sections_of_a_peer(self):
+        mutator = Mutator(seed=1)
+        fuzz_cluster(mutator, links=200)
+        self.assertGreater(len(mutator.inputs), 5, "kinds of sections")
+
+    def test_flooding_connections_share_a_small_part_of_the_thread(self):
+        # The rate limit is on, but too high to refuse anything.
+        gateway = {"messagesPerSecond": 100_000}
+        with Cluster(gateway=gateway) as cluster, selectors.DefaultSelector() as selector:
+            cluster.start()
+            anna, ping = User(cluster, "anna"), frame(op="ping", filler=[1] * 20_000)
+            for _ in range(300):
+                connection = cluster.connect("client")
+                connection.sendall(UPGRADE + frame(op="hello", token=anna.token))
+                selector.register(connection, selectors.EVENT_READ)
+            flood(selector, ping, answers=900)
+            start, used = time.monotonic(), thread_seconds(cluster.processes[0])
+            flood(selector, ping, answers=100)
+            self.assertIn("seq", anna.post("hello"))
+            # A busy machine only makes the share smaller. Without the budget it is nearly 1.
+            share = (thread_seconds(cluster.processes[0]) - used) / (time.monotonic() - start)
+            self.assertLess(share, 0.3)
+
+    def test_many_refused_connections_are_closed_one_after_the_other(self):
+        # Beyond the connections that a port admits, 100 are closed at once and then 40 a second.
+        for port, admitted, data in [("peer", 0, bytes(48)), ("admin", 96, b""), ("coordination", 60, b"")]:
+            with self.subTest(port), Cluster() as cluster:
+                cluster.start()
+                start = time.monotonic()
+                for _ in range(admitted + 140):
+                    last = cluster.connect(port)
+                    last.sendall(data)
+                with contextlib.suppress(ConnectionResetError):
+                    self.assertEqual(read_all(last), b"")
+                self.assertGreater(time.monotonic() - start, 0.7)
 
     def test_a_cluster_works_over_ipv6(self):
         try:
