@@ -13,7 +13,6 @@ public struct PlanCosts: AdminShape {
         case deliveryTime = "delivery_cpu_us"
         case logInTime = "log_in_cpu_us"
         case messageDisk = "message_disk_bytes"
-        case messageMemory = "message_memory_bytes"
         case messageNetwork = "message_network_bytes"
         case messageTime = "message_cpu_us"
     }

@@ -45,7 +45,8 @@ extension WriteAheadLog {
             directives.append(.remove(spare))
             freed += settings.segmentBytes
         }
-        let kept = min(freed - bytes, settings.segmentBytes / 2, 2 << 20)
+        // File systems count whole pages, for both files.
+        let kept = min(freed - bytes, settings.segmentBytes / 2, 2 << 20) & ~4_095
         guard kept > 0 else { return }
         let name = makeSpareName()
         directives.append(.create(name, zeroFilledBytes: kept))

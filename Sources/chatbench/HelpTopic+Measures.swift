@@ -88,7 +88,7 @@ extension HelpTopic {
         "clusterctl plan --costs FILE" reads the JSON. Use a new cluster on this machine, and run
         nothing else: all traffic on the loopback interface counts.
 
-          --seconds S          messages are sent for 8 times S (10); the rest takes about a minute
+          --seconds S          messages are sent for 4 times S (10); the rest takes about a minute
 
         """
 

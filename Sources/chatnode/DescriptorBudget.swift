@@ -3,8 +3,8 @@ public import Configuration
 /// Divides the descriptors that the process may open, so that connections never take those that its
 /// files and the other nodes need.
 public struct DescriptorBudget: Hashable, Sendable {
-    /// Files of the log and of snapshots, listeners, mailboxes, and what is opened for a moment.
-    private static let processMaximum = 48
+    /// Files of the log, snapshots and runs, listeners, mailboxes, and what is opened for a moment.
+    private static let processMaximum = 64
 
     /// What the system permits.
     public let limit: Int

@@ -1,7 +1,9 @@
 import ClusterNode
+import HistoryStorage
 import LogStorage
 import Peering
 import Base
+import Settings
 
 /// Carries out the directives of nodes at once.
 extension Cluster {
@@ -22,7 +24,7 @@ extension Cluster {
             close(End(node: node, connection: connection), tellsBoth: false)
         case .storage(_, let storage): for step in storage { perform(step, of: node) }
         case .work(let work, let request):
-            if let result = result(request) { tell(node, .workCompleted(work, result)) }
+            if let result = result(request, on: node) { tell(node, .workCompleted(work, result)) }
         case .observe(let observation): nodes[node].observations.append(observation)
         case .halt(let reason): nodes[node].halt = reason
         case .restart: nodes[node].wantsRestart = true
@@ -30,14 +32,14 @@ extension Cluster {
         }
     }
 
-    private mutating func result(_ request: WorkRequest) -> WorkResult? {
+    private mutating func result(_ request: WorkRequest, on node: Int) -> WorkResult? {
         switch request {
         case .hash(let password): .hashed(password)
         case .verify(let password, let hash): .verified(password == hash)
         case .encode(let snapshot): .encoded(snapshot.encode())
         case .restore(let restoration): .restored(restoration.restore())
         case .release: .released
-        case .read(let reading): .encoded(reading.run())
+        case .history(let work): .history(nodes[node].perform(work))
         case .post(let post): hook.receive(post).map { .posted($0) }
         }
     }
@@ -147,5 +149,17 @@ extension Cluster {
                 nodes[node].unfinished?.append(token)
             }
         }
+    }
+}
+
+extension Cluster.Node: RunFiles {
+    func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
+        guard let bytes = files[file] else { throw UnreadableFile("no such file") }
+        return bytes.slice(range.clamped(to: 0..<bytes.count))
+    }
+
+    fileprivate func perform(_ work: HistoryWork) -> HistoryResult {
+        var worker = HistoryWorker(settings: plan.settings.history)
+        return worker.run(work, on: self)
     }
 }

@@ -3,6 +3,7 @@ import ChatWire
 import Coordination
 import Gateway
 import LogStorage
+import HistoryStorage
 import Membership
 import Messages
 import Peering
@@ -362,6 +363,8 @@ enum LargestSamples {
         case .proposal, .proposalInTerm: bytes(16 + largest(znodes.map { $0.encoded() }).count)
         case .reconfiguration: bytes(64 + ZooKeeperFrame.requestBytesMaximum)
         case .reconfigurationRefused: bytes(64)
+        // A part of a run, or a block with the largest entry.
+        case .history: bytes(128 + HistoryMessage.partBytesMaximum)
         case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)
         // No process has more than a million descriptors.

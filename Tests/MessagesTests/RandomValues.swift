@@ -85,8 +85,8 @@ struct RandomValues {
         return [
             .notFound, .notAllowed, .clientIDEarly(time: time), .clientIDExpired(time: time),
             .clientIDConflict, .tooLong, .invalidField(text()), .outOfOrder(expected: number()),
-            .undecodable,
-        ][random.below(9)]
+            .undecodable, .unreadable,
+        ][random.below(10)]
     }
 
     mutating func reply() -> MessageReply {

@@ -97,10 +97,14 @@ struct SearchTests {
                 MessageQuery.page(chat: TestGroup.chat, user: UserID(1), anchor: $0, limit: 15)
                     .encoded()
             }
-        let (readings, answer) = (
-            queries.map(group.machine.reading), group.machine.answer(queries[2])
+        let (responses, answer) = (
+            queries.map(group.machine.respond), group.machine.answer(queries[2])
         )
         _ = try group.post(by: 1)
-        #expect(readings.map { $0?.run() } == [nil, nil, answer])
+        let read: [Bytes?] = try responses.map { response in
+            guard case .reading(let reading) = response else { return nil }
+            return try reading.run { _ in [] }
+        }
+        #expect(read == [nil, nil, answer])
     }
 }

@@ -13,6 +13,9 @@ struct TestGroup {
     var now = TestGroup.start
     /// Of the last command.
     var effects: [DeliveryEvent] = []
+    /// What its runs hold, and how often they were read.
+    var chunks: [EntryChunk] = []
+    private(set) var loadsCount = 0
     private var idsMade: UInt64 = 0
 
     init(limits: MachineLimits = MachineLimits(), group: ReplicaGroupID = ReplicaGroupID(1)) {
@@ -28,8 +31,47 @@ struct TestGroup {
         _ = try create(users: users, history: history)
     }
 
+    /// Looks up what the command needs first, as a leader does.
     mutating func apply(_ command: MessageCommand) throws -> MessageReply {
-        try MessageReply(decoding: apply(bytes: command.encoded()))
+        let lookup = machine.lookUp(before: command.encoded(), at: WallTime(milliseconds: now))
+        var loads = 0
+        let (bytes, isRefusal) = resolve(lookup ?? .now(command.encoded()), counting: &loads)
+        loadsCount += loads
+        return try MessageReply(decoding: isRefusal ? bytes : apply(bytes: bytes))
+    }
+
+    private func resolve(_ response: MachineResponse, counting loads: inout Int) -> (
+        Bytes, isRefusal: Bool
+    ) {
+        switch response {
+        case .now(let bytes): return (bytes, false)
+        case .reading(let reading):
+            do throws(SealedPlace) {
+                let bytes = try reading.run { (place) throws(SealedPlace) in
+                    loads += 1
+                    guard
+                        let chunk = chunks.first(where: {
+                            $0.chat == place.chat && $0.contains(place.seq)
+                        })
+                    else { throw place }
+                    return [chunk]
+                }
+                return (bytes, false)
+            } catch {
+                return (reading.refusal, true)
+            }
+        }
+    }
+
+    mutating func seal() { _ = apply(bytes: machine.sealCommand(stamp: index)) }
+
+    /// Writes the oldest seal without a run; false if there is none.
+    @discardableResult
+    mutating func writeRun() -> Bool {
+        guard var sealing = machine.sealing else { return false }
+        while let chunk = sealing.nextChunk() { chunks.append(chunk) }
+        _ = machine.adopt(rows: sealing.packRows())
+        return true
     }
 
     var position: AppliedPosition {
@@ -101,7 +143,9 @@ struct TestGroup {
     }
 
     func ask(_ query: MessageQuery) throws -> MessageAnswer {
-        try MessageAnswer(decoding: machine.answer(query.encoded()))
+        var loads = 0
+        return try MessageAnswer(
+            decoding: resolve(machine.respond(to: query.encoded()), counting: &loads).0)
     }
 
     func page(

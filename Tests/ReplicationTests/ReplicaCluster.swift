@@ -170,7 +170,7 @@ struct ReplicaCluster {
             members[index].works.append(.restore(position, restoration))
         case .save(let material): members[index].saves.append(material)
         case .read, .release, .reply, .observe, .observeSnapshotFailure, .observeUnknownRules,
-            .observeCorrectedTime:
+            .observeCorrectedTime, .lookUp, .seal, .keepRuns, .awaitRuns:
             break
         }
     }
@@ -345,6 +345,7 @@ extension ReplicaDirective {
         case .restore: "restore"
         case .release: "release"
         case .read: "read"
+        case .lookUp, .seal, .keepRuns, .awaitRuns: "history"
         case .save: "save"
         case .observe: "observe"
         case .observeSnapshotFailure: "snapshotFailure"

@@ -5,6 +5,7 @@ import Controller
 import CoordinationService
 import Foundation
 import Gateway
+import HistoryStorage
 import LogStorage
 import Peering
 import Raft
@@ -65,7 +66,12 @@ struct LogEventTests {
 
     private static func node() throws -> [Observation] {
         let file = try #require(FileName("wal-1"))
+        let run = Run(RunName(group: group, first: 1, last: Seal.none.next(stamp: 7)), bytes: 9)
         return [
+            .history(.wrote(run)), .history(.fetched(run, from: peer)), .history(.repaired(file)),
+            .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
+            .history(.scrubbed(bytes: 9)),
+            .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1)), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
             .tableUndecodable("/rookery/ring", failure), .formatFollowed(.newest),
@@ -131,7 +137,7 @@ struct LogEventTests {
         let files = try #require(FileManager.default.enumerator(atPath: sources.path))
         let pattern = try Regex(
             #""((raft|peering|replication|storage|membership|node|controller|coordination|gateway"#
-                + #"|hooks|audit)\.[a-z_]+)""#, as: (Substring, Substring, Substring).self)
+                + #"|history|hooks|audit)\.[a-z_]+)""#, as: (Substring, Substring, Substring).self)
         var events: Set<String> = []
         for case let path as String in files where path.hasSuffix(".swift") {
             let text = try String(contentsOf: sources.appending(path: path), encoding: .utf8)
@@ -151,6 +157,7 @@ struct LogEventTests {
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
+                "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_hashing", "node.failed_lookup", "node.failed_peer_tls",
                 "node.failed_reading_usage",
@@ -229,6 +236,13 @@ struct LogEventTests {
         coordination.rejected_session warn
         coordination.rejected_write warn reason
         gateway.rejected_login warn address account
+        history.detected_damage error file reason
+        history.failed_read error group chat
+        history.fetched_run info file peer bytes
+        history.finished_scrub info bytes
+        history.postponed_run warn group file
+        history.repaired_file info file
+        history.wrote_run debug file bytes
         hooks.failed warn group hook reason
         hooks.parked error group hook reason
         hooks.recovered info group hook

@@ -29,15 +29,17 @@ struct PlanCommandTests {
         "the scarcest resource decides the number of nodes",
         arguments: [
             ("--users 10", "replicas", 3),
-            // 43.8 billion stored messages of 200 bytes, at 31.875 GiB a node.
-            ("--users 1M --online 0", "memory", 256),
+            // 300 million stored accounts of 1,000 bytes, at 31.75 GiB a node.
+            ("--users 100M --messages 0 --online 0", "memory", 9),
+            // 43.8 billion stored messages of 200 bytes, at 1,015 GiB a node.
+            ("--users 1M --online 0 --disk 1024", "disks", 9),
             // 100,000 messages a second at 3 times 20 us, on half of each thread.
             ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 12),
             ("--users 1M --online 70 --years 0", "connections", 7),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
         let cluster = try TestCluster([nil])
-        let costs = PlanCosts([.messageMemory: 100, .messageTime: 20])
+        let costs = PlanCosts([.accountMemory: 1_000, .messageDisk: 100, .messageTime: 20])
         try cluster.folder.replace("costs", by: costs.encoded())
         let plan = try plan("\(line) --costs \(cluster.folder.path(of: "costs"))")
         #expect(plan["limit"]?.string == limit)
@@ -62,7 +64,8 @@ struct PlanCommandTests {
         try cluster.folder.replace("costs", by: costs.encoded())
         let line =
             "--users 10B --messages 10k --years 100 --peak 100 --text-bytes 100k --deliveries 10k"
-            + " --chats 10k --replicas 7 --memory 1 --costs \(cluster.folder.path(of: "costs"))"
+            + " --chats 10k --replicas 7 --memory 1 --disk 32"
+            + " --costs \(cluster.folder.path(of: "costs"))"
         #expect(run(line).contains("cannot serve"))
     }
 

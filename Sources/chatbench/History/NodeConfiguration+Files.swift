@@ -27,19 +27,22 @@ extension NodeConfiguration {
         }
     }
 
+    /// 0 for a file that is gone.
+    func size(of name: String) throws(BenchFailure) -> Int {
+        var status = stat()
+        if stat(folder.path(of: name), &status) == 0 { return Int(status.st_size) }
+        try expectRemoved("stat", name)
+        return 0
+    }
+
     /// The size of the write-ahead log with its spare segments, and that of all other files.
     func sizes() throws(BenchFailure) -> (logBytes: Int, otherBytes: Int) {
         var sizes = (logBytes: 0, otherBytes: 0)
         for name in try files() {
-            var status = stat()
-            guard stat(folder.path(of: name), &status) == 0 else {
-                try expectRemoved("stat", name)
-                continue
-            }
             if name.hasPrefix("wal-") || name.hasPrefix("spare-") {
-                sizes.logBytes += Int(status.st_size)
+                sizes.logBytes += try size(of: name)
             } else {
-                sizes.otherBytes += Int(status.st_size)
+                sizes.otherBytes += try size(of: name)
             }
         }
         return sizes

@@ -10,7 +10,6 @@ struct PlanCostsRun {
     /// What the cluster used for one message, with all its replicas and deliveries.
     private struct MessageUsage {
         let microseconds: Double
-        let memoryBytes: Double
         let networkBytes: Double
     }
 
@@ -90,11 +89,10 @@ struct PlanCostsRun {
         costs[.deliveryTime] = (all.microseconds - single.microseconds) / audience
         costs[.deliveryNetwork] = (all.networkBytes - single.networkBytes) / audience - textBytes
 
-        // As many messages as possible. The warm-up fills the logs, which then stop growing.
-        (shape.connections, shape.inFlight) = (8, 32)
-        (shape.warmUpSeconds, shape.seconds) = (2 * settings.seconds, 4 * settings.seconds)
-        costs[.messageMemory] = try send(shape).memoryBytes / replicas - textBytes
-        costs[.messageDisk] = try snapshotBytesPerEntry() - textBytes
+        // As many messages as possible, so that nearly all of them are in runs.
+        (shape.connections, shape.inFlight, shape.seconds) = (8, 32, 2 * settings.seconds)
+        _ = try send(shape)
+        costs[.messageDisk] = try storedBytesPerEntry() - textBytes
     }
 
     /// Hashing is nearly all of a log-in.
@@ -120,29 +118,27 @@ struct PlanCostsRun {
         guard count > 0 else { throw .answer("the cluster acknowledged no message") }
         return MessageUsage(
             microseconds: (after.processorTime - before.processorTime) / .microseconds(1) / count,
-            memoryBytes: Double(after.residentBytes - before.residentBytes) / count,
             networkBytes: (sent - sentBefore) / count)
     }
 
     /// Nearly every log entry of a message group is one message.
-    private func snapshotBytesPerEntry() throws(BenchFailure) -> Double {
-        let folder = Folder(cluster.configuration.nodes[0].dataDirectory)
+    private func storedBytesPerEntry() throws(BenchFailure) -> Double {
+        let node = cluster.configuration.nodes[0]
         let groups = cluster.configuration.partitions.messageGroups
-        var (bytes, entries) = (0.0, 0.0)
-        do throws(SystemCallFailure) {
-            for name in try folder.names() {
-                guard let (group, index) = FileName(name).flatMap(SnapshotFile.identify),
-                    groups.contains(group)
-                else { continue }
-                let file = try OpenFile(folder.path(of: name), .read)
-                bytes += Double(try file.byteCount)
-                entries += Double(index.rawValue)
+        var newest = SortedMap<ReplicaGroupID, LogIndex>()
+        var bytes = 0
+        for name in try node.files() {
+            if let (group, index) = FileName(name).flatMap(SnapshotFile.identify) {
+                if groups.contains(group) { newest[group] = max(index, newest[group] ?? index) }
+            } else if name.hasPrefix("history-"), !name.hasSuffix(".unfinished") {
+                bytes += try node.size(of: name)
             }
-        } catch {
-            throw .unreachable("\(error)")
         }
-        guard entries > 0 else { throw .usage("too few messages for a snapshot: raise --seconds") }
-        return bytes / entries
+        let entries = newest.values.reduce(0) { $0 + $1.rawValue }
+        guard bytes > 0, entries > 0 else {
+            throw .usage("too few messages for a run: raise --seconds")
+        }
+        return Double(bytes) / Double(entries)
     }
 
     private func usage() throws(BenchFailure) -> ServerProcesses.Usage {

@@ -59,20 +59,18 @@ struct PlanCommand: Command {
             ("shards", count(plan.messageGroups)),
             ("memory", shared(plan.memoryBytes)),
             ("disks", shared(plan.diskBytes)),
-            ("growth", "\(size(plan.diskBytesPerYear)) of snapshots a year"),
+            ("growth", "\(size(plan.diskBytesPerYear)) of history a year"),
             ("bandwidth", "\(size(plan.networkBytesPerSecond)) a second at the peak"),
             ("busy cores", "\(count(plan.busyCores)) at the peak"),
         ]).text
     }
 
     private var verdict: String {
-        let history =
-            "Nodes keep all history in memory: \(size(plan.historyMemoryBytes)) with its replicas."
         let result =
             plan.obstacles.isEmpty
             ? "This is within Rookery's limits. It is an estimate: test it with chatbench."
             : "Rookery cannot serve this today:"
-        return ([history, result] + plan.obstacles.map { "- " + $0 } + [""]).joined(separator: "\n")
+        return ([result] + plan.obstacles.map { "- " + $0 } + [""]).joined(separator: "\n")
     }
 
     private var json: String {
@@ -81,7 +79,7 @@ struct PlanCommand: Command {
             ("peak_messages_per_second", plan.messagesPerSecond),
             ("text_bytes_per_day", plan.textBytesPerDay), ("text_bytes", plan.textBytes),
             ("nodes", plan.nodes), ("machines", plan.machines), ("shards", plan.messageGroups),
-            ("memory_bytes", plan.memoryBytes), ("history_memory_bytes", plan.historyMemoryBytes),
+            ("memory_bytes", plan.memoryBytes),
             ("disk_bytes", plan.diskBytes), ("disk_bytes_per_year", plan.diskBytesPerYear),
             ("peak_network_bytes_per_second", plan.networkBytesPerSecond),
             ("peak_cores", plan.busyCores),

@@ -4,7 +4,7 @@ import Configuration
 
 /// What a workload needs at given costs. Figures are for the whole cluster, rates for the peak.
 struct CapacityPlan {
-    enum Limit: String, CaseIterable { case replicas, memory, processors, connections }
+    enum Limit: String, CaseIterable { case replicas, memory, disks, processors, connections }
 
     /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
     private static let reserveFactor = 2.0
@@ -13,8 +13,10 @@ struct CapacityPlan {
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
     private static let socketBytes = 4_096.0
-    /// An allowance for the write-ahead log, on disk and in memory.
-    private static let logBytesPerNode = Double(256 << 20)
+    /// An allowance for the log, the newest entries and the directories of runs.
+    private static let memoryBytesPerNode = Double(512 << 20)
+    /// An allowance for the log, and for the largest merge.
+    private static let diskBytesPerNode = Double(9 << 30)
 
     let load: Workload
     let costs: PlanCosts
@@ -29,15 +31,9 @@ struct CapacityPlan {
 
     // MARK: Resources
 
-    var historyMemoryBytes: Double { bytesPerYear(.messageMemory) * load[.years] }
-    var diskBytesPerYear: Double { bytesPerYear(.messageDisk) }
-    var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * Self.logBytesPerNode }
-
-    /// A new snapshot is written beside the old one.
-    var diskBytes: Double {
-        2 * (diskBytesPerYear * load[.years] + membershipBytes * load[.replicas])
-            + nodes * Self.logBytesPerNode
-    }
+    var diskBytesPerYear: Double { messagesPerDay * 365 * load[.replicas] * withText(.messageDisk) }
+    var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * Self.memoryBytesPerNode }
+    var diskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
 
     var networkBytesPerSecond: Double {
         messagesPerSecond
@@ -53,8 +49,13 @@ struct CapacityPlan {
     }
 
     private var stateBytes: Double {
-        historyMemoryBytes + membershipBytes * load[.replicas]
+        membershipBytes * load[.replicas]
             + connections * (costs[.connectionMemory] + Self.socketBytes)
+    }
+
+    /// A new snapshot is written beside the old one.
+    private var storedBytes: Double {
+        diskBytesPerYear * load[.years] + 2 * membershipBytes * load[.replicas]
     }
 
     private var nodeCores: Double {
@@ -70,10 +71,6 @@ struct CapacityPlan {
 
     private func withText(_ cost: PlanCosts.Cost) -> Double { costs[cost] + load[.textBytes] }
 
-    private func bytesPerYear(_ cost: PlanCosts.Cost) -> Double {
-        messagesPerDay * 365 * load[.replicas] * withText(cost)
-    }
-
     // MARK: Nodes and machines
 
     func nodes(for limit: Limit) -> Double {
@@ -81,6 +78,7 @@ struct CapacityPlan {
             switch limit {
             case .replicas: load[.replicas]
             case .memory: stateBytes / usableBytes
+            case .disks: storedBytes / (machineDiskBytes - Self.diskBytesPerNode)
             case .processors: busyCores * Self.reserveFactor
             case .connections: connections / Double(NewCluster.connectionsMaximum)
             }
@@ -92,8 +90,8 @@ struct CapacityPlan {
 
     var machines: Double {
         let nodesPerMachine = (load[.machineCores] / Self.coresPerNode).rounded(.down)
-        return max(load[.replicas], memoryBytes / machineBytes, nodes / nodesPerMachine)
-            .rounded(.up)
+        let filled = max(memoryBytes / machineBytes, diskBytes / machineDiskBytes)
+        return max(load[.replicas], filled, nodes / nodesPerMachine).rounded(.up)
     }
 
     /// Two for each node: all get the same share, and the cluster can grow.
@@ -115,5 +113,9 @@ struct CapacityPlan {
     }
 
     private var machineBytes: Double { load[.machineGibibytes] * Double(1 << 30) }
-    private var usableBytes: Double { (machineBytes - Self.logBytesPerNode) / Self.reserveFactor }
+    private var machineDiskBytes: Double { load[.machineDiskGibibytes] * Double(1 << 30) }
+
+    private var usableBytes: Double {
+        (machineBytes - Self.memoryBytesPerNode) / Self.reserveFactor
+    }
 }

@@ -5,6 +5,6 @@ extension PlanCosts {
     static let measured = PlanCosts([
         .accountMemory: 976, .chatMemory: 1_346, .connectionMemory: 1_354, .connectionTime: 3.7,
         .deliveryNetwork: 328, .deliveryTime: 24, .logInTime: 64_500, .messageDisk: 54,
-        .messageMemory: 115, .messageNetwork: 375, .messageTime: 51,
+        .messageNetwork: 375, .messageTime: 51,
     ])
 }

@@ -11,6 +11,7 @@ struct Workload {
         case chatsPerUser = "--chats"
         case replicas = "--replicas"
         case machineGibibytes = "--memory"
+        case machineDiskGibibytes = "--disk"
         case machineCores = "--cores"
 
         var rule: (usual: Double, range: ClosedRange<Double>, help: String) {
@@ -25,6 +26,7 @@ struct Workload {
             case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
             case .replicas: (3, 1...7, "replicas of each group")
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
+            case .machineDiskGibibytes: (4_096, 32...1e6, "GiB of disk of a machine")
             case .machineCores: (8, 2...1_024, "cores of a machine")
             }
         }

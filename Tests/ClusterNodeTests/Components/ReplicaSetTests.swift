@@ -39,7 +39,7 @@ struct ReplicaSetTests {
                         replicas.handle(.recordsPersisted(awaited), in: group, at: now)
                     case .reply(_, let result): results.append(result)
                     case .record, .send, .wantPart, .sendPart, .sendPartResult, .encode, .save,
-                        .restore, .release, .read,
+                        .restore, .release, .read, .lookUp, .seal, .keepRuns, .awaitRuns,
                         .observe, .observeSnapshotFailure, .observeUnknownRules,
                         .observeCorrectedTime:
                         break

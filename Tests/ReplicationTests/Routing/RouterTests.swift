@@ -54,6 +54,19 @@ struct RouterTests {
             router.lines() == ["r1 stream 4 to n3", "r2 stream 4 to n3", "r3 stream 4 to n3"])
     }
 
+    @Test("an overloaded leader is asked again after a delay")
+    func overloaded() {
+        var router = Self.routerWithLeader()
+        router.submit(1, .harmful, at: Self.start)
+        _ = router.lines()
+        router.received(.overloaded, for: 1, from: 2, at: Self.start)
+        #expect(!router.hasDirectives)
+        let later = Self.start + RouterSettings().retryInterval
+        #expect(router.nextDeadline == later)
+        router.timeDidAdvance(to: later)
+        #expect(router.lines() == ["r1 stream 4 to n2"])
+    }
+
     @Test("when the leader is lost, harmless requests are repeated and harmful ones are unknown")
     func lostLeader() {
         var router = Self.routerWithLeader()

@@ -1,0 +1,199 @@
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import HTTPWire
+import HistoryStorage
+import LogStorage
+import Placement
+import Raft
+import Settings
+import Testing
+
+@Suite("History on disk")
+struct HistoryTests {
+    private static let group = GroupNumbers.messages(of: ShardID(0))
+
+    /// A chat of which most has left memory. Node 0 leads its group.
+    private struct Story {
+        var cluster: Cluster
+        let anna: Person
+        let chat: ChatID
+        var texts: [String] = []
+        var drafts: [Bytes] = []
+
+        init(nodes: Int = 3, formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) throws {
+            var plans = Cluster.plans(nodes, shards: 1) {
+                $0.replica.sealBytes = 600
+                $0.replica.keptEntries = 0
+                $0.history.runsMerged = 4
+            }
+            for node in plans.indices { plans[node].formats = formats }
+            cluster = try Cluster(plans: plans)
+            anna = try cluster.register("anna")
+            chat = try cluster.createGroup(anna, [try cluster.register("bert")], at: 0)
+            try write(60)
+            cluster.pass(.seconds(12))
+        }
+
+        mutating func write(_ count: Int) throws {
+            for _ in 0..<count {
+                texts.append("message \(texts.count)")
+                cluster.pass(.milliseconds(2))
+                drafts.append(cluster.draft(UInt64(texts.count), texts[texts.count - 1]))
+                let _: SendReceipt = try cluster.get(
+                    .postMessage(chat), drafts[drafts.count - 1], by: anna, at: 0)
+            }
+        }
+
+        mutating func isWhole(at node: Int = 0) throws -> Bool {
+            try cluster.texts(of: chat, by: anna, at: node) == texts
+        }
+
+        func runs(at node: Int) -> [FileName: Bytes] {
+            let files = cluster.nodes[node].files.filter { RunName.isHistory($0.key) }
+            return Dictionary(uniqueKeysWithValues: files.map { ($0.key, $0.value) })
+        }
+
+        func oldestRun(at node: Int) throws -> FileName {
+            try #require(cluster.nodes[node].instance?.runs(of: HistoryTests.group).first).name.file
+        }
+
+        mutating func flip(_ file: FileName, at node: Int) throws {
+            var bytes = try #require(cluster.nodes[node].files[file]).array
+            // In a segment, the middle of what was written.
+            bytes[(bytes.lastIndex { $0 != 0 } ?? 0) / 2] ^= 0x10
+            cluster.nodes[node].files[file] = Bytes(bytes)
+        }
+
+        mutating func status(_ request: AdminRequest = .storage, at node: Int) throws
+            -> StorageStatus
+        {
+            try StorageStatus.decode(try cluster.ask(request, at: node).body)
+        }
+    }
+
+    @Test func `is the same on all nodes, and there after a restart`() throws {
+        var story = try Story()
+        #expect(story.runs(at: 0) == story.runs(at: 1) && story.runs(at: 0) == story.runs(at: 2))
+        let group = try #require(try story.status(at: 1).groups.first)
+        #expect(group.seals >= 8 && group.runs < group.seals && group.openBytes < 600)
+        for node in 0..<3 { story.cluster.kill(node) }
+        for node in 0..<3 { try story.cluster.start(node) }
+        #expect(try story.isWhole())
+    }
+
+    @Test func `of format 1 moves into runs after the upgrade`() throws {
+        var story = try Story(formats: .first ... .first)
+        #expect(story.runs(at: 0).isEmpty)
+        for node in 0..<3 { try story.cluster.install(ClusterFormat.supported, at: node) }
+        story.cluster.waitForFormat(.newest)
+        story.cluster.pass(.seconds(2))
+        #expect(story.runs(at: 2).count == 1)
+        #expect(try story.isWhole())
+        let again: SendReceipt = try story.cluster.get(
+            .postMessage(story.chat), story.drafts[0], by: story.anna, at: 0)
+        #expect(again.isDuplicate)
+    }
+
+    @Test func `keeps the order of messages that wait for a lookup`() throws {
+        var story = try Story()
+        let now = Cluster.wallStart + story.cluster.now / 1_000_000
+        // The first id is older than sealed ones, the second is not.
+        let sockets = try [now - 60_000, now].map { time in
+            let id = ClientMessageID(time: WallTime(milliseconds: time), random: (9, 9))
+            story.texts.append("at \(time)")
+            let draft = MessageDraft(clientID: id, text: Bytes("at \(time)"))
+            return try story.cluster.begin(
+                .postMessage(story.chat), draft.encoded(), by: story.anna, at: 0)
+        }
+        story.cluster.pass(.seconds(1))
+        #expect(try sockets.map { try story.cluster.answer(on: $0)?.status } == [201, 201])
+        #expect(try story.isWhole())
+    }
+
+    @Test func `comes to an empty disk before its replica votes`() throws {
+        var story = try Story()
+        story.cluster.kill(2)
+        story.cluster.nodes[2].files = SortedMap()
+        try story.write(20)
+        try story.cluster.start(2)
+        let isVoter = story.cluster.run(atMost: .seconds(30)) { cluster in
+            guard let raft = cluster.nodes[2].instance?.consensus(of: Self.group) else {
+                return false
+            }
+            return raft.configuration.isVoter(raft.identity.member)
+        }
+        #expect(isVoter)
+        #expect(story.runs(at: 2) == story.runs(at: 0))
+    }
+
+    @Test func `leaves a node with its replica`() throws {
+        var story = try Story()
+        #expect(try story.cluster.change(Self.group, .remove, 3) == "done")
+        story.cluster.pass(.seconds(1))
+        story.cluster.tell(2, .diskMeasured(DiskSpace(freeBytes: 1 << 40, totalBytes: 1 << 40)))
+        story.cluster.settle()
+        #expect(story.runs(at: 2).isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    func `is read from a peer while a run is damaged or lost`(isLost: Bool) throws {
+        var story = try Story()
+        let file = try story.oldestRun(at: 0)
+        if isLost { story.cluster.nodes[0].files[file] = nil } else { try story.flip(file, at: 0) }
+        #expect(try story.isWhole())
+        story.cluster.pass(.seconds(1))
+        #expect(story.runs(at: 0) == story.runs(at: 1))
+        let status = try story.status(at: 0)
+        #expect(status.peerReads > 0 && status.damagedCount == 1 && status.repairedCount == 1)
+        #expect(status.events.map(\.file) == Array(repeating: file.text, count: 3))
+    }
+
+    @Test func `is repaired by a scrub, like all other files`() throws {
+        var story = try Story()
+        let files = story.cluster.nodes[1].files.keys.filter { !SegmentNames.isSpare($0) }
+        #expect(Set(files.map { $0.text.prefix(4) }) == ["hist", "mark", "snap", "wal-"])
+        for (count, file) in files.enumerated() where story.cluster.nodes[1].files[file] != nil {
+            let before = try story.status(at: 1).repairedCount
+            try story.flip(file, at: 1)
+            _ = try story.status(.scrub, at: 1)
+            story.cluster.pass(.seconds(1))
+            let status = try story.status(at: 1)
+            #expect(status.repairedCount == before + 1, "\(count): \(file)")
+            #expect(status.damagedCount == status.repairedCount)
+        }
+        let replica = story.cluster.replica(of: Self.group, at: 1)
+        story.cluster.kill(1)
+        try story.cluster.start(1)
+        #expect(story.cluster.replica(of: Self.group, at: 1) == replica)
+        #expect(try story.isWhole(at: 1))
+    }
+
+    @Test func `that no replica can read is refused with 503, and writes go on`() throws {
+        var story = try Story(nodes: 1)
+        let file = try story.oldestRun(at: 0)
+        story.cluster.nodes[0].files[file] = nil
+        let page = try story.cluster.call(
+            .messages(story.chat, .after(.zero), limit: 200), by: story.anna, at: 0)
+        #expect(page.status == 503)
+        try story.write(1)
+        story.cluster.kill(0)
+        #expect(
+            throws: NodeStartFailure.runsMissing(
+                Self.group, seals: try #require(RunName(file)).seals)
+        ) {
+            try story.cluster.start(0)
+        }
+    }
+
+    @Test func `of another lineage is refused by name, and nothing changes`() throws {
+        var story = try Story()
+        let foreign = try #require(FileName("history-100-abc-1-1-abc"))
+        story.cluster.kill(1)
+        story.cluster.nodes[1].files[foreign] = "entries"
+        let files = story.cluster.nodes[1].files
+        #expect(throws: NodeStartFailure.otherLineage(foreign)) { try story.cluster.start(1) }
+        #expect(story.cluster.nodes[1].files == files)
+    }
+}
