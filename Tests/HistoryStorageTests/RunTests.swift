@@ -54,12 +54,12 @@ struct RunTests {
 
     @Test func `keep the bytes of their format`() throws {
         let bytes = try #require(merged(8).files.values.first)
-        #expect(bytes.count == 0)
-        #expect(XXH64.hash(bytes) == 0)
+        #expect(bytes.count == 198)
+        #expect(XXH64.hash(bytes) == 314_963_436_635_693_764)
     }
 
     @Test func `are not merged beyond the largest size, or on a low disk`() {
-        #expect(merged(64) { $0.runBytesMaximum = 2_000 }.seals.count == 8)
+        #expect(merged(64) { $0.runBytesMaximum = 1_200 }.seals.count == 8)
         var store = TestStore()
         store.store.measured(freeBytes: 1 << 20, isAmple: false, at: store.now)
         store.write(1...8)
