@@ -106,13 +106,12 @@ class Fuzzer(Mutator):
         super().__init__(seed)
         self.cluster = cluster
         self.greeting = self.start()
-        self.witness = User(cluster, "witness", 1)
         self.admin = next(cluster.folder.rglob("admin")).read_text().strip()
-        self.replace_user()
+        self.check()
 
     def replace_user(self):
         """A mutation can be a valid request to leave the chat, so a user does not last long."""
-        self.user = User(self.cluster, f"anna{sum(self.inputs.values())}", 1)
+        self.user = User(self.cluster, f"anna{time.time_ns()}", 1)
         # The reference's examples, without those that end the user's session.
         examples = [
             re.sub(r"\b17\b", self.user.chat, text).encode()
@@ -166,9 +165,19 @@ class Fuzzer(Mutator):
         self.talk("peer", with_payload(self.greeting, mutate(self.greeting[48:], "peer")))
 
     def check(self):
-        """Both nodes still store messages."""
-        self.witness.post("alive")
-        self.replace_user()
+        """Both nodes still store messages. On a busy machine they can lack a leader for a while."""
+        end = time.monotonic() + 120
+        while True:
+            assert [node.poll() for node in self.cluster.processes] == [None, None]
+            try:
+                self.replace_user()
+                self.user.post("alive")
+                return self.user.http.close()
+            except (AssertionError, OSError) as error:
+                if time.monotonic() > end:
+                    raise
+                print(f"the check is repeated: {error!r}", flush=True)
+                self.cluster.run("clusterctl", "status", "--wait", "60")
 
     def memory(self):
         spared, fuzzed = map(resident_kib, self.cluster.processes)
