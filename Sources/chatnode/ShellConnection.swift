@@ -65,7 +65,7 @@ final class ShellConnection {
 
     var speaksHTTP: Bool { port == .client || port == .admin }
 
-    /// Whether closing it now refuses a client at the door, or a stranger on the peer port.
+    /// Whether closing it now refuses a new client or an unauthenticated peer.
     var isUnwelcome: Bool {
         host != nil && !wasAnswered && (port == .peer || port == .coordination && !wasRead)
     }
