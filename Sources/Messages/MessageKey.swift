@@ -38,7 +38,7 @@ extension ClientMessageID {
 
 /// Finds the messages of an `EntryLog` by their ids. A short log is searched instead.
 struct MessageIndex: Sendable {
-    private static let searchedEntriesMaximum = 8
+    private static let searchedEntriesMaximum = 16
 
     /// Offsets from the log's base.
     private var offsets = HashIndex()

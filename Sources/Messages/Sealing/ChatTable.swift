@@ -14,6 +14,8 @@ struct ChatTable: Sendable {
     private(set) var held: [HeldTable] = []
     /// Whether the sheets contain the first held table. It then only serves readers and streams.
     private var isFirstAdopted = false
+    /// What is left of the last table that nothing needs; see `freeForgottenChat`.
+    private var forgotten: [MessagePartition] = []
     private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
     private(set) var lastSeal = Seal.none
     /// Entries that were added up to this log index are not in memory.
@@ -48,9 +50,18 @@ struct ChatTable: Sendable {
     }
 
     mutating func insert(_ state: consuming ChatState, in partition: Int) -> Int {
+        for _ in 1...2 { freeForgottenChat() }
         openChatsBytes += state.bytesEstimate
         open[partition].insert(state)
         return open[partition].chats.count - 1
+    }
+
+    /// Old chats are freed as new ones open, which then get the same memory. A worker that frees a
+    /// whole table holds the allocator's lock, and leaves it thousands of cold pieces to sort.
+    private mutating func freeForgottenChat() {
+        while let last = forgotten.indices.last, forgotten[last].chats.popLast() == nil {
+            forgotten.removeLast()
+        }
     }
 
     /// Moves references only.
@@ -63,10 +74,13 @@ struct ChatTable: Sendable {
 
     /// Returns the table that `rows` are of, and what is no longer needed.
     mutating func adopt(_ rows: MessageSealing.Rows) -> (HeldTable, released: any Sendable) {
-        let forgotten = isFirstAdopted ? held.removeFirst() : nil
-        if let forgotten { forgottenThrough = forgotten.applied.index }
+        let rest = forgotten
+        if isFirstAdopted {
+            let table = held.removeFirst()
+            (forgotten, forgottenThrough) = (table.partitions, table.applied.index)
+        }
         defer { (sheets, rowBytes, isFirstAdopted) = (rows.sheets, rows.bytesCount, true) }
-        return (held[0], released: (forgotten, sheets))
+        return (held[0], released: (rest, sheets))
     }
 
     // MARK: Reading

@@ -53,11 +53,11 @@ struct HistoryRun: ~Copyable {
 
     private mutating func measure() throws(BenchFailure) {
         let turnBefore = try longestTurn()
-        let writtenBefore = try own.diskBytes(.written)
+        let writtenBefore = try own.diskBytes().written
         try fill()
         table.note("waiting for the merges")
         let reports = try own.awaitMerges(limit: .seconds(120))
-        try measureDisk(writtenBytes: try own.diskBytes(.written) - writtenBefore, reports)
+        try measureDisk(writtenBytes: try own.diskBytes().written - writtenBefore, reports)
         measureRows(reports)
         var checkedCount = try measurePages()
         try measureProcesses(turnBefore: turnBefore)
@@ -144,9 +144,9 @@ struct HistoryRun: ~Copyable {
         while cold.duration + cached.duration < .seconds(settings.seconds) {
             let requests = reader.anyPages(Self.roundPagesCount, limit: 50)
             for node in own.nodes { try node.dropRunsFromCache() }
-            let before = try own.diskBytes(.read)
+            let before = try own.diskBytes().read
             try reader.read(requests, into: &cold)
-            readBytes += try own.diskBytes(.read) - before
+            readBytes += try own.diskBytes().read - before
             try reader.read(requests, into: &cached)
         }
         let pageBytes = readBytes / Int(cold.latencies.count)

@@ -1,30 +1,40 @@
+import Configuration
+import Glibc
 import SystemIO
 
-/// What the kernel has counted for the nodes' processes.
+/// What the kernel has counted for the nodes' processes and disks.
 extension OwnNodes {
-    /// Source: proc(5) — bytes that reach the storage layer, unlike those of `read` and `write`.
-    enum DiskCounter: String {
-        case read = "read_bytes: "
-        case written = "write_bytes: "
-    }
-
-    /// The sum of all nodes.
-    func diskBytes(_ counter: DiskCounter) throws(BenchFailure) -> Int {
-        var sum = 0
-        for process in processes {
-            let text: String
-            do throws(SystemCallFailure) {
-                text = try ProcessUsage.text(of: "io", in: Folder("/proc/\(process)"))
-            } catch {
-                throw .usage(error.description)
+    /// What the nodes' disks have read and written, for all programs. The counter of a process
+    /// would take a small write for the whole large page that it changes.
+    func diskBytes() throws(BenchFailure) -> (read: Int, written: Int) {
+        var sum = (read: 0, written: 0)
+        var devices: [dev_t] = []
+        for node in nodes {
+            var status = stat()
+            guard stat(node.dataDirectory, &status) == 0 else {
+                throw .usage(
+                    "\(SystemCallFailure("stat", code: errno, subject: node.dataDirectory))")
             }
-            let line = text.split(separator: "\n").first { $0.hasPrefix(counter.rawValue) }
-            guard let bytes = line.flatMap({ Int($0.dropFirst(counter.rawValue.count)) }) else {
-                throw .usage("the kernel does not count a process's use of the disk")
-            }
-            sum += bytes
+            guard !devices.contains(status.st_dev) else { continue }
+            devices.append(status.st_dev)
+            let counters = try Self.counters(of: status.st_dev)
+            // Source: the kernel's Documentation/block/stat.rst — sectors of 512 bytes.
+            sum = (sum.read + 512 * counters[2], sum.written + 512 * counters[6])
         }
         return sum
+    }
+
+    private static func counters(of device: dev_t) throws(BenchFailure) -> [Int] {
+        let name = "\(device >> 8 & 0xFFF):\(device & 0xFF | device >> 12 & 0xFFF00)"
+        let text: String
+        do throws(SystemCallFailure) {
+            text = try ProcessUsage.text(of: "stat", in: Folder("/sys/dev/block/\(name)"))
+        } catch {
+            throw .usage("the data directories must be on a block device: \(error)")
+        }
+        let counters = text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
+        guard counters.count > 6 else { throw .usage("device \(name) has no counters") }
+        return counters
     }
 
     /// The most resident memory of any node: now, and since its start.
