@@ -3,7 +3,7 @@ public struct HistorySettings: Hashable, Sendable {
     /// Runs that would become larger are not merged.
     public var runBytesMaximum = 4 << 30
     /// Bytes that merging writes in a second.
-    public var bytesPerSecondMaximum = 40 << 20
+    public var mergeBytesPerSecondMaximum = 40 << 20
     /// Bytes that a scrub reads in a second.
     public var scrubBytesPerSecondMaximum = 4 << 20
     /// The interval between the starts of two scrubs.

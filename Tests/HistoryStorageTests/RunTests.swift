@@ -73,7 +73,7 @@ struct RunTests {
     @Test(arguments: [(false, 1), (true, 4)])
     func `are merged at the permitted rate`(isLogSlow: Bool, factor: Int) {
         var store = TestStore {
-            $0.bytesPerSecondMaximum = 100
+            $0.mergeBytesPerSecondMaximum = 100
             $0.stepBytes = 50
         }
         store.store.isLogSlow = isLogSlow

@@ -154,7 +154,7 @@ extension HistoryStore {
             unreachable("\(fetching.group) has fetched nothing")
         }
         groups.update(fetching.group) { state in
-            // A damaged run of this name belongs to the replica's history, whoever named it.
+            // A damaged run of this name belongs to the replica's history in any case.
             let isKnown = state.runs.damaged.contains { $0.name == run.name }
             state.runs.add(run, isConfirmed: fetching.isConfirmed || isKnown)
         }

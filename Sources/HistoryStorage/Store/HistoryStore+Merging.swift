@@ -45,7 +45,7 @@ extension HistoryStore {
                 }
             #endif
             merging.merger = isLast ? nil : merger
-            let rate = settings.bytesPerSecondMaximum / (isLogSlow ? Self.yieldFactor : 1)
+            let rate = settings.mergeBytesPerSecondMaximum / (isLogSlow ? Self.yieldFactor : 1)
             merging.nextStep = now + duration(ofBytes: piece.count, perSecond: rate)
             write(piece, isLast: isLast, to: &merging.output, by: job)
             counts.mergedBytes += UInt64(piece.count)

@@ -12,7 +12,13 @@ enum ListsAreWhole {
                 expected[reading.chat] = reading.head
             }
             var listed = SortedMap<ChatID, SequenceNumber>()
-            for row in list.rows { listed[row.chat] = row.head }
+            // The workload cannot know a chat whose creation was never answered. It stays empty.
+            for row in list.rows
+            where row.head.rawValue > 1
+                || history.finalReadings.contains(where: { $0.chat == row.chat })
+            {
+                listed[row.chat] = row.head
+            }
             if listed != expected {
                 violations.append(
                     Violation("ListsAreWhole", "\(list.user) sees \(listed), expected \(expected)"))
