@@ -163,7 +163,8 @@ struct DeliveryTests {
 
     @Test("catches up from its cursor in batches that fit a frame")
     func batchesFitFrames() throws {
-        var scene = try Scene()
+        // Entries that have left memory would be a gap.
+        var scene = try Scene { $0.replica.sealBytes = .max / 16 }
         let leader = try #require(scene.cluster.leader(of: scene.group))
         let home = try scene.cluster.follower(of: scene.group)
         let other = 3 - leader - home

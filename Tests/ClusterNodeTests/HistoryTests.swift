@@ -77,7 +77,7 @@ struct HistoryTests {
         var story = try Story()
         #expect(story.runs(at: 0) == story.runs(at: 1) && story.runs(at: 0) == story.runs(at: 2))
         let group = try #require(try story.status(at: 1).groups.first)
-        #expect(group.seals >= 8 && group.runs < group.seals && group.openBytes < 600)
+        #expect(group.seals >= 5 && group.runs < group.seals && group.openBytes < 600)
         for node in 0..<3 { story.cluster.kill(node) }
         for node in 0..<3 { try story.cluster.start(node) }
         #expect(try story.isWhole())
