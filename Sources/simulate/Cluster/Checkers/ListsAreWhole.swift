@@ -12,11 +12,7 @@ enum ListsAreWhole {
                 expected[reading.chat] = reading.head
             }
             var listed = SortedMap<ChatID, SequenceNumber>()
-            // The workload cannot know a chat whose creation was never answered. It stays empty.
-            for row in list.rows
-            where row.head.rawValue > 1
-                || history.finalReadings.contains(where: { $0.chat == row.chat })
-            {
+            for row in list.rows where !isUnanswered(row, in: history) {
                 listed[row.chat] = row.head
             }
             if listed != expected {
@@ -29,5 +25,11 @@ enum ListsAreWhole {
                     Violation("ListsAreWhole", "\(list.user) sees chats in the order of \(times)"))
             }
         }
+    }
+
+    /// Whether the chat may come from a creation without an answer. No client uses such a chat.
+    private static func isUnanswered(_ row: ConversationHead, in history: History) -> Bool {
+        row.head.rawValue == 1 && history.changes.contains { $0.chat == nil }
+            && !history.changes.contains { $0.chat == row.chat }
     }
 }
