@@ -58,12 +58,12 @@ class Monitoring(unittest.TestCase):
     def test_events_of_all_nodes_are_in_order(self):
         for _ in attempts("events of all nodes"):
             events = self.cluster.control("events", "--limit", "1000")["events"]
-            if {event["node"] for event in events} == {1, 2, 3}:
+            times = [event["time"] for event in events]
+            between = [time for time in times if times[0] < time < times[-1]]
+            if {event["node"] for event in events} == {1, 2, 3} and len(between) >= 3:
                 break
-        times = [event["time"] for event in events]
         self.assertEqual(times, sorted(times))
         _, text = self.cluster.ask(f"/admin/v1/events?after={times[0]}&before={times[-1]}&limit=3")
-        between = [time for time in times if times[0] < time < times[-1]]
         found = [event["time"] for event in json.loads(text)["events"]]
         self.assertTrue(len(found) == 3 and between[-3] <= found[0] <= found[-1] < times[-1])
 
