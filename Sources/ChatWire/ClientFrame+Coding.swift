@@ -40,6 +40,7 @@ extension ClientFrame {
             let users: [UserID] = try fields.identifiers("to", maximum: Signal.recipientsMaximum)
             return .signal(try Signal(fields), to: fields.optional("to") == nil ? nil : users)
         }
+        if Amendment.isNamed(by: operation) { return .send(try SendFrame(id: id, fields)) }
         let name = operation.prefix(unicodeScalars: 32).text ?? ""
         return .unknown(operation: name, id: id)
     }
@@ -127,7 +128,7 @@ extension SendFrame {
     }
 
     func write(into json: inout JSONWriter) {
-        json.member("op", "send")
+        if draft.extras?.amendment == nil { json.member("op", "send") }
         json.member("id", ifAny: id)
         json.member("chat", chat)
         draft.writeMembers(into: &json)

@@ -3,6 +3,7 @@ public import Base
 /// A frame that a client sends over its WebSocket: one JSON object, named by its `op`.
 public enum ClientFrame: Hashable, Sendable {
     case hello(Hello)
+    /// Also `edit`, `delete`, `react` and `pin`.
     case send(SendFrame)
     case get(GetFrame)
     case sync(SyncFrame)

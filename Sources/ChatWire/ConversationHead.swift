@@ -21,6 +21,8 @@ public struct ConversationHead: Hashable, Sendable {
     /// The newest entry, as a preview if it is long.
     @Indirect public var last: EntryFrame?
     public var membersVersion: UInt64 = 0
+    /// The pinned messages. Chat lists leave them out.
+    public var pins: [SequenceNumber] = []
     public var settings = ConversationSettings()
 
     public init(
@@ -60,6 +62,12 @@ extension ConversationHead: JSONBody {
             json.shortened(last)
         }
         json.member("members_version", membersVersion)
+        if !pins.isEmpty {
+            json.key("pins")
+            json.beginArray()
+            for seq in pins { json.value(seq.rawValue) }
+            json.endArray()
+        }
         settings.writeMembers(into: &json)
     }
 
@@ -74,6 +82,7 @@ extension ConversationHead: JSONBody {
         role = try fields.optionalChoice("role") ?? .member
         membersCount = try fields.optionalNumber("members_count")
         membersVersion = try fields.number("members_version")
+        pins = try fields.sequences("pins")
         settings = try ConversationSettings(fields)
         if let entry = try fields.optionalFields("last") { last = try EntryFrame(from: entry) }
     }

@@ -19,13 +19,24 @@ extension EntryFrame {
         json.members("mentions", mentions)
         json.member("mention_all", ifTrue: mentionsAll)
         json.members("attachments", attachments)
+        json.member("type", ifAny: type)
+        json.member("data", document: data)
+        if !reactions.isEmpty { json.members("reactions", reactions.map { ReactionBody(reaction: $0) }) }
         json.member("edited", ifAny: edited)
         json.member("deleted", ifTrue: isDeleted)
         json.member("emoji", ifAny: emoji)
         if let isOn { json.member("on", isOn) }
         json.member("role", ifAny: role?.jsonName)
         json.member("title", ifAny: title)
-        if let bodyHash, hasMore || isDeleted {
+        if let settings {
+            json.key("settings")
+            json.beginObject()
+            settings.writeMembers(into: &json)
+            json.endObject()
+        }
+        json.member("banned", ifTrue: isBanned)
+        if let silencedUntil { json.member("silenced_until", silencedUntil) }
+        if let bodyHash, hasMore || isDeleted || edited != nil || data != nil {
             json.key("body_hash")
             json.hexDigits(bodyHash)
         }
@@ -48,13 +59,43 @@ extension EntryFrame {
         mentions = try fields.identifiers("mentions")
         mentionsAll = try fields.optionalFlag("mention_all") ?? false
         attachments = try fields.texts("attachments")
+        type = try fields.optionalBytes("type")
+        data = fields.optional("data")?.encoded()
+        if fields.optional("reactions") != nil {
+            reactions = try fields.list("reactions") { reaction throws(ErrorReport) in
+                try ReactionBody(from: reaction).reaction
+            }
+        }
         edited = try fields.optionalSequence("edited")
         isDeleted = try fields.optionalFlag("deleted") ?? false
         emoji = try fields.optionalText("emoji")
         isOn = try fields.optionalFlag("on")
         role = try fields.optionalChoice("role")
         title = try fields.optionalText("title")
+        if let changed = try fields.optionalFields("settings") {
+            settings = try GroupSettings(changed)
+        }
+        isBanned = try fields.optionalFlag("banned") ?? false
+        silencedUntil = try fields.optionalTime("silenced_until")
         bodyHash = try fields.optionalHexNumber("body_hash")
+    }
+}
+
+private struct ReactionBody: JSONBody {
+    let reaction: Reaction
+
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("emoji", reaction.emoji)
+        json.member("count", reaction.count)
+        json.members("users", ifAny: reaction.users)
+    }
+}
+
+extension ReactionBody {
+    init(from fields: Fields) throws(ErrorReport) {
+        reaction = Reaction(
+            emoji: try fields.bytes("emoji"), count: try fields.number("count"),
+            users: try fields.identifiers("users"))
     }
 }
 
@@ -70,6 +111,7 @@ extension JSONWriter {
         // Escapes make a text six times as long at most.
         let isSmall =
             entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
+            && entry.data == nil
         value(
             isSmall || entry.encodedTail().count < EntryFrame.wholeBytesMaximum
                 ? entry : entry.preview())

@@ -2,7 +2,7 @@ public import Base
 
 /// What an entry of a chat's log contains.
 public enum EntryKind: String, CaseIterable, Sendable {
-    case message, edit, delete, react, join, leave, role, title
+    case message, edit, delete, react, join, leave, role, title, pin, settings
 }
 
 /// An entry of a chat's log as clients see it. `chat` and `seq` identify it.
@@ -24,7 +24,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var clientID: ClientMessageID?
     /// Nil if it is withheld.
     public var text: Bytes?
-    /// The entry to which an edit, a deletion or a reaction refers.
+    /// The entry to which an edit, a deletion, a reaction or a pin refers.
     public var target: SequenceNumber?
     /// The users who joined, left, or got a role.
     public var users: [UserID] = []
@@ -34,15 +34,24 @@ public struct EntryFrame: Hashable, Sendable {
     public var mentions: [UserID] = []
     public var mentionsAll = false
     public var attachments: [String] = []
+    public var type: Bytes?
+    /// A JSON value.
+    public var data: Bytes?
+    public var reactions: [Reaction] = []
     /// The edit whose text this message shows.
     public var edited: SequenceNumber?
     public var isDeleted = false
     public var emoji: String?
-    /// Whether a reaction is added or removed.
+    /// Whether a reaction or a pin is added or removed.
     public var isOn: Bool?
     public var role: ChatRole?
     public var title: String?
-    /// Replaces a withheld body when clients calculate the digest. Only sent in this case.
+    /// Those of a group's settings that changed.
+    @Indirect public var settings: GroupSettings?
+    /// The user who left cannot return through an invite.
+    public var isBanned = false
+    public var silencedUntil: WallTime?
+    /// Stands for the content when clients calculate the digest. Only sent if they need it.
     public var bodyHash: UInt64?
 
     /// Entries with more bytes than this are pushed as previews.
@@ -61,10 +70,11 @@ public struct EntryFrame: Hashable, Sendable {
         self.kind = kind
     }
 
-    /// The same entry with only the beginning of its text.
+    /// The same entry with only the beginning of its text, and without `data`.
     public func preview() -> EntryFrame {
         var preview = self
         preview.text = text?.prefix(unicodeScalars: Self.previewScalarsCount)
+        preview.data = nil
         preview.hasMore = true
         return preview
     }

@@ -202,6 +202,19 @@ struct Fields {
         SequenceNumber(try number(name))
     }
 
+    /// A list of positions; empty if it is absent.
+    func sequences(_ name: StaticString) throws(ErrorReport) -> [SequenceNumber] {
+        guard let value = optional(name) else { return [] }
+        let failure = ErrorReport.invalidField("\(name)", "must be a list of positions")
+        guard case .array(let elements) = value else { throw failure }
+        var positions: [SequenceNumber] = []
+        for element in elements {
+            guard case .integer(let number) = element, number >= 0 else { throw failure }
+            positions.append(SequenceNumber(UInt64(number)))
+        }
+        return positions
+    }
+
     func optionalTime(_ name: StaticString) throws(ErrorReport) -> WallTime? {
         try optionalNumber(name).map { WallTime(milliseconds: Int64($0)) }
     }

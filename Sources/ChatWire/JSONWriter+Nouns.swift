@@ -24,6 +24,13 @@ extension JSONWriter {
         id.withText { value($0) }
     }
 
+    /// A value that is JSON already; omitted if nil.
+    mutating func member(_ key: StaticString, document: Bytes?) {
+        guard let document else { return }
+        self.key(key)
+        raw(document)
+    }
+
     /// Omitted if false.
     mutating func member(_ key: StaticString, ifTrue flag: Bool) {
         if flag { member(key, flag) }

@@ -1,6 +1,7 @@
 public import Base
 
-/// A message to send: the members of `send`, and the body of `POST /v1/chats/{id}/messages`.
+/// A message or an amendment: the members of `send`, `edit`, `delete`, `react` and `pin`, and the
+/// body of `POST /v1/chats/{id}/messages`.
 public struct MessageDraft: Hashable, Sendable {
     public var clientID: ClientMessageID
     /// UTF-8, at most `Limits.textScalarsMaximum` scalars.
@@ -15,6 +16,7 @@ public struct MessageDraft: Hashable, Sendable {
     public var attachments: [String] = []
     /// The sender's previous message, which must be in the chat before this one.
     public var follows: ClientMessageID?
+    @Indirect public var extras: MessageExtras?
 
     public static let mentionsMaximum = 100
     public static let attachmentsMaximum = 16
@@ -24,6 +26,12 @@ public struct MessageDraft: Hashable, Sendable {
         self.clientID = clientID
         self.text = text
         self.seen = seen
+    }
+
+    /// - Parameter text: of an edit.
+    public init(clientID: ClientMessageID, _ amendment: Amendment, text: Bytes = Bytes()) {
+        self.init(clientID: clientID, text: text)
+        extras = MessageExtras(amendment: amendment)
     }
 }
 
@@ -42,8 +50,12 @@ extension MessageDraft: JSONBody {
     }
 
     func writeMembers(into json: inout JSONWriter) {
+        let amendment = extras?.amendment
+        amendment?.writeMembers(into: &json)
         json.member("client_id", clientID)
-        json.member("text", text)
+        if amendment == nil || amendment?.action == .edit { json.member("text", text) }
+        json.member("type", ifAny: extras?.type)
+        json.member("data", document: extras?.data)
         json.member("seen", ifAny: seen)
         json.member("reply_to", ifAny: replyTo)
         json.members("mentions", mentions)
@@ -54,15 +66,41 @@ extension MessageDraft: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         clientID = try fields.clientID("client_id")
-        text = try Self.bounded(try fields.bytes("text"))
+        let amendment = try Amendment(fields)
+        let hasContent = amendment == nil || amendment?.action == .edit
+        text = hasContent ? try Self.bounded(try fields.bytes("text")) : Bytes()
         seen = try fields.optionalSequence("seen")
-        replyTo = try fields.optionalSequence("reply_to")
-        mentions = try fields.identifiers("mentions", maximum: Self.mentionsMaximum)
-        mentionsAll = try fields.optionalFlag("mention_all") ?? false
-        attachments = try fields.texts(
-            "attachments", maximum: Self.attachmentsMaximum, bytes: Self.attachmentBytesMaximum)
+        var extras = MessageExtras(amendment: amendment)
+        if amendment == nil {
+            replyTo = try fields.optionalSequence("reply_to")
+            mentions = try fields.identifiers("mentions", maximum: Self.mentionsMaximum)
+            mentionsAll = try fields.optionalFlag("mention_all") ?? false
+            attachments = try fields.texts(
+                "attachments", maximum: Self.attachmentsMaximum, bytes: Self.attachmentBytesMaximum)
+            extras.type = try Self.type(in: fields)
+        }
+        if hasContent { extras.data = try Self.data(in: fields) }
+        if extras != MessageExtras() { self.extras = extras }
         follows = try fields.optionalClientID("follows")
         guard follows != clientID else { throw .invalidField("follows", "must be another message") }
+    }
+
+    /// Nil for the default.
+    static func type(in fields: Fields) throws(ErrorReport) -> Bytes? {
+        guard let type = try fields.optionalBytes("type"), !type.equals("text") else { return nil }
+        guard (1...MessageExtras.typeBytesMaximum).contains(type.count) else {
+            throw .invalidField("type", "must have 1 to \(MessageExtras.typeBytesMaximum) bytes")
+        }
+        return type
+    }
+
+    static func data(in fields: Fields) throws(ErrorReport) -> Bytes? {
+        guard let data = fields.optional("data")?.encoded() else { return nil }
+        guard data.count > MessageExtras.dataBytesMaximum else { return data }
+        var report = ErrorReport(
+            .tooLarge, "data: \(data.count) bytes, \(MessageExtras.dataBytesMaximum) at most")
+        report.field = "data"
+        throw report
     }
 
     /// Counts scalars only if the number of bytes exceeds the limit.

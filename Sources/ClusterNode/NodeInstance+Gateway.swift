@@ -183,7 +183,7 @@ extension WorkRequest {
 extension MessageCommand {
     fileprivate var isOfFirstFormat: Bool {
         if case .post(let post) = self {
-            post.follows == nil && !post.body.mentionsAll
+            post.follows == nil && !post.body.mentionsAll && post.extras == nil
         } else {
             true
         }

@@ -17,6 +17,32 @@ extension EntryFrame {
         attachments = entry.body?.attachments ?? []
         users = entry.users
         role = entry.role
+        for detail in entry.details { show(detail) }
+        // Clients cannot get the bytes of `data` back from its value.
+        if data != nil { bodyHash = EntryDigest.bodyHash(of: entry) }
+    }
+
+    private mutating func show(_ detail: EntryDetail) {
+        switch detail {
+        case .amendment(let amendment):
+            target = amendment.target
+            switch amendment.action {
+            case .edit, .delete: break
+            case .react(let emoji, let isOn): (self.emoji, self.isOn) = (emoji.text, isOn)
+            case .pin(let isOn): self.isOn = isOn
+            }
+        case .type(let type): self.type = type
+        case .data(let data): self.data = data
+        case .title(let title): self.title = title
+        case .settings(let settings): self.settings = settings
+        case .banned: isBanned = true
+        case .silencedUntil(let time): silencedUntil = time
+        case .source: break
+        case .edited(let seq): edited = seq
+        case .deleted: isDeleted = true
+        case .reactions(let reactions): self.reactions = reactions
+        case .bodyHash(let hash): bodyHash = hash
+        }
     }
 
     /// A list shows a preview of a large text, which needs the hash of the whole one.
@@ -54,8 +80,7 @@ extension PlainEntry {
     /// Nil unless the entry is a message with only a text.
     init?(_ entry: ChatEntry, chat: ChatID) {
         guard entry.kind == .message, let id = entry.clientID, let body = entry.body,
-            body.isPlain,
-            entry.users.isEmpty, entry.role == nil
+            body.isPlain, entry.details.isEmpty, entry.users.isEmpty, entry.role == nil
         else { return nil }
         self.init(
             chat: chat, seq: entry.seq, ord: entry.ord, time: entry.time, from: entry.from,
@@ -74,6 +99,8 @@ extension EntryKind {
         case .leave: self = .leave
         case .role: self = .role
         case .title: self = .title
+        case .pin: self = .pin
+        case .settings: self = .settings
         }
     }
 }
@@ -89,6 +116,7 @@ extension ConversationHead {
         guard let details = head.details else { return }
         mentions = UInt64(details.mentions)
         users = details.others
+        pins = details.pins
         guard head.kind == .group else { return }
         role = details.role
         membersCount = UInt64(details.membersCount)

@@ -1,3 +1,4 @@
+import Base
 import ChatWire
 import Membership
 import Messages
@@ -27,6 +28,11 @@ extension ErrorReport {
             message = "a part of this chat's history cannot be read at the moment"
         case .previousMissing:
             self.init(.outOfOrder, "the message that this one follows is not in the chat yet")
+        case .targetMissing: self = .invalidField("seq", "must be a message that is not deleted")
+        case .tooManyReactions:
+            self.init(.limitReached, "emoji: \(Amendment.reactionsMaximum) on a message at most")
+        case .tooManyPins:
+            self.init(.limitReached, "a chat has \(Amendment.pinsMaximum) pins at most")
         case .outOfOrder, .undecodable:
             self = .unexpectedAnswer
         }

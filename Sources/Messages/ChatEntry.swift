@@ -11,6 +11,8 @@ public struct ChatEntry: Hashable, Sendable {
         case leave = 5
         case role = 6
         case title = 7
+        case pin = 8
+        case settings = 9
     }
 
     public var seq: SequenceNumber
@@ -19,12 +21,15 @@ public struct ChatEntry: Hashable, Sendable {
     public var time: WallTime
     public var from: UserID
     public var kind: Kind
-    /// Only of messages, like `body`.
+    /// Of messages and amendments.
     public var clientID: ClientMessageID?
+    /// Of messages and edits, unless they are deleted.
     public var body: MessageBody?
     /// The users who joined, left, or got a role.
     public var users: [UserID]
     public var role: ChatRole?
+    /// Since format 2.
+    public var details: [EntryDetail] = []
     /// The running hash of the chat's log, see `EntryDigest`.
     public var digest: UInt64
 
@@ -47,6 +52,9 @@ public struct ChatEntry: Hashable, Sendable {
 }
 
 extension ChatEntry: ByteCodable {
+    /// In the count of users, so that all other entries keep the bytes of format 1.
+    private static let detailsBit: UInt32 = 1 << 31
+
     public func encode(into writer: inout ByteWriter) {
         writer.write(seq)
         writer.write(ord)
@@ -71,8 +79,10 @@ extension ChatEntry: ByteCodable {
         writer.write(kind)
         writer.write(optional: clientID)
         writer.write(optional: body)
-        writer.write(list: users)
+        writer.write(UInt32(users.count) | (details.isEmpty ? 0 : Self.detailsBit))
+        for user in users { writer.write(user) }
         writer.write(optional: role)
+        if !details.isEmpty { writer.write(list: details) }
     }
 
     /// `seq`, `ord` and `digest` are 0 until the caller sets them.
@@ -80,8 +90,13 @@ extension ChatEntry: ByteCodable {
         self.init(
             seq: .zero, ord: 0, time: try reader.read(), from: try reader.read(),
             kind: try reader.read(), clientID: try reader.readOptional(),
-            body: try reader.readOptional(), users: try reader.readList(),
-            role: try reader.readOptional(), digest: 0)
+            body: try reader.readOptional(), digest: 0)
+        let count = try reader.read(UInt32.self)
+        for _ in 0..<count & ~Self.detailsBit { users.append(try reader.read()) }
+        role = try reader.readOptional()
+        guard count & Self.detailsBit != 0 else { return }
+        details = try reader.readList()
+        try reader.expect(!details.isEmpty, "an empty list of details")
     }
 
     // What `encodeContent` writes: the time, the sender, the kind. In a message then a flag and the
@@ -102,7 +117,11 @@ extension ChatEntry: ByteCodable {
         content[kindOffset] == Kind.message.rawValue
     }
 
-    /// - Precondition: the content is that of a message.
+    static func hasClientID(_ content: UnsafeRawBufferPointer) -> Bool {
+        content[kindOffset + 1] != 0
+    }
+
+    /// - Precondition: `hasClientID`.
     static func clientID(in content: UnsafeRawBufferPointer) -> ClientMessageID {
         ClientMessageID(
             high: UInt64(bigEndian: content.loadUnaligned(fromByteOffset: 18, as: UInt64.self)),
@@ -123,6 +142,7 @@ extension ChatEntry: ByteCodable {
             bytes += body.text.count + body.mentions.count * 8 + 32
             for attachment in body.attachments { bytes += attachment.utf8.count + 4 }
         }
+        for detail in details { bytes += 4 + detail.encodedBytesEstimate }
         return bytes
     }
 }

@@ -11,6 +11,7 @@ struct ChatPosition: Hashable, Sendable {
     var lastOther = SequenceNumber.zero
     /// The last seal with entries of the chat; 0 before the first.
     var seal: UInt64 = 0
+    var amendments = AmendmentPosition()
 
     /// The `ord` at an earlier position, if only messages lie in between.
     func ord(at seq: SequenceNumber) -> UInt64? {
@@ -26,6 +27,10 @@ extension ChatPosition: ByteCodable {
         writer.writeVarint(signed: time.milliseconds)
         writer.writeVarint(head.rawValue - lastOther.rawValue)
         writer.writeVarint(seal)
+        writer.writeVarint(amendments.count)
+        guard amendments.count > 0 else { return }
+        writer.writeVarint(head.rawValue - amendments.last.rawValue)
+        writer.writeVarint(amendments.seal)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -35,6 +40,11 @@ extension ChatPosition: ByteCodable {
         time = WallTime(milliseconds: try reader.readSignedVarint())
         lastOther = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: ord)))
         seal = try reader.readVarint()
+        amendments.count = try reader.readVarint(upTo: head.rawValue)
+        guard amendments.count > 0 else { return }
+        amendments.last = SequenceNumber(
+            head.rawValue - (try reader.readVarint(upTo: head.rawValue)))
+        amendments.seal = try reader.readVarint()
     }
 }
 

@@ -78,9 +78,12 @@ extension ChatState {
     }
 
     mutating func appendStored(_ entry: ChatEntry, _ reader: ByteReader) throws(DecodeFailure) {
-        let isMessage = entry.kind == .message
+        let amendment = entry.amendment
+        let kind = entry.kind.hasClientID || amendment != nil ? .init(amendment) : entry.kind
         try reader.expect(
-            isMessage == (entry.body != nil) && isMessage == (entry.clientID != nil),
+            entry.kind == kind && kind.hasBody == (entry.body != nil)
+                && kind.hasClientID == (entry.clientID != nil)
+                && amendment.map { $0.target > .zero && $0.target <= head } ?? true,
             "entry of \(chat)")
         append(entry)
     }

@@ -5,7 +5,8 @@ extension ChatState {
     /// The reply to a message names its recipients only in chats with up to this many members.
     static let recipientsMembersMaximum = 100
 
-    /// Adds a member's message. Checks the membership first, then the client id, then the content.
+    /// Adds a member's message or amendment. Checks the membership first, then the client id, then
+    /// the content.
     mutating func post(
         _ post: Post, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -19,7 +20,11 @@ extension ChatState {
         default: break
         }
         if let idRefusal { return .refused(idRefusal) }
-        guard members[member].mayWrite else { return .refused(.notAllowed) }
+        let amendment = post.extras?.amendment
+        // Users who may not write can still take back what they wrote.
+        if amendment?.action != .delete {
+            guard members[member].mayWrite else { return .refused(.notAllowed) }
+        }
         if let refusal = refusal(of: post.body, by: member, under: rules) {
             return .refused(refusal)
         }
@@ -28,29 +33,32 @@ extension ChatState {
         {
             return .refused(.previousMissing)
         }
+        if let amendment,
+            let reply = objection(to: amendment, by: member, under: rules, knowing: findings)
+        {
+            return reply
+        }
         // `seen` counts as read before the sender's own message is added above it.
         let seen = post.seen.flatMap {
             raise(member, delivered: nil, read: $0, at: position.index, knowing: findings)
         }
         let time = entryTime(at: position.time)
-        append(
-            ChatEntry(
-                seq: .zero, ord: 0, time: time, from: post.sender, kind: .message,
-                clientID: post.clientID, body: post.body, digest: 0))
+        append(post.entry(at: time))
         changedAt = position.index
-        if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
+        if post.body.hasMentions, amendment == nil, !rules.ignoresMentions(in: post.body) {
             noteMentions(in: post.body, by: post.sender, at: head)
         }
         members[member].newestID = max(members[member].newestID, post.clientID.time)
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let mark = noteOwnMessage(of: member, at: position.index) ?? seen {
+        let forced = amendment == nil ? noteOwnMessage(of: member, at: position.index) : nil
+        if let mark = forced ?? seen {
             effects.append(.marked(mark, left: unread(of: member)))
         }
         return MessageOutcome(
             posted: Posted(
                 seq: head, ord: entries.ord, time: time, isDuplicate: false, recipients: []),
             by: post.sender,
-            to: members.count <= Self.recipientsMembersMaximum ? readers : [])
+            to: amendment == nil && members.count <= Self.recipientsMembersMaximum ? readers : [])
     }
 
     /// Whether a message is not in the chat, and could still be added.

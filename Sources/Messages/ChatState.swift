@@ -19,6 +19,8 @@ struct ChatState: Sendable {
     private(set) var readers: [UserID] = []
     /// Users who have left and are no members now, the latest last.
     var formerMembers: [UserID] = []
+    /// The pinned messages, ascending.
+    var pins: [SequenceNumber] = []
     var membersVersion: UInt64 = 0
     /// The `seq` of the changes up to `membersVersion`: all of them until the first seal.
     var changes: [SequenceNumber] = []
@@ -39,7 +41,7 @@ struct ChatState: Sendable {
     var head: SequenceNumber { entries.head }
 
     /// About what it takes in memory without its entries.
-    var bytesEstimate: Int { 640 + 104 * members.count }
+    var bytesEstimate: Int { 704 + 104 * members.count }
 
     func memberIndex(of user: UserID) -> Int? {
         let index = memberLowerBound(of: user)
@@ -58,6 +60,7 @@ struct ChatState: Sendable {
     /// Adds an entry, and notes what later commands must know of it.
     mutating func append(_ entry: borrowing ChatEntry) {
         entries.append(entry)
+        if entry.kind != .message, let amendment = entry.amendment { notePins(in: amendment) }
         var key: MessageKey?
         if let id = entry.clientID {
             key = MessageKey(sender: entry.from, id: id)

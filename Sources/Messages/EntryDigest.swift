@@ -19,14 +19,14 @@ public enum EntryDigest {
     ) -> UInt64 {
         let (time, from, kind, id) = (entry.time, entry.from, entry.kind, entry.clientID)
         let body = bodyHash(of: entry)
+        let target = entry.details.isEmpty ? 0 : entry.amendment?.target.rawValue ?? 0
         return withUnsafeTemporaryAllocation(byteCount: headerBytes, alignment: 8) { header in
             header.storeBytes(of: seq.rawValue.bigEndian, toByteOffset: 0, as: UInt64.self)
             header.storeBytes(of: ord.bigEndian, toByteOffset: 8, as: UInt64.self)
             header.storeBytes(of: time.milliseconds.bigEndian, toByteOffset: 16, as: Int64.self)
             header.storeBytes(of: from.rawValue.bigEndian, toByteOffset: 24, as: UInt64.self)
             header[32] = kind.rawValue
-            // The target of an edit, a deletion or a reaction. No such entries exist yet.
-            header.storeBytes(of: 0, toByteOffset: 33, as: UInt64.self)
+            header.storeBytes(of: target.bigEndian, toByteOffset: 33, as: UInt64.self)
             let high = id?.high ?? 0
             let low = id?.low ?? 0
             header.storeBytes(of: high.bigEndian, toByteOffset: 41, as: UInt64.self)
@@ -38,11 +38,52 @@ public enum EntryDigest {
 
     /// The hash of an entry's content. It is enough to calculate the digest without the content.
     public static func bodyHash(of entry: borrowing ChatEntry) -> UInt64 {
-        if let body = entry.body { return hash(of: body) }
+        let base: UInt64
+        if let body = entry.body { base = hash(of: body) } else { base = hashOfUsers(in: entry) }
+        return entry.details.isEmpty ? base : hash(of: entry.details, after: base)
+    }
+
+    private static func hashOfUsers(in entry: borrowing ChatEntry) -> UInt64 {
         var writer = ByteWriter(reserving: entry.users.count * 8 + 1)
         for user in entry.users { writer.writeBigEndian(user.rawValue) }
         writer.write(entry.role.map { $0.rawValue + 1 } ?? 0)
         return writer.withUnsafeBytes { XXH64.hash($0) }
+    }
+
+    private static func hash(of details: [EntryDetail], after base: UInt64) -> UInt64 {
+        var writer = ByteWriter(reserving: 64)
+        func add(_ name: String, _ value: Bytes?) {
+            guard let value else { return }
+            writer.writeRaw(Bytes(name))
+            writer.writeBigEndian(UInt32(value.count))
+            writer.writeRaw(value)
+        }
+        func add(_ name: String, text: String?) { add(name, text.map { Bytes($0) }) }
+        for detail in details {
+            switch detail {
+            case .amendment(let amendment):
+                switch amendment.action {
+                case .edit, .delete: break
+                case .react(let emoji, let isOn):
+                    add("emoji", emoji)
+                    add("on", text: "\(isOn)")
+                case .pin(let isOn): add("on", text: "\(isOn)")
+                }
+            case .type(let type): add("type", type)
+            case .data(let data): add("data", data)
+            case .title(let title): add("title", text: title)
+            case .settings(let settings):
+                add("avatar", text: settings.avatar)
+                add("about", text: settings.about)
+                add("post", text: settings.posting?.jsonName)
+                add("slow_s", text: settings.slowSeconds.map { "\($0)" })
+            case .banned: add("banned", text: "true")
+            case .silencedUntil(let time): add("silenced_until", text: "\(time.milliseconds)")
+            case .source, .edited, .deleted, .reactions: break
+            case .bodyHash(let hash): return hash
+            }
+        }
+        return writer.isEmpty ? base : writer.withUnsafeBytes { XXH64.hash($0, seed: base) }
     }
 
     private static func hash(of body: MessageBody) -> UInt64 {

@@ -31,6 +31,8 @@ struct EntryLog: Sendable {
     private(set) var count = 0
     /// The size of all entries.
     private(set) var bytesCount = 0
+    /// Of these entries, the oldest first.
+    private(set) var amendments = ChunkedArray<AmendmentRecord>()
     /// Before the first entry.
     let base: ChatPosition
     /// At the last entry.
@@ -56,6 +58,11 @@ struct EntryLog: Sendable {
         if entry.kind == .message { end.ord += 1 } else { end.lastOther = end.head }
         end.digest = EntryDigest.digest(of: entry, at: end.head, ord: end.ord, after: end.digest)
         end.time = entry.time
+        if entry.kind != .message, let record = AmendmentRecord(entry, at: end.head) {
+            amendments.append(record)
+            end.amendments.count += 1
+            end.amendments.last = end.head
+        }
         let piece = openPiece(for: entry.encodedBytesEstimate)
         let start = pieces[piece].content.count
         entry.encodeContent(into: &pieces[piece].content)
@@ -122,10 +129,10 @@ struct EntryLog: Sendable {
         return base.ord + UInt64(pieces[piece].places[offset].messages)
     }
 
-    /// Whether the entry at `seq` is the message of `sender` with this id.
-    func isMessage(at seq: SequenceNumber, of sender: UserID, under id: ClientMessageID) -> Bool {
+    /// Whether the entry at `seq` is that of `sender` with this id.
+    func isEntry(at seq: SequenceNumber, of sender: UserID, under id: ClientMessageID) -> Bool {
         withContent(at: seq) {
-            ChatEntry.isMessage($0) && ChatEntry.sender(in: $0) == sender
+            ChatEntry.hasClientID($0) && ChatEntry.sender(in: $0) == sender
                 && ChatEntry.clientID(in: $0) == id
         }
     }

@@ -2,7 +2,7 @@ public import Base
 
 /// A command for a message group. Its leader adds seals and `Findings`, with the tags 5 and 6.
 public enum MessageCommand: Hashable, Sendable {
-    /// A member sends a message.
+    /// A member sends a message, or amends one.
     case post(Post)
     /// A change from the outbox of `Membership`. A repeat changes nothing.
     case change(MembershipChange)
@@ -28,6 +28,12 @@ extension MessageCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .post(let post):
+            if let extras = post.extras {
+                writer.write(UInt8(7))
+                writer.write(post)
+                writer.write(optional: post.follows)
+                return writer.write(extras)
+            }
             writer.write(UInt8(post.follows == nil ? 0 : 3))
             writer.write(post)
             if let follows = post.follows { writer.write(follows) }
@@ -54,6 +60,11 @@ extension MessageCommand: ByteCodable {
             post.follows = try ClientMessageID(from: &reader)
             self = .post(post)
         case 4: self = .moveHook(reader: try reader.readCounted(), past: try reader.readList())
+        case 7:
+            var post: Post = try reader.read()
+            post.follows = try reader.readOptional()
+            post.extras = try MessageExtras(from: &reader)
+            self = .post(post)
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

@@ -46,7 +46,7 @@ struct MessageIndex: Sendable {
     func position(of key: MessageKey, in entries: borrowing EntryLog) -> SequenceNumber? {
         let base = entries.base.head.rawValue
         func isAt(_ offset: UInt32) -> Bool {
-            entries.isMessage(
+            entries.isEntry(
                 at: SequenceNumber(base + UInt64(offset) + 1), of: key.sender, under: key.id)
         }
         let offset =
@@ -55,7 +55,7 @@ struct MessageIndex: Sendable {
         return offset.map { SequenceNumber(base + UInt64($0) + 1) }
     }
 
-    /// Call it after each entry. `key` is nil unless that is a message.
+    /// Call it after each entry. `key` is nil unless that has a client id.
     mutating func noteLast(of entries: borrowing EntryLog, key: MessageKey?) {
         guard entries.count > Self.searchedEntriesMaximum else { return }
         invariant(entries.count >> 31 == 0, "\(entries.count) entries do not fit their index")

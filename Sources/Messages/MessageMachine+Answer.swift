@@ -44,7 +44,9 @@ extension MessageMachine {
         case .page(let chat, let user, let anchor, let limit):
             return source(chat, of: user).map {
                 .reading(
-                    PageReading(history: $0.history, first: $0.first, anchor: anchor, limit: limit))
+                    PageReading(
+                        history: $0.history, first: $0.first, user: user, anchor: anchor,
+                        limit: limit))
             }
         case .start(let chat, let user):
             return source(chat, of: user).map {
@@ -59,7 +61,12 @@ extension MessageMachine {
         case .unread(let spans): return .reading(unreadMessages(in: spans))
         case .row(let chat, let user):
             var reading = HeadsReading(index: applied.index, list: (1, UnreadTotals()))
-            return addRow(of: chat, for: user, to: &reading) ? .reading(reading) : nil
+            return withChat(chat, of: user) { state, member in
+                var row = state.row(for: member)
+                row.details?.pins = state.pins
+                reading.add(row, history: chats.history(of: state))
+                return .reading(reading)
+            }
         case .heads(let user, let chats, let since):
             return .reading(heads(of: user, chats, since: since))
         case .list(let user, let since, let before, let limit, let uncounted):

@@ -20,16 +20,11 @@ extension MessageMachine {
         places.sort(by: >)
         var reading = HeadsReading(index: applied.index, list: (places.count, totals))
         for place in places.prefix(limit) {
-            _ = addRow(of: place.chat, for: chats.user, to: &reading)
+            withChat(place.chat, of: chats.user) { state, member in
+                reading.add(state.row(for: member), history: self.chats.history(of: state))
+            }
         }
         return reading
-    }
-
-    /// Returns false if the user is no member.
-    func addRow(of chat: ChatID, for user: UserID, to reading: inout HeadsReading) -> Bool {
-        withChat(chat, of: user) { state, member in
-            reading.add(state.row(for: member), history: chats.history(of: state))
-        } != nil
     }
 
     func heads(of user: UserID, _ ids: [ChatID], since: LogIndex) -> HeadsReading {

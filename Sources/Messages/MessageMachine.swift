@@ -209,7 +209,7 @@ public struct MessageMachine: ReplicatedMachine {
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, knowing: findings, into: &effects)
         if noteGrowth(from: before, partition, slot) {
-            totals.openMessages += 1
+            if post.extras?.amendment == nil { totals.openMessages += 1 }
             newestID = max(newestID, post.clientID.time)
         }
         return outcome

@@ -13,7 +13,8 @@ public struct Posted: Hashable, Sendable {
     public var seq: SequenceNumber
     public var ord: UInt64
     public var time: WallTime
-    /// The client id was used before, and this is the first answer.
+    /// The client id was used before, and this is the first answer. Or an amendment would change
+    /// nothing, and this is the chat's newest entry.
     public var isDuplicate: Bool
     /// The other members at `seq`, in order; empty for duplicates and in chats with over 100
     /// members.
@@ -51,6 +52,10 @@ public enum MessageRefusal: Hashable, Sendable {
     case previousMissing
     /// No replica that answers has an intact run with the entries.
     case unreadable
+    /// The message of an amendment does not exist for this user, or is deleted.
+    case targetMissing
+    case tooManyReactions
+    case tooManyPins
 }
 
 extension MessageReply: ByteCodable {
@@ -143,6 +148,9 @@ extension MessageRefusal: ByteCodable {
         case .notHere: writer.write(UInt8(9))
         case .previousMissing: writer.write(UInt8(10))
         case .unreadable: writer.write(UInt8(11))
+        case .targetMissing: writer.write(UInt8(12))
+        case .tooManyReactions: writer.write(UInt8(13))
+        case .tooManyPins: writer.write(UInt8(14))
         }
     }
 
@@ -160,6 +168,9 @@ extension MessageRefusal: ByteCodable {
         case 9: self = .notHere
         case 10: self = .previousMissing
         case 11: self = .unreadable
+        case 12: self = .targetMissing
+        case 13: self = .tooManyReactions
+        case 14: self = .tooManyPins
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

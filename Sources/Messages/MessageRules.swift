@@ -9,6 +9,15 @@ struct MessageRules: Sendable {
     #endif
 
     /// Always false in normal builds.
+    var letsAnybodyEdit: Bool {
+        #if PLANTED_FAULTS
+            plantedFault == .anybodyEdits
+        #else
+            false
+        #endif
+    }
+
+    /// Always false in normal builds.
     func ignoresMentions(in body: MessageBody) -> Bool {
         #if PLANTED_FAULTS
             plantedFault == .mentionOfAllUncounted && body.mentionsAll

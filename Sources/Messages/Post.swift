@@ -1,6 +1,6 @@
 public import Base
 
-/// A message to add to a chat.
+/// A message or an amendment to add to a chat.
 public struct Post: Hashable, Sendable {
     public var chat: ChatID
     public var sender: UserID
@@ -11,6 +11,8 @@ public struct Post: Hashable, Sendable {
     /// The sender's previous message, which must be in the chat before this one. Since format 2;
     /// `MessageCommand` encodes it.
     public var follows: ClientMessageID?
+    /// Likewise. Of an amendment's `body`, only the text of an edit counts.
+    @Indirect public var extras: MessageExtras?
 
     public init(
         chat: ChatID, sender: UserID, clientID: ClientMessageID, body: MessageBody,
@@ -21,6 +23,23 @@ public struct Post: Hashable, Sendable {
         self.clientID = clientID
         self.body = body
         self.seen = seen
+    }
+
+    /// Without its position.
+    func entry(at time: WallTime) -> ChatEntry {
+        var entry = ChatEntry(
+            seq: .zero, ord: 0, time: time, from: sender, kind: .message, clientID: clientID,
+            body: body, digest: 0)
+        guard let extras else { return entry }
+        if let amendment = extras.amendment {
+            entry.kind = ChatEntry.Kind(amendment)
+            entry.body = entry.kind.hasBody ? MessageBody(text: body.text) : nil
+            entry.details.append(.amendment(amendment))
+        } else if let type = extras.type {
+            entry.details.append(.type(type))
+        }
+        if entry.kind.hasBody, let data = extras.data { entry.details.append(.data(data)) }
+        return entry
     }
 }
 

@@ -8,6 +8,8 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var membersCount: UInt32
     /// Up to four other members, if the chat has no title.
     public var others: [UserID]
+    /// Only in the answer about one chat.
+    public var pins: [SequenceNumber] = []
 
     public init(mentions: UInt8, role: ChatRole, membersCount: UInt32, others: [UserID]) {
         self.mentions = mentions
@@ -21,6 +23,7 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
         role = try reader.read()
         membersCount = try reader.read()
         others = try reader.readList()
+        pins = try reader.readList()
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -28,5 +31,6 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
         writer.write(role)
         writer.write(membersCount)
         writer.write(list: others)
+        writer.write(list: pins)
     }
 }

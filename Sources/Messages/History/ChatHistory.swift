@@ -9,6 +9,8 @@ struct ChatHistory: Sendable {
 
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }
+    /// Of the entries that only runs have.
+    var sealedEnd: ChatPosition { older.last?.base ?? newest.base }
 
     /// For a first attempt on the node's thread, which reads no file.
     static func loadNothing(_ place: SealedPlace) throws(SealedPlace) -> [EntryChunk] {
@@ -36,8 +38,7 @@ struct EntryCursor {
             return decoded[Int(seq.rawValue - first.rawValue)]
         }
         if let log = history.older.first(where: { $0.contains(seq) }) { return log.entry(at: seq) }
-        let base = history.older.last?.base ?? history.newest.base
-        let place = SealedPlace(chat: history.chat, seq: seq, seal: base.seal)
+        let place = SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
         if !block.contains(where: { $0.contains(seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place }
         do throws(DecodeFailure) {

@@ -8,6 +8,7 @@ struct PageReading: EntryReading {
     let history: ChatHistory
     /// The first entry that the user may read.
     let first: SequenceNumber
+    let user: UserID
     let anchor: PageAnchor
     let limit: UInt16
 
@@ -26,7 +27,9 @@ struct PageReading: EntryReading {
         guard let (start, range) = bounds else { return .page(entries: [], head: history.head) }
         // Each side has a cursor, so that neither makes the other one load its block again.
         var down = EntryCursor(history)
-        var lower = [try down.entry(at: SequenceNumber(start), load)]
+        var present = PresentEntries(
+            history, near: SequenceNumber(start), within: Self.pageEntriesMaximum, to: user)
+        var lower = [try present.show(try down.entry(at: SequenceNumber(start), load), load)]
         var (up, upper) = (down, [ChatEntry]())
         var bytesLeft = Self.pageBytesMaximum - lower[0].encodedBytesEstimate
         var (isDownOpen, isUpOpen) = (start > range.lowerBound, start < range.upperBound)
@@ -35,10 +38,11 @@ struct PageReading: EntryReading {
         while isDownOpen || isUpOpen, lower.count + upper.count < limit {
             let goesDown = isDownOpen && (!isUpOpen || lower.count - 1 <= upper.count)
             let seq = goesDown ? start - UInt64(lower.count) : start + UInt64(upper.count) + 1
-            let entry =
+            let stored =
                 goesDown
                 ? try down.entry(at: SequenceNumber(seq), load)
                 : try up.entry(at: SequenceNumber(seq), load)
+            let entry = try present.show(stored, load)
             let fits = entry.encodedBytesEstimate <= bytesLeft
             if fits { bytesLeft -= entry.encodedBytesEstimate }
             if goesDown {

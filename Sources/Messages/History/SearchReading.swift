@@ -46,14 +46,22 @@ struct SearchReading: EntryReading {
         }
         heap.sort { $1.place < $0.place }
         var cursors = sources.map { EntryCursor($0.history) }
+        var presents = [PresentEntries?](repeating: nil, count: sources.count)
         var page = SearchPage(hits: [], reached: nil)
         var bytes = 0
         while let (place, index) = heap.first, bytes < Self.bytesMaximum,
             page.hits.count < max(1, search.limit)
         {
-            let entry = try cursors[index].entry(at: place.seq, load)
+            var entry = try cursors[index].entry(at: place.seq, load)
+            if sources[index].history.end.amendments.last > place.seq {
+                var present = presents[index].take() ?? amended(sources[index], from: place.seq)
+                entry = try present.show(entry, load)
+                presents[index] = present
+            }
             bytes += Self.entryBytes + (entry.body?.text.count ?? 8 * entry.users.count)
-            if entry.body?.text.withUnsafeBytes({ matcher.matches($0) }) == true {
+            if entry.kind == .message,
+                entry.body?.text.withUnsafeBytes({ matcher.matches($0) }) == true
+            {
                 page.hits.append(FoundEntry(chat: place.chat, entry: entry))
             }
             if place.seq > sources[index].first {
@@ -68,6 +76,13 @@ struct SearchReading: EntryReading {
             page.reached = heap.isEmpty ? nil : place
         }
         return .found(page)
+    }
+
+    /// For as many entries as a page can read.
+    private func amended(_ source: Source, from seq: SequenceNumber) -> PresentEntries {
+        PresentEntries(
+            source.history, near: seq, within: Self.bytesMaximum / Self.entryBytes + 1,
+            to: search.user)
     }
 
     private static func sinkTop(of heap: inout [Next]) {

@@ -1,6 +1,7 @@
 internal import Base
 
-/// The entries of some spans in their order, as far as they fit one answer.
+/// The entries of some spans in their order, as far as they fit one answer. They are as they were
+/// added, unless they are deleted.
 struct SpanReading: EntryReading {
     private static let entriesMaximum = 1_000
     private static let bytesMaximum = 256 << 10
@@ -14,13 +15,14 @@ struct SpanReading: EntryReading {
         var bytes = 0
         for (span, history) in sources {
             var cursor = EntryCursor(history)
-            var seq = span.after
+            var seq = min(span.after, history.head)
+            var present = PresentEntries(history, near: seq, within: Self.entriesMaximum, to: nil)
             while seq < min(span.through, history.head) {
                 guard found.count < Self.entriesMaximum, bytes < Self.bytesMaximum else {
                     return .entries(found)
                 }
                 seq = seq.next
-                let entry = try cursor.entry(at: seq, load)
+                let entry = try present.show(try cursor.entry(at: seq, load), load)
                 bytes += entry.encodedBytesEstimate
                 found.append(FoundEntry(chat: span.chat, entry: entry))
             }

@@ -2,7 +2,7 @@ internal import Base
 
 /// A row is a chat without its entries, packed into varints.
 ///
-///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids, former
+///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids, former, pins
 ///
 /// What a chat list needs comes first.
 extension ChatState {
@@ -69,6 +69,8 @@ extension ChatState {
         writer.writeVarint(signed: newestFormerID.milliseconds)
         writer.writeVarint(count: formerMembers.count)
         for user in formerMembers { writer.writeVarint(user.rawValue) }
+        writer.writeVarint(count: pins.count)
+        for seq in pins { writer.writeVarint(seq.rawValue) }
     }
 
     init(row reader: inout ByteReader) throws(DecodeFailure) {
@@ -105,6 +107,9 @@ extension ChatState {
         for _ in 0..<(try reader.readVarintCount()) {
             formerMembers.append(UserID(try reader.readVarint()))
         }
+        for _ in 0..<(try reader.readVarint(upTo: UInt64(Amendment.pinsMaximum))) {
+            pins.append(try reader.readPosition(after: .zero, upTo: end.head))
+        }
     }
 
     /// The chat after `seal` has taken its entries: what its row unpacks to.
@@ -112,6 +117,7 @@ extension ChatState {
         var chat = self
         var end = entries.end
         if entries.count > 0 { end.seal = seal }
+        if !entries.amendments.isEmpty { end.amendments.seal = seal }
         chat.entries = EntryLog(after: end)
         chat.index = MessageIndex()
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }

@@ -24,6 +24,8 @@ struct Findings: Sendable {
     var original: Original?
     /// Whether the message that a post follows is sealed.
     var hasPrevious = false
+    /// The message of an amendment, if it is sealed.
+    @Indirect var target: TargetState?
     /// Ascending.
     var ordinals: [Ordinal] = []
 
@@ -38,7 +40,9 @@ struct Findings: Sendable {
 
     /// The command as it goes into the log.
     func prepended(to command: Bytes) -> Bytes {
-        guard original != nil || hasPrevious || !ordinals.isEmpty else { return command }
+        guard original != nil || hasPrevious || target != nil || !ordinals.isEmpty else {
+            return command
+        }
         var writer = ByteWriter(reserving: command.count + 64)
         writer.write(Self.commandTag)
         writer.write(self)
@@ -49,9 +53,11 @@ struct Findings: Sendable {
 
 extension Findings.Original {
     init(_ entry: ChatEntry, repeatedBy post: Post) {
+        let again = post.entry(at: entry.time)
+        let hasSameBody = again.body.map { entry.body?.isSame(as: $0) == true } ?? true
         self.init(
             seq: entry.seq, ord: entry.ord, time: entry.time,
-            hasSameBody: entry.body?.isSame(as: post.body) == true)
+            hasSameBody: hasSameBody && again.details == entry.details)
     }
 }
 
@@ -64,6 +70,7 @@ extension Findings: ByteCodable {
             writer.write(original.hasSameBody)
         }
         writer.write(hasPrevious)
+        writer.write(optional: target)
         writer.writeList(ordinals) { writer, ordinal in
             writer.write(ordinal.chat)
             writer.write(ordinal.seq)
@@ -78,6 +85,7 @@ extension Findings: ByteCodable {
                 hasSameBody: try reader.readBool())
         }
         hasPrevious = try reader.readBool()
+        target = try reader.readOptional(TargetState.self)
         ordinals = try reader.readList { (reader) throws(DecodeFailure) in
             Ordinal(chat: try reader.read(), seq: try reader.read(), ord: try reader.read())
         }

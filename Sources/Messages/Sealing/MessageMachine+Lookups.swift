@@ -17,6 +17,9 @@ extension MessageMachine {
         case .post(let post):
             plan(post.clientID, of: post, at: now, in: &lookup)
             if let previous = post.follows { plan(previous, of: post, at: now, in: &lookup) }
+            if let target = post.extras?.amendment?.target {
+                plan(target: target, of: post, in: &lookup)
+            }
             if let seen = post.seen {
                 plan(read: seen, of: post.chat, by: post.sender, in: &lookup)
             }
@@ -77,6 +80,17 @@ extension MessageMachine {
         if search.start.time >= search.since { lookup.searches.append(search) }
     }
 
+    private func plan(target: SequenceNumber, of post: Post, in lookup: inout Lookup) {
+        lookup.target = chats.withChat(post.chat) { state, isOpen in
+            let sealed = isOpen ? state.entries.base : state.entries.end
+            guard target > .zero, target <= sealed.head, state.memberIndex(of: post.sender) != nil
+            else { return nil }
+            return Lookup.Target(
+                seq: target, user: post.sender, history: chats.history(of: state), sealed: sealed)
+        }
+        if lookup.target != nil { lookup.isNeeded = true }
+    }
+
     private func plan(
         read seq: SequenceNumber, of chat: ChatID, by user: UserID, in lookup: inout Lookup
     ) {
@@ -111,10 +125,29 @@ private struct Lookup: HistoryReading {
         }
     }
 
+    /// A sealed entry that a user wants to amend.
+    struct Target: Sendable {
+        let seq: SequenceNumber
+        let user: UserID
+        let history: ChatHistory
+        let sealed: ChatPosition
+
+        func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
+            var entries = EntryCursor(history)
+            var amendments = AmendmentCursor(history, for: seq...seq, asOf: sealed)
+            var state = TargetState(try entries.entry(at: seq, load))
+            for record in try amendments.records(of: seq, after: seq, load).reversed() {
+                state.follow(record, for: user)
+            }
+            return state
+        }
+    }
+
     let command: Bytes
     var isNeeded = false
     var findings = Findings()
     var searches: [IDSearch] = []
+    var target: Target?
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
@@ -133,6 +166,7 @@ private struct Lookup: HistoryReading {
                 break
             }
         }
+        findings.target = try target?.state(load)
         for (history, seq) in positions {
             var cursor = EntryCursor(history)
             let ord = try cursor.entry(at: seq, load).ord

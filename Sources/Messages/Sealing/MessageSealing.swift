@@ -21,12 +21,12 @@ struct MessageSealing: MachineSealing {
         let bytesCount: Int
     }
 
-    private typealias Place = (chat: ChatID, partition: Int, slot: Int)
+    private typealias Place = (id: ChatID, partition: Int, slot: Int)
 
     private let table: HeldTable
     /// As of the seal before.
     private let sheets: [Sheet]
-    /// The chats with entries that remain, ascending. The worker sorts them at its first step.
+    /// The chats and indexes that remain, ascending. The worker sorts them at its first step.
     private var places: ArraySlice<Place>?
     /// Of the first of them, if some of its entries are done.
     private var next: SequenceNumber?
@@ -40,10 +40,17 @@ struct MessageSealing: MachineSealing {
 
     mutating func nextChunk() -> EntryChunk? {
         if places == nil { places = sortedPlaces()[...] }
-        guard let (chat, partition, slot) = places?.first else { return nil }
-        let log = table.partitions[partition].chats[slot].entries
-        let chunk = EntryChunk(of: chat, packing: log, from: next ?? log.base.head.next)
-        next = chunk.end <= log.head ? chunk.end : nil
+        guard let (id, partition, slot) = places?.first else { return nil }
+        let (chat, log) = table.partitions[partition].withChat(at: slot) { ($0.chat, $0.entries) }
+        let (done, last) =
+            id == chat
+            ? (log.base.head, log.head)
+            : (SequenceNumber(log.base.amendments.count), SequenceNumber(log.end.amendments.count))
+        let chunk =
+            id == chat
+            ? EntryChunk(of: chat, packing: log, from: next ?? done.next)
+            : EntryChunk(of: chat, indexing: log, from: next ?? done.next)
+        next = chunk.end <= last ? chunk.end : nil
         if next == nil { places?.removeFirst() }
         return chunk
     }
@@ -52,10 +59,13 @@ struct MessageSealing: MachineSealing {
         var places: [Place] = []
         for (number, partition) in table.partitions.enumerated() {
             for slot in partition.chats.indices where partition.chats[slot].entries.count > 0 {
-                places.append((partition.chats[slot].chat, number, slot))
+                let chat = partition.chats[slot].chat
+                places.append((chat, number, slot))
+                guard !partition.chats[slot].entries.amendments.isEmpty else { continue }
+                places.append((chat.amendmentIndex, number, slot))
             }
         }
-        return places.sorted { $0.chat < $1.chat }
+        return places.sorted { $0.id < $1.id }
     }
 
     func packRows() -> any Sendable {

@@ -34,7 +34,7 @@ public enum DigestChain {
             for user in entry.users { users.writeBigEndian(user.rawValue) }
             users.write(UInt8(0))
             (kind, body) = (4, XXH64.hash(users.take()))
-        case .edit, .delete, .react, .leave, .role, .title: return nil
+        case .edit, .delete, .react, .leave, .role, .title, .pin, .settings: return nil
         }
         var header = ByteWriter(reserving: 65)
         header.writeBigEndian(entry.seq.rawValue)

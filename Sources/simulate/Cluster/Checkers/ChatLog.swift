@@ -33,7 +33,7 @@ struct ChatLog: Sendable {
             switch entry.kind {
             case .join: for user in entry.users { note(user, seq, isIn: true) }
             case .leave: for user in entry.users { note(user, seq, isIn: false) }
-            case .message, .edit, .delete, .react, .role, .title: continue
+            case .message, .edit, .delete, .react, .role, .title, .pin, .settings: continue
             }
         }
     }

@@ -1,0 +1,42 @@
+import Base
+
+extension Amendment {
+    private static let operations: [StaticString] = ["edit", "delete", "react", "pin"]
+
+    static func isNamed(by operation: Bytes) -> Bool { operations.contains { operation.equals($0) } }
+
+    /// Nil unless `op` names an amendment.
+    init?(_ fields: Fields) throws(ErrorReport) {
+        guard let operation = fields.optional("op")?.bytes, Self.isNamed(by: operation) else {
+            return nil
+        }
+        let action: Action
+        if operation.equals("react") {
+            let emoji = try fields.bytes("emoji")
+            guard Self.emojiBytes.contains(emoji.count) else {
+                throw .invalidField("emoji", "must have 1 to 64 bytes")
+            }
+            action = .react(emoji: emoji, isOn: try fields.flag("on"))
+        } else if operation.equals("pin") {
+            action = .pin(isOn: try fields.flag("on"))
+        } else {
+            action = operation.equals("edit") ? .edit : .delete
+        }
+        self.init(action, of: try fields.sequence("seq"))
+    }
+
+    func writeMembers(into json: inout JSONWriter) {
+        switch action {
+        case .edit: json.member("op", "edit")
+        case .delete: json.member("op", "delete")
+        case .react(let emoji, let isOn):
+            json.member("op", "react")
+            json.member("emoji", emoji)
+            json.member("on", isOn)
+        case .pin(let isOn):
+            json.member("op", "pin")
+            json.member("on", isOn)
+        }
+        json.member("seq", target)
+    }
+}

@@ -1,0 +1,72 @@
+internal import Base
+
+/// Finds the amendments of some messages of a chat.
+///
+/// An amendment lies after its message. So the cursor reads the chat's records backwards, as far as
+/// the oldest entry that it is asked about.
+struct AmendmentCursor {
+    private let history: ChatHistory
+    /// The entries that it may be asked about.
+    private let range: ClosedRange<SequenceNumber>
+    /// The records up to this number are not read yet.
+    private var unread: UInt64
+    /// They lie at or before this entry.
+    private var unreadThrough: SequenceNumber
+    private var block: [EntryChunk] = []
+    /// By target, the newest first. Only used for look-ups.
+    private var found: [SequenceNumber: [AmendmentRecord]] = [:]
+
+    /// - Parameter end: later amendments do not count.
+    init(
+        _ history: ChatHistory, for range: ClosedRange<SequenceNumber>,
+        asOf end: ChatPosition? = nil
+    ) {
+        self.history = history
+        self.range = range
+        let amendments = (end ?? history.end).amendments
+        (unread, unreadThrough) = (amendments.count, amendments.last)
+    }
+
+    /// The amendments of `target` that lie after `seq`, and perhaps earlier ones; the newest first.
+    /// For a target before the range, only its deletion.
+    mutating func records(
+        of target: SequenceNumber, after seq: SequenceNumber, _ load: ChunkLoader
+    ) throws(SealedPlace) -> [AmendmentRecord] {
+        while unread > 0, unreadThrough > seq { try readNext(load) }
+        return found.isEmpty ? [] : found[target] ?? []
+    }
+
+    private mutating func readNext(_ load: ChunkLoader) throws(SealedPlace) {
+        let number = unread
+        let log =
+            history.newest.base.amendments.count < number
+            ? history.newest : history.older.first { $0.base.amendments.count < number }
+        if let log {
+            note(log.amendments[Int(number - log.base.amendments.count) - 1])
+            unread -= 1
+            if unread == log.base.amendments.count { unreadThrough = log.base.amendments.last }
+            return
+        }
+        let place = SealedPlace(
+            chat: history.chat.amendmentIndex, seq: SequenceNumber(number),
+            seal: history.sealedEnd.amendments.seal)
+        if !block.contains(where: { $0.contains(place.seq) }) { block = try load(place) }
+        guard let chunk = block.first(where: { $0.contains(place.seq) }) else { throw place }
+        do throws(DecodeFailure) {
+            let records = try chunk.records(forTargetsUpTo: range.upperBound)
+            for record in records.reversed() { note(record) }
+        } catch {
+            throw place
+        }
+        unread = chunk.first.rawValue - 1
+    }
+
+    private mutating func note(_ record: AmendmentRecord) {
+        unreadThrough = record.seq
+        let target = record.amendment.target
+        guard target <= range.upperBound,
+            target >= range.lowerBound || record.amendment.action == .delete
+        else { return }
+        found[target, default: []].append(record)
+    }
+}

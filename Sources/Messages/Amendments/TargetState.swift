@@ -1,0 +1,37 @@
+internal import Base
+
+/// What decides about one user's amendment of an entry.
+struct TargetState: Hashable, Sendable {
+    /// Nil if the entry is no message.
+    let author: UserID?
+    private(set) var isDeleted = false
+    /// Those that the user has set.
+    private(set) var emojis: [Bytes] = []
+
+    init(_ entry: ChatEntry) { author = entry.kind == .message ? entry.from : nil }
+
+    /// Takes the next amendment of this entry.
+    mutating func follow(_ record: AmendmentRecord, for user: UserID) {
+        switch record.amendment.action {
+        case .delete: isDeleted = true
+        case .react(let emoji, let isOn) where record.user == user:
+            emojis.removeAll { $0 == emoji }
+            if isOn { emojis.append(emoji) }
+        case .edit, .react, .pin: break
+        }
+    }
+}
+
+extension TargetState: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(optional: author)
+        writer.write(isDeleted)
+        writer.writeList(emojis) { $0.writeCounted($1) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        author = try reader.readOptional()
+        isDeleted = try reader.readBool()
+        emojis = try reader.readList { (reader) throws(DecodeFailure) in try reader.readCounted() }
+    }
+}

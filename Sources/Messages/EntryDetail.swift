@@ -1,0 +1,124 @@
+public import Base
+
+/// A field that few entries have. An entry lists its details in the order of these cases.
+public enum EntryDetail: Hashable, Sendable {
+    case amendment(Amendment)
+    case type(Bytes)
+    case data(Bytes)
+    case title(String)
+    /// Those that changed.
+    case settings(GroupSettings)
+    /// Of a leave.
+    case banned
+    /// Of a role. Time 0 ends a silence.
+    case silencedUntil(WallTime)
+    /// The id of an imported entry in the system that it came from.
+    case source(Bytes)
+
+    // What later entries have made of this one. Only answers have these; they are never stored.
+
+    /// The edit whose text a message shows.
+    case edited(SequenceNumber)
+    case deleted
+    case reactions([Reaction])
+    /// Of the content as it was added.
+    case bodyHash(UInt64)
+}
+
+extension EntryDetail: ByteCodable {
+    var tag: UInt8 {
+        switch self {
+        case .amendment: 0
+        case .type: 1
+        case .data: 2
+        case .title: 3
+        case .settings: 4
+        case .banned: 5
+        case .silencedUntil: 6
+        case .source: 7
+        case .edited: 32
+        case .deleted: 33
+        case .reactions: 34
+        case .bodyHash: 35
+        }
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(tag)
+        switch self {
+        case .amendment(let amendment): writer.write(amendment)
+        case .type(let bytes), .data(let bytes), .source(let bytes): writer.writeCounted(bytes)
+        case .title(let title): writer.writeCounted(title)
+        case .settings(let settings): writer.write(settings)
+        case .banned, .deleted: break
+        case .silencedUntil(let time): writer.write(time)
+        case .edited(let seq): writer.write(seq)
+        case .reactions(let reactions): writer.write(list: reactions)
+        case .bodyHash(let hash): writer.write(hash)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .amendment(try reader.read())
+        case 1: self = .type(try reader.readCounted())
+        case 2: self = .data(try reader.readCounted())
+        case 3: self = .title(try reader.readCountedText())
+        case 4: self = .settings(try reader.read())
+        case 5: self = .banned
+        case 6: self = .silencedUntil(try reader.read())
+        case 7: self = .source(try reader.readCounted())
+        case 32: self = .edited(try reader.read())
+        case 33: self = .deleted
+        case 34: self = .reactions(try reader.readList())
+        case 35: self = .bodyHash(try reader.read())
+        case let tag: throw reader.unknown("detail of an entry", tag: tag)
+        }
+    }
+
+    /// The number of bytes that `encode(into:)` writes, or a few more.
+    var encodedBytesEstimate: Int {
+        switch self {
+        case .amendment: 16 + Amendment.emojiBytes.upperBound
+        case .type(let bytes), .data(let bytes), .source(let bytes): 8 + bytes.count
+        case .title(let title): 8 + title.utf8.count
+        case .settings(let new): 24 + (new.avatar?.utf8.count ?? 0) + (new.about?.utf8.count ?? 0)
+        case .reactions(let all): all.reduce(8) { $0 + 16 + $1.emoji.count + 8 * $1.users.count }
+        case .banned, .silencedUntil, .edited, .deleted, .bodyHash: 9
+        }
+    }
+}
+
+extension ChatEntry {
+    var amendment: Amendment? {
+        if case .amendment(let amendment)? = details.first { amendment } else { nil }
+    }
+
+    var data: Bytes? {
+        for case .data(let data) in details { return data }
+        return nil
+    }
+}
+
+extension ChatEntry.Kind {
+    /// Of an entry with this amendment, or without one.
+    init(_ amendment: Amendment?) {
+        switch amendment?.action {
+        case nil: self = .message
+        case .edit?: self = .edit
+        case .delete?: self = .delete
+        case .react?: self = .react
+        case .pin?: self = .pin
+        }
+    }
+
+    /// Whether clients add such entries, each with an id.
+    var hasClientID: Bool {
+        switch self {
+        case .message, .edit, .delete, .react, .pin: true
+        case .join, .leave, .role, .title, .settings: false
+        }
+    }
+
+    var hasBody: Bool { self == .message || self == .edit }
+}
