@@ -3,7 +3,9 @@ import Base
 extension Amendment {
     private static let operations: [StaticString] = ["edit", "delete", "react", "pin"]
 
-    static func isNamed(by operation: Bytes) -> Bool { operations.contains { operation.equals($0) } }
+    static func isNamed(by operation: Bytes) -> Bool {
+        operations.contains { operation.equals($0) }
+    }
 
     /// Nil unless `op` names an amendment.
     init?(_ fields: Fields) throws(ErrorReport) {

@@ -21,7 +21,9 @@ extension EntryFrame {
         json.members("attachments", attachments)
         json.member("type", ifAny: type)
         json.member("data", document: data)
-        if !reactions.isEmpty { json.members("reactions", reactions.map { ReactionBody(reaction: $0) }) }
+        if !reactions.isEmpty {
+            json.members("reactions", reactions.map { ReactionBody(reaction: $0) })
+        }
         json.member("edited", ifAny: edited)
         json.member("deleted", ifTrue: isDeleted)
         json.member("emoji", ifAny: emoji)

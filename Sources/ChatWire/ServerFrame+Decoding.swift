@@ -92,6 +92,7 @@ extension ClientLimits {
         pageEntries = try fields.optionalCount("page_entries") ?? pageEntries
         mentions = try fields.optionalCount("mentions") ?? mentions
         attachments = try fields.optionalCount("attachments") ?? attachments
+        dataBytes = try fields.optionalCount("data_bytes") ?? dataBytes
         messagesPerSecond = try fields.optionalCount("messages_per_second")
         messagesBurst = try fields.optionalCount("messages_burst")
     }

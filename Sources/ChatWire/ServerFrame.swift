@@ -84,6 +84,7 @@ public struct ClientLimits: Hashable, Sendable {
     public var pageEntries = Page.limitMaximum
     public var mentions = MessageDraft.mentionsMaximum
     public var attachments = MessageDraft.attachmentsMaximum
+    public var dataBytes = MessageExtras.dataBytesMaximum
     /// Requests of a connection; nil without a limit.
     public var messagesPerSecond: Int?
     public var messagesBurst: Int?

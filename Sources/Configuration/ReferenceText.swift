@@ -128,7 +128,7 @@ public enum ReferenceText {
 
           // Addresses to which events are posted, up to 8. Default: []. For example:
           //   { name: "app", url: "https://app.example/rookery", events: ["message", "notify"] }
-          // "events" has some of "message", "join", "leave", "role" and "notify". Requests are
+          // "events" has kinds of entries, such as "message" and "join", or "notify". Requests are
           // signed with the secret "hook-" and the name, which "clusterctl secrets create" makes.
           hooks: [],
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

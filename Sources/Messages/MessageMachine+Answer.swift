@@ -100,7 +100,15 @@ extension MessageMachine {
 
     private func source(_ chat: ChatID, of user: UserID) -> SearchReading.Source? {
         withChat(chat, of: user) { state, member in
-            SearchReading.Source(
+            #if PLANTED_FAULTS
+                if plantedFault == .pagesSkipSealedAmendments, state.entries.amendments.isEmpty {
+                    var history = chats.history(of: state)
+                    history.hidesAmendments = true
+                    return SearchReading.Source(
+                        history: history, first: state.lowestReadable(by: member))
+                }
+            #endif
+            return SearchReading.Source(
                 history: chats.history(of: state), first: state.lowestReadable(by: member))
         }
     }

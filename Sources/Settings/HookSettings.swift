@@ -3,7 +3,10 @@ public struct HookSettings: Hashable, Sendable {
     public static let countMaximum = 8
     /// Push notifications. All other kinds of events are kinds of entries.
     public static let notify = "notify"
-    public static let kinds = ["message", "join", "leave", "role", notify]
+    public static let kinds = [
+        "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
+        notify,
+    ]
 
     /// The hook's positions and its secret are kept under it, so the address may change.
     public var name: String

@@ -13,5 +13,11 @@
         case joinNotListed
         /// A mention of all members is not counted.
         case mentionOfAllUncounted
+        /// A member may edit the messages of others.
+        case anybodyEdits
+        /// An amendment is decided as if its message had no sealed ones.
+        case sealedAmendmentsIgnored
+        /// Pages show sealed messages as they were sent.
+        case pagesSkipSealedAmendments
     }
 #endif

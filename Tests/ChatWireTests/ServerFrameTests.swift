@@ -19,7 +19,8 @@ struct ServerFrameTests {
                 #"{"op":"welcome","id":1,"session":"3","user":"7","device":"2","node":1,"#
                     + #""ring_epoch":5,"time":1700,"heartbeat_ms":30000,"resumed":false,"#
                     + #""cursor":"abc","limits":{"text_scalars":100000,"message_bytes":2097152,"#
-                    + #""chat_members":100,"page_entries":200,"mentions":100,"attachments":16}}"#,
+                    + #""chat_members":100,"page_entries":200,"mentions":100,"attachments":16,"#
+                    + #""data_bytes":16384}}"#,
                 .welcome(Sample.welcome())
             ),
             (

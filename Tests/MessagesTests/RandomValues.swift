@@ -107,7 +107,7 @@ struct RandomValues {
         ChatEntry(
             seq: seq(), ord: number(),
             time: WallTime(milliseconds: Int64(bitPattern: random.next())), from: user(),
-            kind: ChatEntry.Kind(rawValue: UInt8(random.below(8))) ?? .message,
+            kind: ChatEntry.Kind(rawValue: UInt8(random.below(10))) ?? .message,
             clientID: optional { $0.clientID() }, body: optional { $0.body() },
             users: list { $0.user() }, role: optional { $0.role() }, digest: random.next())
     }

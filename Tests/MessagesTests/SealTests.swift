@@ -71,8 +71,18 @@ struct SealTests {
             if random.chance(0.1) { post.body.attachments = ["a/17"] }
             if random.chance(0.1) { post.seen = try position(in: chat) }
             if random.chance(0.1), !posts.isEmpty { post.follows = pick(posts).clientID }
+            if random.chance(0.4) { post.extras = try extras(in: chat) }
             posts.append(post)
             try apply(.post(post))
+        }
+
+        mutating func extras(in chat: ChatID) throws -> MessageExtras {
+            let react = Amendment.Action.react(emoji: pick(["+", "-"]), isOn: random.chance(0.7))
+            let action = pick([nil, .edit, .edit, .delete, react, react, .pin(isOn: true)])
+            let target = random.chance(0.5) ? try position(in: chat) : SequenceNumber(pick([3, 5]))
+            return MessageExtras(
+                amendment: action.map { Amendment($0, of: target) }, type: pick([nil, "a/b"]),
+                data: pick([nil, "1", "[2]"]))
         }
 
         mutating func change(_ chat: ChatID, for user: UserID) throws {
@@ -104,7 +114,7 @@ struct SealTests {
                     .start(chat: chat, user: user), .positions(chat: chat, user: user),
                     .list(user: user, since: .zero, before: nil, limit: 5), .describe(chat: chat),
                     .totals([CountedChats(user: user, except: [])]), .entries([span]),
-                    .unread([span]),
+                    .unread([span]), .row(chat: chat, user: user),
                     .updates(user: user, since: .zero, after: ChatID(0)),
                     .search(
                         Search(user: user, words: "ferry", chat: nil, before: before, limit: 9)),

@@ -25,6 +25,9 @@ struct AmendmentCursor {
         self.range = range
         let amendments = (end ?? history.end).amendments
         (unread, unreadThrough) = (amendments.count, amendments.last)
+        #if PLANTED_FAULTS
+            if history.hidesAmendments { unread = 0 }
+        #endif
     }
 
     /// The amendments of `target` that lie after `seq`, and perhaps earlier ones; the newest first.

@@ -64,7 +64,8 @@ extension EntryChunk {
     }
 
     /// Its records; none if all refer to messages after `highest`.
-    func records(forTargetsUpTo highest: SequenceNumber) throws(DecodeFailure) -> [AmendmentRecord] {
+    func records(forTargetsUpTo highest: SequenceNumber) throws(DecodeFailure) -> [AmendmentRecord]
+    {
         var reader = ByteReader(bytes)
         guard try reader.readVarint() <= highest.rawValue else { return [] }
         var (records, seq) = ([AmendmentRecord](), UInt64(0))

@@ -10,7 +10,8 @@ struct PresentEntries {
     private let reader: UserID?
 
     /// - Parameter reader: nil to show entries as they were added, unless they are deleted.
-    init(_ history: ChatHistory, near seq: SequenceNumber, within distance: Int, to reader: UserID?) {
+    init(_ history: ChatHistory, near seq: SequenceNumber, within distance: Int, to reader: UserID?)
+    {
         let lowest = seq.rawValue - min(seq.rawValue, UInt64(distance))
         amendments = AmendmentCursor(
             history, for: SequenceNumber(lowest)...SequenceNumber(seq.rawValue + UInt64(distance)))

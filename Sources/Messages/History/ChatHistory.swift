@@ -6,6 +6,9 @@ struct ChatHistory: Sendable {
     let newest: EntryLog
     /// Of held tables, the newest first. Runs have what lies before the last.
     let older: [EntryLog]
+    #if PLANTED_FAULTS
+        var hidesAmendments = false
+    #endif
 
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }

@@ -85,8 +85,13 @@ extension MessageMachine {
             let sealed = isOpen ? state.entries.base : state.entries.end
             guard target > .zero, target <= sealed.head, state.memberIndex(of: post.sender) != nil
             else { return nil }
+            #if PLANTED_FAULTS
+                let end = plantedFault == .sealedAmendmentsIgnored ? ChatPosition() : sealed
+            #else
+                let end = sealed
+            #endif
             return Lookup.Target(
-                seq: target, user: post.sender, history: chats.history(of: state), sealed: sealed)
+                seq: target, user: post.sender, history: chats.history(of: state), sealed: end)
         }
         if lookup.target != nil { lookup.isNeeded = true }
     }

@@ -19,7 +19,7 @@ enum AcceptedIsNeverLost {
             }
             let isSame =
                 entry.kind == .message && entry.from == send.user && entry.clientID == send.id
-                && entry.text == Bytes(send.text)
+                && (entry.text == Bytes(send.text) || entry.isDeleted || entry.edited != nil)
             if !isSame {
                 violations.append(
                     Violation(

@@ -21,8 +21,10 @@ struct ChatLog: Sendable {
         if known.ord != entry.ord { return "ord" }
         if known.from != entry.from || known.kind != entry.kind { return "kinds or senders" }
         if known.clientID != entry.clientID { return "ids" }
-        if !known.hasMore, !entry.hasMore, known.text != entry.text { return "texts" }
+        if known.hasFirstText, entry.hasFirstText, known.text != entry.text { return "texts" }
         if known.time != entry.time { return "times" }
+        // Counts of mentions are checked against messages as they were sent.
+        if entry.hasFirstText, !known.hasFirstText { entries[entry.seq] = entry }
         return nil
     }
 
@@ -61,4 +63,9 @@ struct ChatLog: Sendable {
         }
         return nil
     }
+}
+
+extension EntryFrame {
+    /// Whether it shows the whole text that was sent.
+    var hasFirstText: Bool { !hasMore && !isDeleted && edited == nil }
 }

@@ -26,7 +26,10 @@ enum CountsAreExact {
                 let unread = log.entries.values.prefix(Int(head)).dropFirst(Int(told.read.rawValue))
                     .filter { $0.kind == .message && $0.from != told.user }
                 let mentions = unread.count { $0.mentionsAll || $0.mentions.contains(told.user) }
-                return unread.count == told.unread && min(mentions, 64) == told.mentions
+                // A message that was only seen deleted does not say whom it mentioned.
+                let most = mentions + unread.count(where: \.isDeleted)
+                return unread.count == told.unread
+                    && (min(mentions, 64)...min(most, 64)).contains(Int(told.mentions))
             }
             if !isRight { violations.append(Violation("CountsAreExact", "\(told)")) }
         }

@@ -14,6 +14,7 @@ public enum HistoryChecker {
         UserStreamsAreWhole.check(history, into: &violations)
         OrderIsReal.check(history, into: &violations)
         CountsAreExact.check(history, logs: logs, into: &violations)
+        MessagesAreCurrent.check(history, logs: logs, into: &violations)
         ListsAreWhole.check(history, into: &violations)
         PushesBeginAtWelcome.check(history, into: &violations)
         MessagesArriveInTime.check(history, into: &violations)

@@ -20,7 +20,7 @@ enum RemovedMemberReadsNothing {
     }
 
     private static func checkSenders(_ log: ChatLog, into violations: inout [Violation]) {
-        for (seq, entry) in log.entries where entry.kind == .message {
+        for (seq, entry) in log.entries where entry.clientID != nil {
             if !log.hasMember(entry.from, at: seq) {
                 violations.append(
                     Violation(

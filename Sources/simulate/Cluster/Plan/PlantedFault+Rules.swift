@@ -83,6 +83,9 @@ import Settings
             case .changeMadeAgain: "a membership change takes effect once"
             case .joinNotListed: "a chat list has all chats of its user"
             case .mentionOfAllUncounted: "mentions are counted exactly"
+            case .anybodyEdits: "only its author edits a message"
+            case .sealedAmendmentsIgnored: "the leader looks up the sealed amendments of a message"
+            case .pagesSkipSealedAmendments: "a page shows messages with all their amendments"
             }
         }
 
@@ -91,6 +94,8 @@ import Settings
             case .sealedIDsForgotten, .aheadIgnored, .leaverForgotten: "history"
             case .changeMadeAgain, .joinNotListed: "everything"
             case .mentionOfAllUncounted: "live"
+            case .anybodyEdits, .sealedAmendmentsIgnored, .pagesSkipSealedAmendments:
+                "conversations"
             }
         }
     }

@@ -30,6 +30,8 @@ public struct SimulationPlan: Hashable, Sendable {
     public var operationIntervalMilliseconds: Int64 = 150
     /// Additional percentage of operations that change chat members; 0 keeps their usual share.
     public var memberPercent = 0
+    /// Percentage of operations that edit, delete, react to or pin a message.
+    public var amendPercent = 0
     /// Percentage of operations that concern the user alone: log-outs, blocks and own data.
     public var peoplePercent = 0
     /// Whether the cluster has a hook, messages have mentions, and the last client never connects.
@@ -103,6 +105,7 @@ extension SimulationPlan {
             faultLengthPercent = try Self.integer(value, key, 1...10_000)
         case "operationIntervalMilliseconds":
             operationIntervalMilliseconds = try Self.integer(value, key, 1...600_000)
+        case "amendPercent": amendPercent = Int(try Self.integer(value, key, 0...100))
         case "memberPercent": memberPercent = Int(try Self.integer(value, key, 0...100))
         case "peoplePercent": peoplePercent = Int(try Self.integer(value, key, 0...100))
         case "live": isLive = try Self.flag(value, key)

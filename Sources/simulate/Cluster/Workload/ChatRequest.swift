@@ -12,6 +12,7 @@ enum ChatRequest: Sendable {
     case post(MessageDraft, to: ChatID, send: Int)
     /// Repeats an accepted message much later; `send` has its first result.
     case repost(MessageDraft, to: ChatID, send: Int)
+    case amend(MessageDraft, in: ChatID, amendment: Int)
     case read(ChatID, after: SequenceNumber?)
     /// Reads a chat from `after` to its end; `entries` are those read so far.
     case readAll(ChatID, after: SequenceNumber, entries: [EntryFrame])
@@ -36,7 +37,8 @@ enum ChatRequest: Sendable {
         case .create: .createChat
         case .add(let user, let chat, _): .putMember(chat, user)
         case .remove(let user, let chat, _): .removeMember(chat, user)
-        case .post(_, let chat, _), .repost(_, let chat, _): .postMessage(chat)
+        case .post(_, let chat, _), .repost(_, let chat, _), .amend(_, let chat, _):
+            .postMessage(chat)
         case .read(let chat, let after):
             .messages(chat, after.map { .after($0) } ?? .newest, limit: 20)
         case .readAll(let chat, let after, _): .messages(chat, .after(after), limit: 200)
@@ -57,7 +59,7 @@ enum ChatRequest: Sendable {
         switch self {
         case .register, .openSession, .probe: false
         case .create, .add, .remove, .post, .repost, .read, .readAll, .readList, .logOut,
-            .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute:
+            .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .amend:
             true
         }
     }
@@ -75,7 +77,8 @@ enum ChatRequest: Sendable {
         case .turnOnPush: #"{"provider":"apns","token":"740f"}"#
         case .mute: #"{"muted_until":9000000000000000}"#
         case .add: MemberRequest().encoded()
-        case .post(let draft, _, _), .repost(let draft, _, _): draft.encoded()
+        case .post(let draft, _, _), .repost(let draft, _, _), .amend(let draft, _, _):
+            draft.encoded()
         case .putValue(_, let number): ValueRequest(value: .integer(number)).encoded()
         case .remove, .read, .readAll, .readList, .logOut, .probe, .block, .unblock, .readValues,
             .readCounts:

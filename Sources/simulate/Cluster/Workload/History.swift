@@ -206,6 +206,9 @@ public struct History: Sendable {
     public var blocks: [Block] = []
     public var directs: [Direct] = []
     public var ownData: [OwnData] = []
+    var amendments: [MessagesAreCurrent.Request] = []
+    /// Each page as it came, in runs with amendments.
+    var pages: [(user: UserID, page: EntryPage)] = []
     var counts: [CountsAreExact.Told] = []
     /// The user who never connects, and since when that one has push notifications.
     var away: (user: UserID, since: WorldTime)?

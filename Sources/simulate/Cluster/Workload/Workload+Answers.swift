@@ -39,6 +39,7 @@ extension Workload {
                 if !isGood { leaveIfGone(chat, status, client) }
             case .repost(_, _, let send):
                 try reposted(send, status, body)
+            case .amend(_, _, let amendment): try amended(amendment, attempt, status, body)
             case .read(let chat, _):
                 let page = isGood ? try EntryPage(decoding: body) : nil
                 noteReading(page, chat, attempt.invoked, client, at: now)
@@ -208,6 +209,7 @@ extension Workload {
         _ page: EntryPage?, _ chat: ChatID, _ invoked: WorldTime, _ client: Int, at now: WorldTime
     ) {
         guard let user = clients[client].user else { return }
+        notePage(page, for: user)
         history.readings.append(
             History.Reading(
                 client: client, user: user, chat: chat, times: invoked...now,
@@ -233,6 +235,7 @@ extension Workload {
         _ client: Int, at now: WorldTime
     ) {
         guard let user = clients[client].user else { return }
+        notePage(page, for: user)
         let all = entries + (page?.entries ?? [])
         if let page, let last = page.entries.last, last.seq < page.head {
             clients[client].queuedRequests.insert(

@@ -19,6 +19,9 @@ extension Workload {
             let removes = clients[client].random.chance(0.5)
             return changeMember(client, chat, removes: removes, &cluster)
         }
+        if amendPercent > 0, clients[client].random.below(100) < amendPercent {
+            return amend(client, chat, at: cluster.now)
+        }
         switch clients[client].random.below(100) {
         case 0..<50: sendLive(client, chat, &cluster)
         case 50..<65: post(client, chat, &cluster)

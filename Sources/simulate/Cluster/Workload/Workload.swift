@@ -11,6 +11,7 @@ struct Workload: Sendable {
     var users: [UserID?]
     private let meanInterval: Int64
     let memberPercent: Int
+    let amendPercent: Int
     let peoplePercent: Int
     /// The client that never connects, in a plan with a hook.
     let awayClient: Int?
@@ -30,6 +31,7 @@ struct Workload: Sendable {
         }
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
         memberPercent = plan.memberPercent
+        amendPercent = plan.amendPercent
         peoplePercent = plan.peoplePercent
         awayClient = plan.isLive ? plan.clients - 1 : nil
         users = Array(repeating: nil, count: plan.clients)
