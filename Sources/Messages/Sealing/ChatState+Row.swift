@@ -2,7 +2,8 @@ internal import Base
 
 /// A row is a chat without its entries, packed into varints.
 ///
-///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids, former, pins
+///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids,
+///     former members, pins
 ///
 /// What a chat list needs comes first.
 extension ChatState {
