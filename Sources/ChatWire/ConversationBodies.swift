@@ -39,8 +39,13 @@ public struct ConversationAnswer: Hashable, Sendable {
 /// The body of `PUT /v1/chats/{id}/members/{user}`.
 public struct MemberRequest: Hashable, Sendable {
     public var role: ChatRole?
+    /// Time 0 ends a silence.
+    public var silencedUntil: WallTime?
 
-    public init(role: ChatRole? = nil) { self.role = role }
+    public init(role: ChatRole? = nil, silencedUntil: WallTime? = nil) {
+        self.role = role
+        self.silencedUntil = silencedUntil
+    }
 }
 
 /// The answer to a change of members, which is in force on all nodes.
@@ -57,6 +62,8 @@ public struct MemberAnswer: Hashable, Sendable {
 /// The answer to `GET /v1/chats/{id}/members`.
 public struct MembersAnswer: Hashable, Sendable {
     public var members: [ChatMember]
+    /// Until when some of them are silenced.
+    public var silences = UserTimes()
     public var membersVersion: UInt64
 
     public init(members: [ChatMember], membersVersion: UInt64) {
@@ -154,10 +161,15 @@ extension ConversationAnswer: JSONBody {
 }
 
 extension MemberRequest: JSONBody {
-    func writeMembers(into json: inout JSONWriter) { json.member("role", ifAny: role?.jsonName) }
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("role", ifAny: role?.jsonName)
+        json.member("silenced_until", ifAny: silencedUntil?.milliseconds)
+    }
 
     init(from fields: Fields) throws(ErrorReport) {
-        self.init(role: try fields.optionalChoice("role"))
+        self.init(
+            role: try fields.optionalChoice("role"),
+            silencedUntil: try fields.optionalTime("silenced_until"))
     }
 }
 
@@ -181,6 +193,7 @@ extension MembersAnswer: JSONBody {
             json.beginObject()
             json.member("user", member.user)
             json.member("role", member.role.jsonName)
+            json.member("silenced_until", ifAny: silences[member.user]?.milliseconds)
             json.endObject()
         }
         json.endArray()
@@ -188,10 +201,14 @@ extension MembersAnswer: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        self.init(
-            members: try fields.list("members") { member throws(ErrorReport) in
-                ChatMember(user: try member.identifier("user"), role: try member.choice("role"))
-            }, membersVersion: try fields.number("members_version"))
+        var silences = UserTimes()
+        let members = try fields.list("members") { member throws(ErrorReport) -> ChatMember in
+            let user: UserID = try member.identifier("user")
+            silences[user] = try member.optionalTime("silenced_until")
+            return ChatMember(user: user, role: try member.choice("role"))
+        }
+        self.init(members: members, membersVersion: try fields.number("members_version"))
+        self.silences = silences
     }
 }
 

@@ -5,6 +5,8 @@ public struct ConversationHead: Hashable, Sendable {
     public var chat: ChatID
     public var kind: ChatKind
     public var title: String?
+    /// Of a group. Chat lists have only the avatar.
+    @Indirect public var groupSettings: GroupSettings?
     public var head: SequenceNumber
     /// The number of messages up to and including `head`.
     public var ord: UInt64
@@ -49,6 +51,7 @@ extension ConversationHead: JSONBody {
         json.member("chat", chat)
         json.member("kind", kind.jsonName)
         json.member("title", ifAny: title)
+        groupSettings?.writeMembers(into: &json)
         json.member("head", head)
         json.member("ord", ord)
         json.member("read", read)
@@ -77,6 +80,8 @@ extension ConversationHead: JSONBody {
             title: try fields.optionalText("title"), head: try fields.sequence("head"),
             ord: try fields.number("ord"), read: try fields.sequence("read"))
         unread = try fields.number("unread")
+        let group = try GroupSettings(fields)
+        if group != GroupSettings() { groupSettings = group }
         mentions = try fields.optionalNumber("mentions") ?? 0
         users = try fields.identifiers("users")
         role = try fields.optionalChoice("role") ?? .member

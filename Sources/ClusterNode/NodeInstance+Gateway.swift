@@ -194,6 +194,7 @@ extension MembershipCommand {
     /// The command in a format that all nodes read; nil if they cannot read it.
     func command(in format: ClusterFormat) -> MembershipCommand? {
         guard format < .rules else { return self }
+        if case .group = self { return nil }
         if case .seen = self { return nil }
         guard case .account(let command) = self else { return self }
         guard case .logIn(let device, _) = command.change else { return nil }
@@ -205,6 +206,12 @@ extension MembershipCommand {
         switch self {
         case .createDirect, .delivered: .harmless
         case .createGroup(let creation): creation.key.isEmpty ? .harmful : .harmless
+        case .group(let command):
+            if case .createInvite(_, let key) = command.change, !key.isEmpty {
+                .harmless
+            } else {
+                .harmful
+            }
         // A late repeat of an addition would bring back a member who was removed since.
         case .register, .openDevice, .setMember, .removeMember, .seen: .harmful
         case .account(let command):

@@ -113,6 +113,18 @@ public struct TokenSigner: Sendable {
             issued: claims.issued, expires: claims.expires)
     }
 
+    /// 128 bits that nobody without the key can calculate, even from the nonce.
+    public func secret(from nonce: TokenNonce) -> TokenNonce {
+        // The message is shorter than the claims of a token, so its code signs none.
+        var message = ByteWriter(reserving: 16)
+        nonce.encode(into: &message)
+        return current.code.code(for: message.take()).withUnsafeBytes { code in
+            TokenNonce(
+                high: UInt64(bigEndian: code.loadUnaligned(as: UInt64.self)),
+                low: UInt64(bigEndian: code.loadUnaligned(fromByteOffset: 8, as: UInt64.self)))
+        }
+    }
+
     private func sign(_ kind: Kind, _ claims: Claims) -> String {
         var writer = ByteWriter(reserving: Self.tokenBytes)
         writer.write(kind.rawValue)

@@ -119,6 +119,7 @@ extension ConversationHead {
         pins = details.pins
         guard head.kind == .group else { return }
         role = details.role
+        groupSettings = details.settings
         membersCount = UInt64(details.membersCount)
     }
 }

@@ -8,6 +8,10 @@ extension ErrorReport {
     init(_ refusal: MessageRefusal) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
+        case .silenced(let end): self.init(.notAllowed, "the user is silenced until \(end)")
+        case .adminsOnly: self.init(.notAllowed, "only admins may post in this group")
+        case .tooSoon(let wait):
+            self.init(.rateLimited, "the group is in slow mode", afterMilliseconds: Int(wait))
         case .notAllowed: self.init(.notAllowed, "permission denied")
         case .clientIDEarly(let time):
             self.init(.clientIDEarly, "client_id: its time is more than 60 seconds ahead")
@@ -46,6 +50,8 @@ extension ErrorReport {
         case .notAllowed: self.init(.notAllowed, "permission denied")
         case .alreadyMember: self.init(.alreadyMember, "the user is already a member")
         case .notMember: self.init(.notMember, "the user is not a member")
+        case .banned: self.init(.notAllowed, "the user is banned from this group")
+        case .silenced: self.init(.notAllowed, "the user is silenced in this group")
         case .limitReached: self.init(.limitReached, "limit reached")
         case .disabled: self.init(.notAllowed, "the account is disabled")
         case .wrongPassword:

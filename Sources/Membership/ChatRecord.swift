@@ -21,7 +21,9 @@ struct ChatRecord: Sendable {
     let chat: ChatID
     let kind: ChatKind
     let history: HistoryAccess
-    let title: String
+    var title: String
+    /// One element, or none until `extras` is changed.
+    private var storedExtras: [GroupExtras] = []
     /// Ascending by user.
     private(set) var members: [Member] = []
     /// The `seq` at which the message group applied version n is at n - 1.
@@ -34,6 +36,15 @@ struct ChatRecord: Sendable {
         self.kind = kind
         self.history = history
         self.title = title
+    }
+
+    /// Commands of format 1 must not give a chat extras, which programs of that format cannot read.
+    var extras: GroupExtras {
+        get { storedExtras.first ?? GroupExtras() }
+        _modify {
+            if storedExtras.isEmpty { storedExtras = [GroupExtras()] }
+            yield &storedExtras[0]
+        }
     }
 
     /// Of the latest change.
@@ -74,7 +85,7 @@ struct ChatRecord: Sendable {
     /// The version of the pending change by which `user`, who is no member now, left.
     func pendingLeave(of user: UserID) -> UInt64? {
         for (offset, change) in pending.enumerated().reversed() {
-            if case .leave(user) = change.action { return UInt64(delivered.count + offset + 1) }
+            if change.action.leaver == user { return UInt64(delivered.count + offset + 1) }
         }
         return nil
     }
@@ -95,8 +106,13 @@ struct ChatRecord: Sendable {
         members.count == users.count && zip(members, users).allSatisfy { $0.user == $1 }
     }
 
-    /// Adds a user who is no member. The next change must be the one that does this.
+    /// Adds a user who is no member, which ends a ban and a silence. The next change must be the one
+    /// that does this.
     mutating func addMember(_ user: UserID, role: ChatRole) {
+        if !storedExtras.isEmpty {
+            extras.bans[user] = nil
+            extras.silences[user] = nil
+        }
         let next = version + 1
         let member = Member(user: user, role: role, joinVersion: next, roleVersion: next)
         members.insert(member, at: memberLowerBound(of: user))
@@ -104,8 +120,9 @@ struct ChatRecord: Sendable {
 
     mutating func removeMember(at index: Int) { members.remove(at: index) }
 
-    /// Changes a role. The next change must be the one that does this.
+    /// Changes a role. A higher one ends a silence. The next change must be the one that does this.
     mutating func setRole(_ role: ChatRole, at index: Int) {
+        if role != .member, !storedExtras.isEmpty { extras.silences[members[index].user] = nil }
         members[index].role = role
         members[index].roleVersion = version + 1
     }
@@ -130,7 +147,12 @@ struct ChatRecord: Sendable {
 }
 
 extension ChatRecord {
+    /// Stands with the extras before a chat that has some. Other chats begin with a boolean, as in
+    /// format 1.
+    private static let extrasTag: UInt8 = 64
+
     func encode(into writer: inout ByteWriter) {
+        if let extras = storedExtras.first { writer.write(tag: Self.extrasTag, then: extras) }
         writer.writeFlag(kind)
         writer.writeFlag(history)
         writer.writeCounted(title)
@@ -150,9 +172,15 @@ extension ChatRecord {
     }
 
     init(from reader: inout ByteReader, chat: ChatID) throws(DecodeFailure) {
+        var (ahead, stored) = (reader, [GroupExtras]())
+        if try ahead.read(UInt8.self) == Self.extrasTag {
+            stored = [try ahead.read()]
+            reader = ahead
+        }
         self.init(
             chat: chat, kind: try reader.readKindFlag(), history: try reader.readHistoryFlag(),
             title: try reader.readCountedText())
+        storedExtras = stored
         let membersCount = try reader.read(UInt32.self)
         for _ in 0..<membersCount {
             let member = Member(

@@ -6,6 +6,9 @@ public enum MembershipAnswer: Hashable, Sendable {
     case chats(position: UInt64, [ListedChat])
     /// `pending` says whether the message group still has to apply a change.
     case chat(kind: ChatKind, title: String, version: UInt64, pending: Bool, [ChatMember])
+    /// Those that work, the oldest first.
+    case invites([Invite])
+    case preview(GroupPreview)
     case outbox([MembershipChange])
     case counts(users: UInt64, chats: UInt64, outbox: UInt64)
     case refused(MembershipRefusal)
@@ -156,6 +159,8 @@ extension MembershipAnswer: ByteCodable {
             writer.write(version)
             writer.write(pending)
             writer.write(list: members)
+        case .invites(let invites): writer.write(invites, tag: 64)
+        case .preview(let group): writer.write(tag: 65, then: group)
         case .outbox(let changes):
             writer.write(UInt8(3))
             writer.writeList(changes) { $0.writeStored($1) }
@@ -206,6 +211,8 @@ extension MembershipAnswer: ByteCodable {
                 kind: try reader.readKindFlag(), title: try reader.readCountedText(),
                 version: try reader.read(), pending: try reader.readBool(),
                 try reader.readList())
+        case 64: self = .invites(try reader.readList())
+        case 65: self = .preview(try reader.read())
         case 3:
             var changes: [MembershipChange] = []
             let count = try reader.read(UInt32.self)

@@ -32,7 +32,7 @@ enum MembershipBounds {
     private static let stepMillisecondsMaximum: Int64 = 60_000
     /// In one answer.
     static let listedRevocationsMaximum = 512
-    static let titleBytesMaximum = 1_024
+    static let titleBytesMaximum = GroupEdit.titleBytesMaximum
     /// In one answer, which must fit one frame between nodes.
     static let listedChatsMaximum = 8_192
     /// Of one user, since format 2.

@@ -32,6 +32,7 @@ extension MembershipMachine {
             return .chat(
                 kind: record.kind, title: record.title, version: record.version,
                 pending: !record.pending.isEmpty, record.chatMembers)
+        case .invites(let query): return invites(query)
         case .outbox(let last, let limit): return outbox(after: last, limit: Int(limit))
         case .counts:
             return .counts(

@@ -65,8 +65,8 @@ extension MembershipMachine {
         return chats[index].reply(version: version, isNew: existing == nil)
     }
 
-    /// Requests are not stored, so this compares with the chat. Its members count until they
-    /// change.
+    /// Requests are not stored, so this compares with the chat. Its members and its title count
+    /// until they change.
     private func mayRepeat(_ first: UserState.Creation, of chat: ChatRecord, _ group: CreateGroup)
         -> Bool
     {
@@ -75,7 +75,7 @@ extension MembershipMachine {
             || chat.hasExactly(sortedSet(group.members + [group.actor]))
         guard first.isNew else { return hasMembers && group.reuses }
         return hasMembers && chat.history == group.history
-            && chat.title.utf8.elementsEqual(group.title.utf8)
+            && (chat.extras.isRenamed || chat.title.utf8.elementsEqual(group.title.utf8))
     }
 
     private func refusal(of group: CreateGroup) -> MembershipRefusal? {

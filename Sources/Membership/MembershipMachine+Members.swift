@@ -39,11 +39,19 @@ extension MembershipMachine {
             return .refused(.notFound)
         }
         guard !isBlocked(actor, byAnyOf: [user]) else { return .refused(.notAllowed) }
+        return admit(ChatMember(user: user, role: role), to: index, by: actor, into: &effects)
+    }
+
+    /// Adds a user who may join, if there is room.
+    mutating func admit(
+        _ joining: ChatMember, to index: Int, by actor: UserID,
+        into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let user = joining.user
         guard chats[index].members.count < limits.chatMembersMaximum, haveRoom([user]) else {
             return .refused(.limitReached)
         }
-        chats[index].addMember(user, role: role)
-        let joining = ChatMember(user: user, role: role)
+        chats[index].addMember(user, role: joining.role)
         let version = decide(.join([joining]), by: actor, in: index, into: &effects)
         list(chats[index].chat, for: user, into: &effects)
         return chats[index].reply(version: version, isNew: true)
@@ -87,7 +95,7 @@ extension MembershipMachine {
         return remove(at: member, from: index, by: actor, into: &effects)
     }
 
-    private func mayRemove(_ role: ChatRole, by actorRole: ChatRole) -> Bool {
+    func mayRemove(_ role: ChatRole, by actorRole: ChatRole) -> Bool {
         switch actorRole {
         case .owner: true
         case .admin: role == .member

@@ -31,7 +31,7 @@ extension MembershipMachine {
         }
         let settled = chats[index].pending[0].action
         chats[index].settle(at: seq)
-        if case .leave(let user) = settled, chats[index].memberIndex(of: user) == nil,
+        if let user = settled.leaver, chats[index].memberIndex(of: user) == nil,
             let place = self.index(of: user), !users[place].isDeleted
         {
             tell(place, .left(chat), into: &effects)

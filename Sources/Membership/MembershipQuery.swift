@@ -7,6 +7,7 @@ public enum MembershipQuery: Hashable, Sendable {
     /// The newest chats of `user`, as programs of format 1 ask for all of them.
     case chats(user: UserID)
     case chat(ChatID)
+    case invites(InviteQuery)
     /// The announced change of each chat after `after`, in order of chats. A new leader starts with
     /// these.
     case outbox(after: ChatID, limit: UInt16)
@@ -45,9 +46,8 @@ extension MembershipQuery: ByteCodable {
         case .chats(let user):
             writer.write(UInt8(2))
             writer.write(user)
-        case .chat(let chat):
-            writer.write(UInt8(3))
-            writer.write(chat)
+        case .chat(let chat): writer.write(tag: 3, then: chat)
+        case .invites(let query): writer.write(tag: 64, then: query)
         case .outbox(let chat, let limit):
             writer.write(UInt8(4))
             writer.write(chat)
@@ -110,6 +110,7 @@ extension MembershipQuery: ByteCodable {
         case 1: self = .user(try reader.read())
         case 2: self = .chats(user: try reader.read())
         case 3: self = .chat(try reader.read())
+        case 64: self = .invites(try reader.read())
         case 4: self = .outbox(after: try reader.read(), limit: try reader.read())
         case 5: self = .counts
         case 6: self = .chatList(user: try reader.read(), since: try reader.read())

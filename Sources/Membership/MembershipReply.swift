@@ -9,6 +9,8 @@ public enum MembershipReply: Hashable, Sendable {
     case pending(chat: ChatID, version: UInt64, isNew: Bool)
     /// The chat exists, and its message group has applied the change `version` at `seq`.
     case settled(chat: ChatID, version: UInt64, seq: SequenceNumber, isNew: Bool)
+    /// An invite was created, now or by an earlier call with the same key.
+    case invited(InviteSecret)
     case recorded
     case refused(MembershipRefusal)
     /// A log-in. `revokedAt` names the revocation if another device had to make room.
@@ -27,6 +29,7 @@ public enum MembershipReply: Hashable, Sendable {
         switch self {
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
+        case .invited: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
             nil
@@ -43,6 +46,10 @@ public enum MembershipRefusal: Hashable, Sendable {
     case notAllowed
     case alreadyMember
     case notMember
+    /// The user cannot join through an invite.
+    case banned
+    /// The user has left during a silence, and cannot join through an invite before its end.
+    case silenced
     case limitReached
     case undecodable
     /// An operator has disabled the account.
@@ -79,6 +86,7 @@ extension MembershipReply: ByteCodable {
             writer.write(version)
             writer.write(seq)
             writer.write(isNew)
+        case .invited(let secret): writer.write(tag: 64, then: secret)
         case .recorded: writer.write(UInt8(4))
         case .refused(let refusal):
             writer.write(UInt8(5))
@@ -112,6 +120,7 @@ extension MembershipReply: ByteCodable {
             self = .settled(
                 chat: try reader.read(), version: try reader.read(), seq: try reader.read(),
                 isNew: try reader.readBool())
+        case 64: self = .invited(try reader.read())
         case 4: self = .recorded
         case 5: self = .refused(try reader.read())
         case 6:
@@ -138,6 +147,8 @@ extension MembershipRefusal: ByteCodable {
         case .notAllowed: writer.write(UInt8(3))
         case .alreadyMember: writer.write(UInt8(4))
         case .notMember: writer.write(UInt8(5))
+        case .banned: writer.write(UInt8(64))
+        case .silenced: writer.write(UInt8(65))
         case .limitReached: writer.write(UInt8(6))
         case .undecodable: writer.write(UInt8(7))
         case .disabled: writer.write(UInt8(8))
@@ -160,6 +171,8 @@ extension MembershipRefusal: ByteCodable {
         case 3: self = .notAllowed
         case 4: self = .alreadyMember
         case 5: self = .notMember
+        case 64: self = .banned
+        case 65: self = .silenced
         case 6: self = .limitReached
         case 7: self = .undecodable
         case 8: self = .disabled

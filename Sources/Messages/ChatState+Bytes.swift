@@ -52,6 +52,7 @@ extension ChatState {
                 newestIDs[entry.from] = time
             }
             noteComingsAndGoings(in: entry)
+            followGroupRules(in: entry)
             for user in entry.users where entry.kind == .leave {
                 newestFormerID = max(newestFormerID, newestIDs.removeValue(forKey: user) ?? .zero)
             }

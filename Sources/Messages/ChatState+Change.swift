@@ -1,7 +1,7 @@
 internal import Base
 
 extension ChatState {
-    /// Applies a change of the members once, in order of versions. A repeat returns the first
+    /// Applies a change from the outbox once, in order of versions. A repeat returns the first
     /// `seq`; for a change that the row has forgotten, that of a later one.
     mutating func change(
         _ change: MembershipChange, at position: AppliedPosition,
@@ -23,7 +23,9 @@ extension ChatState {
         case .join(let members):
             return join(members, by: change.actor, at: position, into: &effects)
         case .leave(let user):
-            return leave(user, by: change.actor, at: position, into: &effects)
+            return leave(user, with: [], by: change.actor, at: position, into: &effects)
+        case .ban(let user):
+            return leave(user, with: [.banned], by: change.actor, at: position, into: &effects)
         case .role(let user, let role):
             if let member = memberIndex(of: user) { members[member].role = role }
             let entry = entry(.role, by: change.actor, users: [user], role: role, at: position)
@@ -31,6 +33,20 @@ extension ChatState {
         case .mayWrite(let user, let mayWrite):
             if let member = memberIndex(of: user) { members[member].mayWrite = mayWrite }
             return noteChange()
+        case .title(let title):
+            var entry = entry(.title, by: change.actor, users: [], at: position)
+            entry.details = [.title(title)]
+            return append(entry, removed: nil, at: position, into: &effects)
+        case .settings(let settings):
+            var entry = entry(.settings, by: change.actor, users: [], at: position)
+            entry.details = [.settings(settings)]
+            return append(entry, removed: nil, at: position, into: &effects)
+        case .silence(let user, let end):
+            guard let member = memberIndex(of: user) else { return noteChange() }
+            var entry = entry(
+                .role, by: change.actor, users: [user], role: members[member].role, at: position)
+            entry.details = [.silencedUntil(end)]
+            return append(entry, removed: nil, at: position, into: &effects)
         }
     }
 
@@ -55,13 +71,14 @@ extension ChatState {
     }
 
     private mutating func leave(
-        _ user: UserID, by actor: UserID, at position: AppliedPosition,
+        _ user: UserID, with details: [EntryDetail], by actor: UserID, at position: AppliedPosition,
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         let member = memberIndex(of: user)
         if let member { newestFormerID = max(newestFormerID, members.remove(at: member).newestID) }
         membersDidChange()
-        let entry = entry(.leave, by: actor, users: [user], at: position)
+        var entry = entry(.leave, by: actor, users: [user], at: position)
+        entry.details = details
         let removed = member == nil ? nil : user
         return append(entry, removed: removed, at: position, into: &effects)
     }
@@ -81,6 +98,7 @@ extension ChatState {
     ) -> MessageReply {
         append(entry)
         noteComingsAndGoings(in: entry)
+        followGroupRules(in: entry)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: removed))
         return noteChange()

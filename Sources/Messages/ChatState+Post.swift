@@ -22,8 +22,10 @@ extension ChatState {
         if let idRefusal { return .refused(idRefusal) }
         let amendment = post.extras?.amendment
         // Users who may not write can still take back what they wrote.
-        if amendment?.action != .delete {
-            guard members[member].mayWrite else { return .refused(.notAllowed) }
+        if amendment?.action != .delete,
+            let refusal = refusalToWrite(by: member, at: position.time, isMessage: amendment == nil)
+        {
+            return .refused(refusal)
         }
         if let refusal = refusal(of: post.body, by: member, under: rules) {
             return .refused(refusal)
@@ -44,6 +46,7 @@ extension ChatState {
         }
         let time = entryTime(at: position.time)
         append(post.entry(at: time))
+        if amendment == nil { noteMessage(by: post.sender) }
         changedAt = position.index
         if post.body.hasMentions, amendment == nil, !rules.ignoresMentions(in: post.body) {
             noteMentions(in: post.body, by: post.sender, at: head)

@@ -30,17 +30,38 @@ extension ChatState {
             mentions: unread(of: member).mentions, role: members[member].role,
             membersCount: UInt32(members.count),
             others: title.isEmpty ? Array(readers.lazy.filter { $0 != user }.prefix(4)) : [])
+        if let avatar = groupRules.first?.settings.avatar {
+            row.details?.settings = GroupSettings(avatar: avatar)
+        }
         return row
     }
 
+    /// As the answer about one chat shows them; nil for a direct chat.
+    var shownSettings: GroupSettings? {
+        guard kind == .group else { return nil }
+        var settings = groupRules.first?.settings ?? GroupSettings()
+        settings.posting = settings.posting ?? .all
+        return settings
+    }
+
     /// The members who get a signal of `member`: those among `users`, or all.
-    func recipients(of member: Int, among users: [UserID]?) -> MessageAnswer {
-        guard members[member].mayWrite else { return .refused(.notAllowed) }
+    func recipients(of member: Int, among users: [UserID]?, at time: WallTime) -> MessageAnswer {
+        if let refusal = refusalToWrite(by: member, at: time, isMessage: false) {
+            return .refused(refusal)
+        }
         guard let users else { return .recipients(audience) }
         return .recipients(Set(users).sorted().filter { memberIndex(of: $0) != nil })
     }
 
     var memberList: [ChatMember] { members.map { ChatMember(user: $0.user, role: $0.role) } }
+
+    var membersAnswer: MessageAnswer {
+        guard let silences = groupRules.first?.silences, !silences.isEmpty else {
+            return .members(version: membersVersion, memberList)
+        }
+        return .silencedMembers(
+            SilencedMembers(version: membersVersion, members: memberList, silences: silences))
+    }
 
     /// The positions of all members but `user`.
     func positions(except user: UserID) -> [MemberPositions] {

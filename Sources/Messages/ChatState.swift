@@ -9,7 +9,9 @@ struct ChatState: Sendable {
     let chat: ChatID
     let kind: ChatKind
     let history: HistoryAccess
-    let title: String
+    var title: String
+    /// One element, or none while a chat has never had settings or silences.
+    var groupRules: [GroupRules] = []
     var entries = EntryLog()
     /// Of `entries`.
     var index = MessageIndex()

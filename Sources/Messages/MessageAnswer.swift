@@ -6,6 +6,8 @@ public enum MessageAnswer: Hashable, Sendable {
     /// As of log index `index`.
     case heads(index: LogIndex, [ChatHead])
     case members(version: UInt64, [ChatMember])
+    /// Instead of `members`.
+    case silencedMembers(SilencedMembers)
     case positions([MemberPositions])
     case description(ChatDescription)
     case counts(chats: UInt64, entries: UInt64, remembered: UInt64)
@@ -101,6 +103,7 @@ extension MessageAnswer: ByteCodable {
             writer.write(UInt8(2))
             writer.write(version)
             writer.write(list: members)
+        case .silencedMembers(let members): writer.write(tag: 64, then: members)
         case .description(let description):
             writer.write(UInt8(3))
             writer.write(description)
@@ -182,6 +185,7 @@ extension MessageAnswer: ByteCodable {
         case 13: self = .backlog(try reader.readList())
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
+        case 64: self = .silencedMembers(try reader.read())
         case let tag: throw reader.unknown("message answer", tag: tag)
         }
     }

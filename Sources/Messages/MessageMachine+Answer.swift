@@ -64,6 +64,7 @@ extension MessageMachine {
             return withChat(chat, of: user) { state, member in
                 var row = state.row(for: member)
                 row.details?.pins = state.pins
+                row.details?.settings = state.shownSettings
                 reading.add(row, history: chats.history(of: state))
                 return .reading(reading)
             }
@@ -78,15 +79,14 @@ extension MessageMachine {
         case .backlog(let reader, let last, let except):
             return .now(backlog(of: reader, after: last, except: except))
         case .members(let chat, let user):
-            return withChat(chat, of: user) { state, _ in
-                .now(.members(version: state.membersVersion, state.memberList))
-            }
+            return withChat(chat, of: user) { state, _ in .now(state.membersAnswer) }
         case .positions(let chat, let user):
             return withChat(chat, of: user) { state, _ in
                 .now(.positions(state.positions(except: user)))
             }
-        case .recipients(let chat, let user, let users):
-            return withChat(chat, of: user) { .now($0.recipients(of: $1, among: users)) }
+        case .recipients(let chat, let user, let users, let time):
+            let now = max(applied.time, time)
+            return withChat(chat, of: user) { .now($0.recipients(of: $1, among: users, at: now)) }
         case .describe(let chat):
             return chats.withChat(chat) { state, _ in .now(.description(state.description)) }
         case .counts: return .now(countsAnswer)

@@ -312,8 +312,8 @@ extension MembershipChange.Action {
     fileprivate var users: [UserID] {
         switch self {
         case .create(_, _, _, let members), .join(let members): members.map(\.user)
-        case .leave(let user): [user]
-        case .role, .mayWrite: []
+        case .leave(let user), .ban(let user): [user]
+        case .role, .mayWrite, .title, .settings, .silence: []
         }
     }
 }

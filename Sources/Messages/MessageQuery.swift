@@ -19,8 +19,10 @@ public enum MessageQuery: Hashable, Sendable {
     /// What a device of `user` has missed in this group after log index `since`: the chats above
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
-    /// The members who get a signal of `user`: those among these users, or all.
-    case recipients(chat: ChatID, user: UserID, among: [UserID]?)
+    /// The members who get a signal of `user`: those among these users, or all. The caller's time
+    /// can end a silence, because log time stands still while no command arrives.
+    case recipients(
+        chat: ChatID, user: UserID, among: [UserID]?, at: WallTime = WallTime(milliseconds: 0))
     /// One chat, answered like `list`.
     case row(chat: ChatID, user: UserID)
     /// Where the part of the chat begins that `user` may read.
@@ -38,7 +40,7 @@ extension MessageQuery {
     public var chat: ChatID? {
         switch self {
         case .page(let chat, _, _, _), .members(let chat, _), .positions(let chat, _),
-            .describe(let chat), .recipients(let chat, _, _), .row(let chat, _),
+            .describe(let chat), .recipients(let chat, _, _, _), .row(let chat, _),
             .start(let chat, _):
             chat
         case .search(let search): search.chat
@@ -94,11 +96,11 @@ extension MessageQuery: ByteCodable {
             writer.write(user)
             writer.write(since)
             writer.write(after)
-        case .recipients(let chat, let user, let users):
-            writer.write(UInt8(8))
-            writer.write(chat)
+        case .recipients(let chat, let user, let users, let time):
+            writer.write(tag: 8, then: chat)
             writer.write(user)
             writer.writeOptional(users) { $0.write(list: $1) }
+            writer.write(time)
         case .row(let chat, let user):
             writer.write(UInt8(9))
             writer.write(chat)
@@ -153,7 +155,7 @@ extension MessageQuery: ByteCodable {
                 chat: try reader.read(), user: try reader.read(),
                 among: try reader.readOptional { (reader) throws(DecodeFailure) in
                     try reader.readList()
-                })
+                }, at: try reader.read())
         case 9: self = .row(chat: try reader.read(), user: try reader.read())
         case 10: self = .start(chat: try reader.read(), user: try reader.read())
         case 11: self = .search(try reader.read())

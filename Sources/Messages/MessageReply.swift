@@ -56,6 +56,11 @@ public enum MessageRefusal: Hashable, Sendable {
     case targetMissing
     case tooManyReactions
     case tooManyPins
+    case silenced(until: WallTime)
+    /// Only admins and the owner may add messages.
+    case adminsOnly
+    /// The group is in slow mode.
+    case tooSoon(afterMilliseconds: UInt32)
 }
 
 extension MessageReply: ByteCodable {
@@ -151,6 +156,11 @@ extension MessageRefusal: ByteCodable {
         case .targetMissing: writer.write(UInt8(12))
         case .tooManyReactions: writer.write(UInt8(13))
         case .tooManyPins: writer.write(UInt8(14))
+        case .silenced(let time): writer.write(tag: 64, then: time)
+        case .adminsOnly: writer.write(UInt8(65))
+        case .tooSoon(let milliseconds):
+            writer.write(UInt8(66))
+            writer.write(milliseconds)
         }
     }
 
@@ -171,6 +181,9 @@ extension MessageRefusal: ByteCodable {
         case 12: self = .targetMissing
         case 13: self = .tooManyReactions
         case 14: self = .tooManyPins
+        case 64: self = .silenced(until: try reader.read())
+        case 65: self = .adminsOnly
+        case 66: self = .tooSoon(afterMilliseconds: try reader.read())
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

@@ -10,6 +10,8 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var others: [UserID]
     /// Only in the answer about one chat.
     public var pins: [SequenceNumber] = []
+    /// Of a group. A list has only the avatar.
+    @Indirect public var settings: GroupSettings?
 
     public init(mentions: UInt8, role: ChatRole, membersCount: UInt32, others: [UserID]) {
         self.mentions = mentions
@@ -24,6 +26,7 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
         membersCount = try reader.read()
         others = try reader.readList()
         pins = try reader.readList()
+        settings = try reader.readOptional()
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -32,5 +35,6 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
         writer.write(membersCount)
         writer.write(list: others)
         writer.write(list: pins)
+        writer.write(optional: settings)
     }
 }

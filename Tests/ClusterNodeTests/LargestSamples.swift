@@ -24,6 +24,14 @@ enum LargestSamples {
     /// The most that `chats.membersMaximum` can be set to.
     static let members = (1...10_000).map { ChatMember(user: UserID($0), role: .member) }
     private static let title = text(1_024)
+    private static let settings = GroupSettings(
+        avatar: text(64), about: text(1_024), posting: .admins, slowSeconds: .max)
+    private static let invite = Invite(
+        secret: InviteSecret(high: .max, low: .max),
+        terms: InviteTerms(uses: .max, expires: WallTime(milliseconds: .max)))
+    private static let silences = members.reduce(into: UserTimes()) {
+        $0[$1.user] = WallTime(milliseconds: .max)
+    }
 
     // MARK: Accounts and chats
 
@@ -37,6 +45,7 @@ enum LargestSamples {
                 actor: user, title: title, members: members.map(\.user), key: bytes(64))),
         .setMember(actor: user, chat: chat, user: user, role: .owner),
         .removeMember(actor: user, chat: chat, user: user),
+        .group(GroupCommand(.edit(GroupEdit(title: title, settings: settings)), in: chat, by: user)),
         .delivered(chat: chat, version: .max, seq: seq),
         .account(
             AccountCommand(
@@ -71,6 +80,7 @@ enum LargestSamples {
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
         .chat(chat), .outbox(after: chat, limit: .max), .counts,
+        .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
@@ -91,6 +101,8 @@ enum LargestSamples {
                 repeating: ListedChat(chat: chat, kind: .group, title: title, peer: user),
                 count: 8_192)),
         .chat(kind: .group, title: title, version: .max, pending: true, members),
+        .invites([Invite](repeating: invite, count: 100)),
+        .preview(GroupPreview(title: title, avatar: text(64), membersCount: .max)),
         // A page is only read on the node itself.
         .outbox([change(.create(kind: .group, history: .all, title: title, members: members))]),
         .counts(users: .max, chats: .max, outbox: .max),
@@ -134,7 +146,7 @@ enum LargestSamples {
 
     static let accountReplies: [MembershipReply] = [
         .registered(user), .deviceOpened(DeviceID(.max)),
-        .pending(chat: chat, version: .max, isNew: true),
+        .pending(chat: chat, version: .max, isNew: true), .invited(invite.secret),
         .settled(chat: chat, version: .max, seq: seq, isNew: true), .recorded,
         .loggedIn(DeviceID(.max), generation: .max, revokedAt: LogIndex(.max)),
         .refreshed(serial: .max), .revoked(at: LogIndex(.max)), .stored(version: .max),
@@ -208,6 +220,7 @@ enum LargestSamples {
         .page(entries: [entry, entry], head: seq),
         .heads(index: LogIndex(.max), [ChatHead](repeating: head, count: 32)),
         .members(version: .max, members),
+        .silencedMembers(SilencedMembers(version: .max, members: members, silences: silences)),
         .description(
             ChatDescription(
                 chat: chat, kind: .group, title: title, head: seq, ord: .max, digest: .max,

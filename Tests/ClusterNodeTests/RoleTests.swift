@@ -12,8 +12,14 @@ import Testing
 @Suite("Operations and roles")
 struct RoleTests {
     private enum Role: String, CaseIterable {
-        case nobody, outsider, blocked, removed, member, admin, owner, disabled
+        case nobody, outsider, blocked, removed, banned, silenced, member, admin, owner, disabled
     }
+
+    /// Calls whose rights depend on more than the endpoint.
+    private static let ban = "DELETE /v1/chats/{id}/members/{id}?ban=true"
+    private static let silence = "PUT /v1/chats/{id}/members/{id} {silenced_until}"
+    private static let promotion = "PUT /v1/chats/{id}/members/{id} {role}"
+    private static let silenceBody: Bytes = #"{"silenced_until":4000000000000}"#
 
     /// A group with all roles. Rita is in no chat of theirs, has asked all for a friendship, and
     /// has blocked one.
@@ -23,6 +29,7 @@ struct RoleTests {
         let rita: Person
         let other: Person
         let group: ChatID
+        let invite: String
         /// Between Rita and the one whom she has blocked.
         let direct: ChatID
 
@@ -37,10 +44,14 @@ struct RoleTests {
             persons = registered
             let person = { (role: Role) throws -> Person in try #require(registered[role]) }
             let owner = try person(.owner)
-            let roles: [Role] = [.removed, .member, .admin, .disabled]
+            let roles: [Role] = [.removed, .banned, .silenced, .member, .admin, .disabled]
             group = try cluster.createGroup(owner, try roles.map(person) + [other], at: 0)
             direct = try cluster.createDirect(rita, try person(.blocked), at: 0)
+            let invites = APIRoute("POST", Bytes("/v1/chats/\(group.digits)/invites"))
+            invite = try cluster.get(invites, "{}", by: owner, at: 0, as: InviteAnswer.self).code
             let members = "/v1/chats/\(group.digits)/members/"
+            try change("DELETE", members + person(.banned).user.digits + "?ban=true", "", owner)
+            try change("PUT", members + person(.silenced).user.digits, silenceBody, owner)
             try change("PUT", members + person(.admin).user.digits, #"{"role":"admin"}"#, owner)
             try change("DELETE", members + person(.removed).user.digits, "", owner)
             for role in Role.allCases where role != .nobody && role != .blocked {
@@ -85,12 +96,13 @@ struct RoleTests {
                 } else {
                     rita.user.digits
                 }
-            let second = endpoint.hasPrefix("PUT") ? rita.user.digits : other.user.digits
+            let isAddition = endpoint.hasPrefix("PUT") && parts.count == 2
+            let second = isAddition ? rita.user.digits : other.user.digits
             for id in [first, second] {
                 guard let place = path.firstRange(of: "{id}") else { break }
                 path.replaceSubrange(place, with: id)
             }
-            path = path.replacing("{key}", with: "k")
+            path = path.replacing("{key}", with: path.contains("/invites/") ? invite : "k")
             if path.hasSuffix("?name=") { path += "rita" }
             if path.hasSuffix("?ids=") { path += rita.user.digits }
             if path.hasSuffix("/search") { path += "?q=hello&chat=" + known.digits }
@@ -116,6 +128,9 @@ struct RoleTests {
             case "POST /v1/poll/{id}": #"{"frames":[]}"#
             case "POST /v1/friends": Bytes(#"{"user":"\#(rita.user.digits)"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(rita.user.digits)"]}"#)
+            case "PATCH /v1/chats/{id}": #"{"title":"Rooks"}"#
+            case silence: silenceBody
+            case promotion: #"{"role":"admin"}"#
             case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
             case "POST /v1/chats/{id}/messages": cluster.draft(7, "hello")
             case let other where !other.hasPrefix("GET"): "{}"
@@ -150,7 +165,7 @@ struct RoleTests {
     func table() throws {
         let scene = try Scene()
         var found: [String] = []
-        for endpoint in OperationTable.endpoints.sorted() {
+        for endpoint in (OperationTable.endpoints + [Self.ban, Self.silence, Self.promotion]).sorted() {
             let cells = try Role.allCases.map { role in
                 let status = try scene.call(endpoint, by: role).status
                 return (200..<300).contains(status) ? "yes" : String(status)

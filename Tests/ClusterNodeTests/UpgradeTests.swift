@@ -56,6 +56,15 @@ struct UpgradeTests {
         return cluster
     }
 
+    @Test("groups cannot be edited while format 1 is in force")
+    func groupsInFirstFormat() throws {
+        var cluster = try Self.olderCluster()
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [anna], at: 0)
+        let route = APIRoute("PATCH", Bytes("/v1/chats/\(chat.digits)"))
+        #expect(try cluster.call(route, #"{"title":"Rooks"}"#, by: anna, at: 0).status == 503)
+    }
+
     @Test("old and new programs serve one cluster; once all are new, all replicas switch together")
     func oneAfterTheOther() throws {
         var cluster = try Self.olderCluster()

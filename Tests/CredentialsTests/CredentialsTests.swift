@@ -24,6 +24,14 @@ private let during = WallTime(milliseconds: 1_000_000 + hour - 1)
 private let after = WallTime(milliseconds: 1_000_000 + hour)
 
 @Suite struct TokenSignerTests {
+    @Test("a secret depends on the nonce and on the key")
+    func secrets() {
+        let nonce = TokenNonce(high: 1, low: 2)
+        let other = TokenSigner(key: Bytes([UInt8](repeating: 8, count: 32)), keyID: 3)
+        #expect(signer.secret(from: nonce) != other.secret(from: nonce))
+        #expect(signer.secret(from: nonce) != signer.secret(from: TokenNonce(high: 1, low: 3)))
+    }
+
     @Test("a token is valid until the last millisecond")
     func roundTrip() throws {
         let text = signer.issue(access())

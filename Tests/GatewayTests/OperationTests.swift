@@ -28,7 +28,7 @@ import Testing
         arguments: [
             ("GET", "/v1"), ("GET", "/v1/"), ("GET", "/v2/gateway"), ("POST", "/v1/gateway"),
             ("GET", "/v1/gateway/"), ("GET", "//v1/gateway"), ("GET", "/v1/users"),
-            ("PATCH", "/v1/chats/4"), ("PATCH", "/v1/users/7"), ("DELETE", "/v1/chats/4/members"),
+            ("POST", "/v1/chats/4"), ("PATCH", "/v1/users/7"), ("DELETE", "/v1/chats/4/members"),
             ("PUT", "/v1/chats/4/members/7/8"), ("POST", "/v1/chats/4/members/7"),
             ("DELETE", "/v1/sessions/7"), ("GET", "/v1/chats/4/a/b/c/d/e/f/g/h/i"),
         ])

@@ -19,12 +19,14 @@ struct RandomHistoryTests {
                     #expect(members[member.user] == nil)
                     members[member.user] = member.role
                 }
-            case .leave(let user):
+            case .leave(let user), .ban(let user):
                 #expect(members.removeValue(forKey: user) != nil)
             case .role(let user, let role):
                 #expect(members[user] != nil)
                 members[user] = role
             case .mayWrite(let user, _): #expect(members[user] != nil)
+            case .silence(let user, _): #expect(members[user] == .member)
+            case .title, .settings: break
             }
         }
     }

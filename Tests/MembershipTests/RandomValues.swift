@@ -29,6 +29,10 @@ struct RandomValues {
     }
 
     mutating func command() -> MembershipCommand {
+        random.chance(0.25) ? .group(groupCommand()) : otherCommand()
+    }
+
+    private mutating func otherCommand() -> MembershipCommand {
         switch random.below(16) {
         case 10...15: .account(AccountCommand(user(), accountChange()))
         case 0:
@@ -175,6 +179,10 @@ struct RandomValues {
     }
 
     mutating func query() -> MembershipQuery {
+        random.chance(0.1) ? .invites(inviteQuery()) : otherQuery()
+    }
+
+    private mutating func otherQuery() -> MembershipQuery {
         [
             .account(name: text()), .user(user()), .chats(user: user()), .chat(chat()),
             .outbox(after: chat(), limit: UInt16(truncatingIfNeeded: random.next())), .counts,
@@ -187,8 +195,12 @@ struct RandomValues {
 
     mutating func change() -> MembershipChange {
         let action: MembershipChange.Action =
-            switch random.below(5) {
+            switch random.below(9) {
             case 4: .mayWrite(user(), flag())
+            case 5: .title(text())
+            case 6: .settings(groupSettings())
+            case 7: .silence(user(), until: time())
+            case 8: .ban(user())
             case 0:
                 .create(
                     kind: random.chance(0.5) ? .direct : .group,

@@ -62,6 +62,9 @@ struct TotalityTests {
             .setData(key: "k", value: "1", version: nil), .logIn(nil, PasswordMark("$y$hash")),
             .removeDevice(DeviceID(2)),
         ]
+        let invite = Invite(secret: InviteSecret(high: 7, low: 1), terms: InviteTerms(uses: 2))
+        _ = try registry.group(.createInvite(invite, key: "k"), by: 1, in: 2)
+        _ = try registry.group(.ban(UserID(3)), by: 1, in: 2)
         for change in changes {
             if case .refused(let refusal) = try registry.change(2, change) {
                 Issue.record("\(change): \(refusal)")

@@ -79,7 +79,7 @@ struct MessageModel {
         switch (chats[chat], action) {
         case (let present?, _): state = present
         case (nil, .create(_, let history, _, _)): state = Chat(history: history)
-        case (nil, .join), (nil, .leave), (nil, .role), (nil, .mayWrite): return nil
+        case (nil, _): return nil
         }
         if version >= 1, version <= state.changes.count { return state.changes[version - 1] }
         guard version == state.changes.count + 1 else { return nil }
@@ -89,8 +89,8 @@ struct MessageModel {
             guard version == 1 else { return nil }
             join(members, to: &state, at: seq)
         case .join(let members): join(members, to: &state, at: seq)
-        case .leave(let user): state.members[user.rawValue] = nil
-        case .role: break
+        case .leave(let user), .ban(let user): state.members[user.rawValue] = nil
+        case .role, .title, .settings, .silence: break
         case .mayWrite(let user, let mayWrite):
             state.members[user.rawValue]?.mayWrite = mayWrite
             state.changes.append(state.entries.count)

@@ -87,7 +87,7 @@ struct ModelTests {
                     members: [member])
                 : pick([
                     .join([member]), .join([member]), .leave(user), .role(user, .admin),
-                    .mayWrite(user, random.chance(0.5)),
+                    .mayWrite(user, random.chance(0.5)), .join([member]), .ban(user), .title("u"),
                 ])
             let actor = pick(Self.users)
             let reply = try apply(

@@ -52,7 +52,11 @@ struct RandomValues {
     }
 
     mutating func action() -> MembershipChange.Action {
-        switch random.below(5) {
+        switch random.below(9) {
+        case 5: .title(text())
+        case 6: .settings(GroupSettings(about: text(), slowSeconds: random.chance(0.5) ? 1 : .max))
+        case 7: .silence(user(), until: WallTime(milliseconds: Int64(bitPattern: number())))
+        case 8: .ban(user())
         case 0:
             .create(
                 kind: random.chance(0.5) ? .direct : .group,
@@ -82,6 +86,10 @@ struct RandomValues {
 
     mutating func refusal() -> MessageRefusal {
         let time = WallTime(milliseconds: Int64(bitPattern: random.next()))
+        if random.chance(0.2) {
+            return [.silenced(until: time), .adminsOnly, .tooSoon(afterMilliseconds: 7)][
+                random.below(3)]
+        }
         return [
             .notFound, .notAllowed, .clientIDEarly(time: time), .clientIDExpired(time: time),
             .clientIDConflict, .tooLong, .invalidField(text()), .outOfOrder(expected: number()),

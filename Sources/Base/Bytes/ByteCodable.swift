@@ -44,6 +44,13 @@ extension ByteWriter {
     @inlinable
     public mutating func write<Value: ByteCodable>(_ value: Value) { value.encode(into: &self) }
 
+    /// Writes a case of an enumeration: its tag, then its first value.
+    @inlinable
+    public mutating func write<Value: ByteCodable>(tag: UInt8, then value: Value) {
+        write(tag)
+        value.encode(into: &self)
+    }
+
     /// Writes a byte that says whether a value follows, then the value.
     @inlinable
     public mutating func write<Value: ByteCodable>(optional value: Value?) {

@@ -1,4 +1,5 @@
-/// One change of a chat's members: `Membership` decides it, the chat's message group applies it.
+/// One change of a chat's members or settings. `Membership` decides it, the chat's message group
+/// applies it.
 ///
 /// The versions of one chat are 1, 2, 3, ...; the message group applies each once and in order.
 public struct MembershipChange: Hashable, Sendable {
@@ -10,6 +11,22 @@ public struct MembershipChange: Hashable, Sendable {
         case role(UserID, ChatRole)
         /// Whether a member of a direct chat may write. It adds no entry. Since format 2.
         case mayWrite(UserID, Bool)
+        /// Since format 2, like the cases below.
+        case title(String)
+        /// Those that change.
+        case settings(GroupSettings)
+        /// Time 0 ends a silence.
+        case silence(UserID, until: WallTime)
+        /// A member is removed, and cannot return through an invite.
+        case ban(UserID)
+
+        /// The user who is no member after it.
+        public var leaver: UserID? {
+            switch self {
+            case .leave(let user), .ban(let user): user
+            case .create, .join, .role, .mayWrite, .title, .settings, .silence: nil
+            }
+        }
     }
 
     public var chat: ChatID
@@ -49,6 +66,10 @@ extension MembershipChange.Action: ByteCodable {
         static let leave: UInt8 = 2
         static let role: UInt8 = 3
         static let mayWrite: UInt8 = 4
+        static let title: UInt8 = 64
+        static let settings: UInt8 = 65
+        static let silence: UInt8 = 66
+        static let ban: UInt8 = 67
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -73,6 +94,14 @@ extension MembershipChange.Action: ByteCodable {
             writer.write(Tag.mayWrite)
             writer.write(user)
             writer.write(mayWrite)
+        case .title(let title):
+            writer.write(Tag.title)
+            writer.writeCounted(title)
+        case .settings(let settings): writer.write(tag: Tag.settings, then: settings)
+        case .silence(let user, let time):
+            writer.write(tag: Tag.silence, then: user)
+            writer.write(time)
+        case .ban(let user): writer.write(tag: Tag.ban, then: user)
         }
     }
 
@@ -86,6 +115,10 @@ extension MembershipChange.Action: ByteCodable {
         case Tag.leave: self = .leave(try reader.read())
         case Tag.role: self = .role(try reader.read(), try reader.read())
         case Tag.mayWrite: self = .mayWrite(try reader.read(), try reader.readBool())
+        case Tag.title: self = .title(try reader.readCountedText())
+        case Tag.settings: self = .settings(try reader.read())
+        case Tag.silence: self = .silence(try reader.read(), until: try reader.read())
+        case Tag.ban: self = .ban(try reader.read())
         case let tag: throw reader.unknown("membership change", tag: tag)
         }
     }

@@ -16,7 +16,7 @@ extension GatewayInstance {
         guard let user = connections[connection]?.identity.user else { return }
         let text = ServerFrame.typing(chat: chat, user: user, isOn: isOn).encoded()
         ask(
-            .query(.recipients(chat: chat, user: user, among: nil), chat: chat),
+            .query(.recipients(chat: chat, user: user, among: nil, at: now.wall), chat: chat),
             .signal(PendingSignal(text: text, connection: connection, except: user)))
     }
 
@@ -31,7 +31,7 @@ extension GatewayInstance {
         }
         let text = ServerFrame.signal(signal, from: identity.user, device: identity.device)
             .encoded()
-        let query = MessageQuery.recipients(chat: signal.chat, user: identity.user, among: users)
+        let query = MessageQuery.recipients(chat: signal.chat, user: identity.user, among: users, at: self.now.wall)
         ask(
             .query(query, chat: signal.chat),
             .signal(PendingSignal(text: text, connection: connection)))

@@ -63,6 +63,7 @@ extension ChatState {
         writer.writeVarint(count: title.utf8.count)
         if !title.isEmpty { writer.writeRaw(Bytes(title)) }
         writer.writeVarint(membersVersion)
+        writer.write(optional: groupRules.first)
         writer.writeVarint(count: changes.count)
         for seq in changes { writer.writeVarint(seq.rawValue) }
         writer.writeVarint(signed: aheadMilliseconds)
@@ -95,6 +96,7 @@ extension ChatState {
         (entries, self.changedAt, self.members) = (EntryLog(after: end), changedAt, members)
         membersDidChange()
         membersVersion = try reader.readVarint(upTo: 1 << 62)
+        if let rules = try reader.readOptional(GroupRules.self) { groupRules = [rules] }
         for _ in 0..<(try reader.readVarintCount()) {
             changes.append(try reader.readPosition(after: .zero, upTo: end.head))
         }

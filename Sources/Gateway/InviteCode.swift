@@ -1,0 +1,42 @@
+import Base
+import ChatWire
+import Credentials
+import Membership
+
+/// An invite as clients name it: its secret in 22 characters of base64url, then the id of its chat.
+/// So the membership group needs no index of all invites.
+struct InviteCode: Sendable {
+    private static let secretCharactersCount = 22
+
+    /// For every code that does not work, so that guesses tell nothing about a chat.
+    static let unknown = ErrorReport(.notFound, "invite not found")
+
+    let chat: ChatID
+    let secret: InviteSecret
+
+    var text: String { Base64URL.encode(secret.encoded()) + chat.digits }
+}
+
+extension InviteCode {
+    init(_ text: Bytes) throws(ErrorReport) {
+        let count = Self.secretCharactersCount
+        guard text.count > count, let number = text.suffix(from: count).decimalNumber,
+            let characters = text.slice(0..<count).text, let bytes = Base64URL.decode(characters)
+        else { throw Self.unknown }
+        do throws(DecodeFailure) {
+            secret = try InviteSecret(decoding: bytes)
+        } catch {
+            throw Self.unknown
+        }
+        chat = ChatID(number)
+    }
+}
+
+extension GatewayInstance {
+    /// Clients see numbers of `random` in their tokens and could calculate the next ones. So the
+    /// numbers only make the secret unique, and the key of the tokens makes it unguessable.
+    mutating func newInviteSecret() -> InviteSecret {
+        let secret = tokens.secret(from: TokenNonce(high: random.next(), low: random.next()))
+        return InviteSecret(high: secret.high, low: secret.low)
+    }
+}

@@ -1,0 +1,152 @@
+import Base
+import ChatWire
+import Membership
+
+extension OperationTable {
+    static let groupOperations: [any Operation.Type] = [
+        EditGroup.self, CreateInvite.self, ListInvites.self, ShowInvite.self, JoinGroup.self,
+        RevokeInvite.self,
+    ]
+}
+
+struct EditGroup: Operation {
+    static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user)
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let chat: ChatID = try request.id()
+        let edit = try request.body(GroupEditRequest.self).edit
+        command = GroupCommand(.edit(edit), in: chat, by: request.user)
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
+        return .end(.body(status: 200, GroupEditAnswer(seq: seq).encoded()))
+    }
+}
+
+struct CreateInvite: Operation {
+    static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user)
+    private let user: UserID
+    private let chat: ChatID
+    private let terms: InviteTerms
+    private let key: Bytes
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        user = request.user
+        chat = try request.id()
+        let body = try request.body(InviteRequest.self)
+        terms = InviteTerms(uses: body.uses, expires: body.expires)
+        key = request.idempotencyKey
+    }
+
+    func start() -> Step { .makeInviteSecret }
+
+    func next(_ secret: InviteSecret) -> Step? {
+        let change = GroupCommand.Change.createInvite(Invite(secret: secret, terms: terms), key: key)
+        return .ask(.decide(.group(GroupCommand(change, in: chat, by: user))))
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .membership(.invited(let secret)):
+            let code = InviteCode(chat: chat, secret: secret).text
+            return .end(.body(status: 201, InviteAnswer(code: code).encoded()))
+        case .membership(.refused(.invalidField("expires"))):
+            return .end(.refused(.invalidField("expires", "must be in the future")))
+        default: return nil
+        }
+    }
+}
+
+struct ListInvites: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user)
+    private let query: InviteQuery
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        query = InviteQuery(
+            chat: try request.id(), user: request.user, secret: nil, time: request.time)
+    }
+
+    func start() -> Step { .ask(.lookUp(.invites(query))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.invites(let found)) = answer else { return nil }
+        let invites = found.map { invite in
+            InviteAnswer(
+                code: InviteCode(chat: query.chat, secret: invite.secret).text,
+                uses: invite.terms.uses, expires: invite.terms.expires)
+        }
+        return .end(.body(status: 200, InvitesAnswer(invites: invites).encoded()))
+    }
+}
+
+struct ShowInvite: Operation {
+    static let endpoint = Endpoint("GET /v1/invites/{key}", .user)
+    private let query: InviteQuery
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        query = InviteQuery(
+            chat: code.chat, user: request.user, secret: code.secret, time: request.time)
+    }
+
+    func start() -> Step { .ask(.lookUp(.invites(query))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.preview(let group)) = answer else { return answer.unknownInvite }
+        let shown = InvitedGroupAnswer(
+            chat: query.chat, title: group.title.isEmpty ? nil : group.title,
+            avatar: group.avatar.isEmpty ? nil : group.avatar,
+            membersCount: UInt64(group.membersCount))
+        return .end(.body(status: 200, shown.encoded()))
+    }
+}
+
+struct JoinGroup: Operation {
+    static let endpoint = Endpoint("POST /v1/invites/{key}", .user)
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        command = GroupCommand(.join(code.secret), in: code.chat, by: request.user)
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.settled(let chat, _, let seq, _)) = answer else {
+            return answer.unknownInvite
+        }
+        return .end(.body(status: 200, ConversationAnswer(chat: chat, seq: seq).encoded()))
+    }
+}
+
+struct RevokeInvite: Operation {
+    static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user)
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        command = GroupCommand(.revokeInvite(code.secret), in: code.chat, by: request.user)
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.recorded) = answer else { return answer.unknownInvite }
+        return .end(.noContent)
+    }
+}
+
+extension ClusterResponse {
+    fileprivate var unknownInvite: Step? {
+        switch self {
+        case .membership(.refused(.notFound)), .found(.refused(.notFound)):
+            .end(.refused(InviteCode.unknown))
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,61 @@
+public import Base
+
+/// What a user does to a group chat, besides adding and removing members. Since format 2.
+public struct GroupCommand: Hashable, Sendable {
+    public enum Change: Hashable, Sendable {
+        case edit(GroupEdit)
+        /// Gives a member `role` first, if there is one. Time 0 ends a silence.
+        case silence(UserID, until: WallTime, role: ChatRole?)
+        case ban(UserID)
+        /// `key` is the caller's `Idempotency-Key`; empty for none.
+        case createInvite(Invite, key: Bytes)
+        case revokeInvite(InviteSecret)
+        case join(InviteSecret)
+    }
+
+    public var actor: UserID
+    public var chat: ChatID
+    public var change: Change
+
+    public init(_ change: Change, in chat: ChatID, by actor: UserID) {
+        self.actor = actor
+        self.chat = chat
+        self.change = change
+    }
+}
+
+extension GroupCommand: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(actor)
+        writer.write(chat)
+        switch change {
+        case .edit(let edit): writer.write(tag: 0, then: edit)
+        case .silence(let user, let time, let role):
+            writer.write(tag: 1, then: user)
+            writer.write(time)
+            writer.write(optional: role)
+        case .ban(let user): writer.write(tag: 2, then: user)
+        case .createInvite(let invite, let key):
+            writer.write(tag: 3, then: invite)
+            writer.writeCounted(key)
+        case .revokeInvite(let secret): writer.write(tag: 4, then: secret)
+        case .join(let secret): writer.write(tag: 5, then: secret)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        actor = try reader.read()
+        chat = try reader.read()
+        switch try reader.read(UInt8.self) {
+        case 0: change = .edit(try reader.read())
+        case 1:
+            change = .silence(
+                try reader.read(), until: try reader.read(), role: try reader.readOptional())
+        case 2: change = .ban(try reader.read())
+        case 3: change = .createInvite(try reader.read(), key: try reader.readCounted())
+        case 4: change = .revokeInvite(try reader.read())
+        case 5: change = .join(try reader.read())
+        case let tag: throw reader.unknown("change of a group", tag: tag)
+        }
+    }
+}

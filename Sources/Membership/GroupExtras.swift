@@ -1,0 +1,86 @@
+internal import Base
+
+/// The parts of a `ChatRecord` that many groups never use.
+struct GroupExtras: Sendable {
+    /// An invite as it was created with an `Idempotency-Key`. It outlasts the invite.
+    struct Creation: Sendable {
+        let actor: UserID
+        let key: Bytes
+        let time: WallTime
+        let invite: Invite
+    }
+
+    /// Of one group. One more is refused with `limit_reached`.
+    static let invitesMaximum = 100
+    static let bansMaximum = 10_000
+    static let silencesMaximum = 10_000
+
+    /// Whether the title has changed since the group was created.
+    var isRenamed = false
+    var settings = GroupSettings()
+    /// When each of the banned users was banned. None of them is a member.
+    var bans = UserTimes()
+    /// Of ordinary members, and of those who have left while they were silenced.
+    var silences = UserTimes()
+    /// The oldest first. Those that no longer work stay until the next one is created.
+    var invites: [Invite] = []
+    /// In order of time.
+    var creations: [Creation] = []
+
+    /// The place of an invite that works.
+    func index(of secret: InviteSecret, at now: WallTime) -> Int? {
+        invites.firstIndex { $0.secret == secret && $0.terms.hold(at: now) }
+    }
+
+    /// Why a user who is no member cannot use invites; nil if they can.
+    func refusal(of user: UserID, at now: WallTime) -> MembershipRefusal? {
+        if bans[user] != nil { return .banned }
+        // Otherwise leaving and joining again would end a silence.
+        return silences[user].map { now < $0 } == true ? .silenced : nil
+    }
+
+    /// Drops the invites and the keys that have expired.
+    mutating func forgetInvites(at now: WallTime) {
+        invites.removeAll { !$0.terms.hold(at: now) }
+        creations.removeAll { creation in
+            let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
+                creation.time.milliseconds)
+            return overflows || age > MembershipBounds.idempotencyKeyMilliseconds
+        }
+    }
+}
+
+extension GroupExtras: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(isRenamed)
+        writer.write(settings)
+        writer.write(bans)
+        writer.write(silences)
+        writer.write(list: invites)
+        writer.write(list: creations)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        isRenamed = try reader.readBool()
+        settings = try reader.read()
+        bans = try reader.read()
+        silences = try reader.read()
+        invites = try reader.readList()
+        creations = try reader.readList()
+    }
+}
+
+extension GroupExtras.Creation: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(actor)
+        writer.writeCounted(key)
+        writer.write(time)
+        writer.write(invite)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            actor: try reader.read(), key: try reader.readCounted().detached(),
+            time: try reader.read(), invite: try reader.read())
+    }
+}

@@ -1,0 +1,102 @@
+internal import Base
+
+// Settings of groups, silences and bans.
+extension MembershipMachine {
+    mutating func change(
+        _ command: GroupCommand, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let actor = command.actor
+        guard let index = index(of: command.chat) else { return .refused(.notFound) }
+        switch (command.change, refusal(ofAdmin: actor, in: index)) {
+        case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
+        case (_, let refusal?): return .refused(refusal)
+        case (.edit(let new), nil): return edit(index, new, by: actor, into: &effects)
+        case (.silence(let user, let end, let role), nil):
+            return silence(user, until: end, role: role, in: index, by: actor, into: &effects)
+        case (.ban(let user), nil): return ban(user, from: index, by: actor, into: &effects)
+        case (.createInvite(let invite, let key), nil):
+            return create(invite, under: key, in: index, by: actor)
+        case (.revokeInvite(let secret), nil): return revoke(secret, in: index)
+        }
+    }
+
+    /// Nil if the user is an admin or the owner. Direct chats have neither.
+    func refusal(ofAdmin user: UserID, in index: Int) -> MembershipRefusal? {
+        guard let role = chats[index].role(of: user) else { return .notFound }
+        return role == .member ? .notAllowed : nil
+    }
+
+    /// Values that stay the same make no change. The reply names the chat's latest one.
+    private mutating func edit(
+        _ index: Int, _ edit: GroupEdit, by actor: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        if let field = edit.invalidField { return .refused(.invalidField(field.name)) }
+        if let title = edit.title, !title.utf8.elementsEqual(chats[index].title.utf8) {
+            chats[index].title = title
+            chats[index].extras.isRenamed = true
+            _ = decide(.title(title), by: actor, in: index, into: &effects)
+        }
+        let changed = chats[index].extras.settings.apply(edit.settings)
+        if changed != GroupSettings() {
+            _ = decide(.settings(changed), by: actor, in: index, into: &effects)
+        }
+        return chats[index].reply(version: chats[index].version, isNew: false)
+    }
+
+    private mutating func silence(
+        _ user: UserID, until end: WallTime, role: ChatRole?, in index: Int, by actor: UserID,
+        into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard self.index(of: user) != nil else { return .refused(.notFound) }
+        guard let member = chats[index].memberIndex(of: user) else { return .refused(.notMember) }
+        let wanted = end.milliseconds == 0 ? nil : end
+        if wanted != nil {
+            // An admin could undo it, and nobody could end a silence of the owner.
+            guard role ?? chats[index].members[member].role == .member else {
+                return .refused(.notAllowed)
+            }
+            guard makeRoomForSilence(of: user, in: index) else { return .refused(.limitReached) }
+        }
+        let reply = setMember(user, role: role, in: chats[index].chat, by: actor, into: &effects)
+        if case .refused = reply { return reply }
+        if wanted != chats[index].extras.silences[user] {
+            chats[index].extras.silences[user] = wanted
+            // The entry is one of the kind `role`, and a repeated call gets its version.
+            chats[index].setRole(.member, at: member)
+            _ = decide(.silence(user, until: end), by: actor, in: index, into: &effects)
+        }
+        return chats[index].reply(version: chats[index].members[member].roleVersion, isNew: false)
+    }
+
+    private mutating func makeRoomForSilence(of user: UserID, in index: Int) -> Bool {
+        guard chats[index].extras.silences.count >= GroupExtras.silencesMaximum else { return true }
+        let (record, now) = (chats[index], applied.time)
+        // Those of members stay: the message group has them too, and goes by its own log time.
+        chats[index].extras.silences.removeAll { $1 <= now && record.memberIndex(of: $0) == nil }
+        let silences = chats[index].extras.silences
+        return silences.count < GroupExtras.silencesMaximum || silences[user] != nil
+    }
+
+    /// Only this group enforces bans, so that of a user who is no member makes no change.
+    private mutating func ban(
+        _ user: UserID, from index: Int, by actor: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard self.index(of: user) != nil else { return .refused(.notFound) }
+        if let role = chats[index].role(of: user) {
+            guard user != actor, let own = chats[index].role(of: actor), mayRemove(role, by: own)
+            else { return .refused(.notAllowed) }
+        }
+        if chats[index].extras.bans[user] == nil {
+            guard chats[index].extras.bans.count < GroupExtras.bansMaximum else {
+                return .refused(.limitReached)
+            }
+            chats[index].extras.bans[user] = applied.time
+        }
+        if let member = chats[index].memberIndex(of: user) {
+            chats[index].removeMember(at: member)
+            _ = decide(.ban(user), by: actor, in: index, into: &effects)
+            unlist(chats[index].chat, for: user, into: &effects)
+        }
+        return chats[index].reply(version: chats[index].version, isNew: false)
+    }
+}

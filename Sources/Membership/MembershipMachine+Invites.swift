@@ -1,0 +1,82 @@
+internal import Base
+
+extension MembershipMachine {
+    mutating func create(
+        _ invite: Invite, under key: Bytes, in index: Int, by actor: UserID
+    ) -> MembershipReply {
+        guard key.count <= MembershipBounds.idempotencyKeyBytesMaximum else {
+            return .refused(.invalidField("idempotency_key"))
+        }
+        let now = applied.time
+        chats[index].extras.forgetInvites(at: now)
+        let extras = chats[index].extras
+        if let first = extras.creations.first(where: { $0.actor == actor && $0.key == key }) {
+            guard first.invite.terms == invite.terms else { return .refused(.keyConflict) }
+            return .invited(first.invite.secret)
+        }
+        guard invite.terms.hold(at: now) else {
+            return .refused(.invalidField(invite.terms.uses == 0 ? "uses" : "expires"))
+        }
+        guard extras.invites.count < GroupExtras.invitesMaximum,
+            key.isEmpty || extras.creations.count < MembershipBounds.idempotencyKeysMaximum
+        else { return .refused(.limitReached) }
+        chats[index].extras.invites.append(invite)
+        if !key.isEmpty {
+            chats[index].extras.creations.append(
+                GroupExtras.Creation(actor: actor, key: key.detached(), time: now, invite: invite))
+        }
+        return .invited(invite.secret)
+    }
+
+    mutating func revoke(_ secret: InviteSecret, in index: Int) -> MembershipReply {
+        guard chats[index].extras.invites.contains(where: { $0.secret == secret }) else {
+            return .refused(.notFound)
+        }
+        chats[index].extras.invites.removeAll { $0.secret == secret }
+        return .recorded
+    }
+
+    mutating func join(
+        _ index: Int, with secret: InviteSecret, as user: UserID,
+        into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard chats[index].kind == .group else { return .refused(.notFound) }
+        // A repeat gets the first answer, also if the first call has used the invite up.
+        if let member = chats[index].memberIndex(of: user) {
+            let version = chats[index].members[member].joinVersion
+            return chats[index].reply(version: version, isNew: false)
+        }
+        guard let invite = chats[index].invite(with: secret, at: applied.time),
+            let place = self.index(of: user), !users[place].isDeleted
+        else { return .refused(.notFound) }
+        if let refusal = chats[index].extras.refusal(of: user, at: applied.time) {
+            return .refused(refusal)
+        }
+        let reply = admit(ChatMember(user: user, role: .member), to: index, by: user, into: &effects)
+        if case .refused = reply { return reply }
+        chats[index].extras.invites[invite].terms.uses? -= 1
+        return reply
+    }
+
+    func invites(_ query: InviteQuery) -> MembershipAnswer {
+        guard let index = index(of: query.chat) else { return .refused(.notFound) }
+        let (record, now) = (chats[index], max(applied.time, query.time))
+        guard let secret = query.secret else {
+            if let refusal = refusal(ofAdmin: query.user, in: index) { return .refused(refusal) }
+            return .invites(record.extras.invites.filter { $0.terms.hold(at: now) })
+        }
+        guard record.invite(with: secret, at: now) != nil else { return .refused(.notFound) }
+        guard record.extras.bans[query.user] == nil else { return .refused(.banned) }
+        return .preview(
+            GroupPreview(
+                title: record.title, avatar: record.extras.settings.avatar ?? "",
+                membersCount: UInt32(record.members.count)))
+    }
+}
+
+extension ChatRecord {
+    /// The place of an invite that works. None does once all have left: the group has no owner.
+    fileprivate func invite(with secret: InviteSecret, at now: WallTime) -> Int? {
+        members.isEmpty ? nil : extras.index(of: secret, at: now)
+    }
+}

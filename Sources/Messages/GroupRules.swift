@@ -1,0 +1,86 @@
+internal import Base
+
+/// The settings of a group chat, and what they need to be enforced. It follows from the entries
+/// alone, so a snapshot with all entries does not contain it.
+struct GroupRules: Sendable {
+    private(set) var settings = GroupSettings()
+    /// Until when members are silenced. Times that have passed stay until the member leaves.
+    private(set) var silences = UserTimes()
+    /// When users added their last message in slow mode. Leaving does not end the wait.
+    private var lastMessages = UserTimes()
+
+    var isSlow: Bool { settings.slowSeconds != nil }
+
+    private var slowMilliseconds: Int64 { Int64(settings.slowSeconds ?? 0) * 1_000 }
+
+    mutating func follow(_ entry: ChatEntry) {
+        if entry.kind == .leave || entry.kind == .role && entry.role != .member {
+            for user in entry.users { silences[user] = nil }
+        }
+        if entry.kind == .leave {
+            let oldest = entry.time.advanced(byMilliseconds: -slowMilliseconds)
+            lastMessages.removeAll { _, time in time <= oldest }
+        }
+        for case .settings(let change) in entry.details { settings.apply(change) }
+        for case .silencedUntil(let time) in entry.details {
+            for user in entry.users { silences[user] = time == .zero ? nil : time }
+        }
+        if !isSlow { lastMessages = UserTimes() }
+    }
+
+    mutating func noteMessage(by user: UserID, at time: WallTime) { lastMessages[user] = time }
+
+    /// Why an ordinary member cannot add a message at log time `now`; nil if they can.
+    func refusalOfMessage(by user: UserID, at now: WallTime) -> MessageRefusal? {
+        guard settings.posting != .admins else { return .adminsOnly }
+        guard let last = lastMessages[user] else { return nil }
+        let next = last.advanced(byMilliseconds: slowMilliseconds)
+        // A message from far ahead, before log time was set back, must not lock its sender out.
+        guard now < next, last < now.advanced(byMilliseconds: slowMilliseconds) else { return nil }
+        return .tooSoon(afterMilliseconds: UInt32(clamping: next.milliseconds - now.milliseconds))
+    }
+}
+
+extension GroupRules: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(settings)
+        writer.write(silences)
+        writer.write(lastMessages)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        settings = try reader.read()
+        silences = try reader.read()
+        lastMessages = try reader.read()
+    }
+}
+
+extension ChatState {
+    /// Why a member cannot write at log time `time`; nil if they can.
+    ///
+    /// - Parameter isMessage: false for amendments and signals, which only a block or a silence
+    ///   stops.
+    func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
+        guard members[member].mayWrite else { return .notAllowed }
+        guard !groupRules.isEmpty else { return nil }
+        let user = members[member].user
+        if let end = groupRules[0].silences[user], time < end { return .silenced(until: end) }
+        guard isMessage, members[member].role == .member else { return nil }
+        return groupRules[0].refusalOfMessage(by: user, at: time)
+    }
+
+    /// Slow mode counts from the newest entry, which is a message of `user`.
+    mutating func noteMessage(by user: UserID) {
+        guard !groupRules.isEmpty, groupRules[0].isSlow else { return }
+        groupRules[0].noteMessage(by: user, at: entries.end.time)
+    }
+
+    /// Changes the title and the rules as the newest entry says.
+    mutating func followGroupRules(in entry: ChatEntry) {
+        guard entry.kind != .message else { return noteMessage(by: entry.from) }
+        for case .title(let new) in entry.details { title = new }
+        let isRule = entry.kind == .settings || entry.kind == .role && !entry.details.isEmpty
+        if isRule, groupRules.isEmpty { groupRules = [GroupRules()] }
+        if !groupRules.isEmpty { groupRules[0].follow(entry) }
+    }
+}

@@ -1,0 +1,28 @@
+public import Base
+
+/// The members of a group in which some are silenced. Since format 2.
+public struct SilencedMembers: Hashable, Sendable {
+    public var version: UInt64
+    public var members: [ChatMember]
+    /// Some of these times may have passed.
+    public var silences: UserTimes
+
+    public init(version: UInt64, members: [ChatMember], silences: UserTimes) {
+        self.version = version
+        self.members = members
+        self.silences = silences
+    }
+}
+
+extension SilencedMembers: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(version)
+        writer.write(list: members)
+        writer.write(silences)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            version: try reader.read(), members: try reader.readList(), silences: try reader.read())
+    }
+}
