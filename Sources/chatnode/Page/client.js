@@ -17,22 +17,25 @@
  *
  * Events, for `client.on(name, listener)`:
  *
- *     status    isOnline        a session began, or the connection was lost
- *     message   entry           a message arrived live; a long one is a preview with `more: true`
- *     chats                     the chat list changed
- *     removed   chat            the user is no longer in this chat
- *     outbox    chat            the unsent messages of this chat changed
- *     sent      message         the cluster stored a message at `message.seq`
- *     draft     chat            the draft of this chat changed
- *     people                    profiles changed
- *     contacts                  friends or blocked users changed
- *     presence                  somebody came or went
- *     typing    chat            somebody began or stopped typing
- *     receipts  chat            the positions of other members moved
- *     frame     frame           any frame that is not an answer, such as `signal` and `data`
- *     reset                     the cluster asked the client to discard its chats
- *     error     error           work in the background failed; logged if nothing listens
- *     logout    reason          the log-in ended: "logout", "revoked", "disabled" or "erased"
+ *     status      isOnline    a session began, or the connection was lost
+ *     message     entry       a message arrived live; a long one is a preview with `more: true`
+ *     change      entry       an `edit`, `delete`, `react` or `pin` of `target` arrived live
+ *     chats                   the chat list changed
+ *     removed     chat        the user is no longer in this chat
+ *     properties  chat        the pins, description or rules of this chat may have changed
+ *     outbox      chat        the unsent messages of this chat changed
+ *     sent        message     the cluster stored a message at `message.seq`
+ *     draft       chat        the draft of this chat changed
+ *     people                  profiles changed
+ *     contacts                friends or blocked users changed
+ *     presence                somebody came or went
+ *     typing      chat        somebody began or stopped typing
+ *     receipts    chat        the positions of other members moved
+ *     features                the answers of `client.supports` changed
+ *     frame       frame       any frame that is not an answer, such as `signal` and `data`
+ *     reset                   the cluster asked the client to discard its chats
+ *     error       error       work in the background failed; logged if nothing listens
+ *     logout      reason      the log-in ended: "logout", "revoked", "disabled" or "erased"
  */
 import { Account } from "./client/account.js";
 import { Chats } from "./client/chats.js";
@@ -41,10 +44,14 @@ import { Contacts } from "./client/contacts.js";
 import { Drafts } from "./client/drafts.js";
 import { RookeryError } from "./client/errors.js";
 import { Events } from "./client/events.js";
+import { Features } from "./client/features.js";
+import { Groups } from "./client/groups.js";
 import { StoredHistory } from "./client/history.js";
+import { Messages } from "./client/messages.js";
 import { Outbox } from "./client/outbox.js";
 import { People } from "./client/people.js";
 import { Presence } from "./client/presence.js";
+import { Properties } from "./client/properties.js";
 import { Receipts } from "./client/receipts.js";
 import { Requests } from "./client/requests.js";
 import { openStore } from "./client/store.js";
@@ -105,13 +112,17 @@ class Client {
       events,
       createConnection: (report) => new Connection({ account, app, report }),
     });
-    const context = { user: account.user, events, store, link, server: new Requests(link, events) };
+    const [server, features] = [new Requests(link, events), new Features(events)];
+    const context = { user: account.user, events, store, link, server, features };
     this.#context = context;
     this.#history = new StoredHistory(context);
     /** The id of the user. */
     this.user = account.user;
     this.people = new People(context);
     this.chats = new Chats(context, this.people);
+    this.properties = new Properties(context);
+    this.groups = new Groups(context, this.chats);
+    this.messages = new Messages(context);
     this.outbox = new Outbox(context);
     this.drafts = new Drafts(context);
     this.contacts = new Contacts(context, this.people);
@@ -131,6 +142,19 @@ class Client {
     return this.#context.link.session;
   }
 
+  /** The cluster's time in milliseconds; offline, the device's. */
+  get time() {
+    return Date.now() + (this.session?.clockOffset ?? 0);
+  }
+
+  /**
+   * `false` once the node of this session has answered `unknown_op` for the feature: "edit",
+   * "delete", "react", "pin", "groups", "invites" or "reports".
+   */
+  supports(feature) {
+    return this.#context.features.has(feature);
+  }
+
   /** Listens to one of the events at the top of this file. Returns a function that stops it. */
   on(name, listener) {
     return this.#context.events.on(name, listener);
@@ -139,7 +163,8 @@ class Client {
   /**
    * Queues a message. Resolves when it is in the local store; `sent` reports its delivery.
    *
-   * @param {object} [fields] More fields of the `send` frame, such as `reply_to` and `mentions`.
+   * @param {object} [fields] More fields of the `send` frame, such as `reply_to`, `mentions`,
+   *     and `type` and `data` for an application's own content.
    */
   send(chat, text, fields = {}) {
     this.typing.stop(chat);
@@ -160,6 +185,12 @@ class Client {
     const page = await this.call("GET", `/v1/search?${query.join("&")}`);
     this.people.add(page.people);
     return { entries: [], ...page };
+  }
+
+  /** Reports `{chat, seq}` or `{user}` to the operator, with a `reason` and an optional `text`. */
+  async report(report) {
+    const answer = this.call("POST", "/v1/reports", report);
+    return (await this.#context.features.use("reports", answer)).report;
   }
 
   /** Sends `data` to the connected devices of the chat's members, or of the users in `to`. */

@@ -105,7 +105,7 @@ export class Chats {
   /** Changes `muted_until`, `notify`, `pinned`, `archived` or `hidden_through`. */
   async changeSettings(chat, settings) {
     await this.#context.server.call("PUT", `/v1/chats/${chat}/settings`, settings);
-    await this.#fetchRow(chat);
+    await this.refresh(chat);
   }
 
   /** Resolves to `[{user, role}]`. */
@@ -123,9 +123,21 @@ export class Chats {
     return this.#context.server.call("DELETE", `/v1/chats/${chat}/members/${user}`);
   }
 
+  /** Fetches the row of one chat. */
+  refresh(chat) {
+    return this.#replayingFrames(async () => {
+      try {
+        this.#takeRow(await this.#context.server.call("GET", `/v1/chats/${chat}`));
+      } catch (error) {
+        if (error.code !== "not_found") throw error;
+        this.#remove(chat);
+      }
+    });
+  }
+
   async #create(body) {
     const { chat } = await this.#context.server.call("POST", "/v1/chats", body);
-    await this.#fetchRow(chat);
+    await this.refresh(chat);
     return chat;
   }
 
@@ -134,7 +146,9 @@ export class Chats {
     for (const frames of this.#recordings) frames.push(frame);
     this.#apply(frame);
     this.#changed();
-    if (frame.op !== "entry" || frame.kind !== "message") return;
+    if (frame.op !== "entry") return;
+    if (frame.target) events.emit("change", frame);
+    if (frame.kind !== "message") return;
     if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq);
     events.emit("message", frame);
   }
@@ -164,7 +178,7 @@ export class Chats {
         this.#takePage(page);
       });
     }
-    for (const chat of [...this.#stale]) await this.#fetchRow(chat);
+    for (const chat of [...this.#stale]) await this.refresh(chat);
   }
 
   #takePage(page) {
@@ -184,17 +198,6 @@ export class Chats {
     if (!page.done) return;
     this.#cursor = page.cursor;
     this.isLoaded = true;
-  }
-
-  #fetchRow(chat) {
-    return this.#replayingFrames(async () => {
-      try {
-        this.#takeRow(await this.#context.server.call("GET", `/v1/chats/${chat}`));
-      } catch (error) {
-        if (error.code !== "not_found") throw error;
-        this.#remove(chat);
-      }
-    });
   }
 
   #takeRow(fetched) {

@@ -1,3 +1,4 @@
+import { positionOfState, statesAsOf, withChangesApplied } from "./changes.js";
 import { coalesced } from "./timing.js";
 
 const STORED_CHATS_MAXIMUM = 50;
@@ -6,32 +7,37 @@ const STORED_ENTRIES_MAXIMUM = 200;
 const STORED_BYTES_MAXIMUM = 400_000;
 
 /**
- * Joins two runs of consecutive entries. Returns `null` if a hole lies between them, or if their
- * digests differ because the cluster was restored from a backup.
+ * Joins two runs of consecutive entries, and applies the changes in them. Returns `null` if a hole
+ * lies between them, or if their digests differ because the cluster was restored from a backup.
  */
-export function joinEntries(known, added) {
+export function joinEntries(known, added, user) {
   if (known.length === 0 || added.length === 0) return [...known, ...added];
   const [first, last] = [added[0].seq, added.at(-1).seq];
   if (first > known.at(-1).seq + 1 || last < known[0].seq - 1) return null;
-  const differs = (entry) => (known[entry.seq - known[0].seq] ?? entry).digest !== entry.digest;
-  if (added.some(differs)) return null;
+  const twinOf = (entry) => known[entry.seq - known[0].seq] ?? entry;
+  if (added.some((entry) => twinOf(entry).digest !== entry.digest)) return null;
+  const later = (entry) =>
+    positionOfState(twinOf(entry)) > positionOfState(entry) ? twinOf(entry) : entry;
   const before = known.filter((entry) => entry.seq < first);
-  return [...before, ...added, ...known.filter((entry) => entry.seq > last)];
+  const after = known.filter((entry) => entry.seq > last);
+  return withChangesApplied([...before, ...added.map(later), ...after], user);
 }
 
 /** The newest consecutive entries of the most recent chats, in the store. */
 export class StoredHistory {
   #store;
+  #user;
   /** Pushed entries that are not stored yet, by chat. */
   #pushed = new Map();
 
-  constructor({ store, events, link }) {
+  constructor({ store, events, link, user }) {
+    this.#user = user;
     this.#store = store;
     const flush = () => Promise.all([...this.#pushed.keys()].map((chat) => this.#flush(chat)));
     const flushSoon = coalesced(events, 250, flush);
     events.onFrame("entry", (entry) => {
       if (!link.isHolder) return;
-      const run = joinEntries(this.#pushed.get(entry.chat) ?? [], [entry]) ?? [entry];
+      const run = joinEntries(this.#pushed.get(entry.chat) ?? [], [entry], user) ?? [entry];
       this.#pushed.set(entry.chat, run.slice(-STORED_ENTRIES_MAXIMUM));
       flushSoon();
     });
@@ -42,7 +48,8 @@ export class StoredHistory {
   async read(chat) {
     const pushed = this.#pushed.get(chat) ?? [];
     const stored = (await this.#store.get(`entries/${chat}`)) ?? [];
-    return joinEntries(stored, pushed) ?? pushed;
+    const run = joinEntries(stored, pushed, this.#user) ?? pushed;
+    return statesAsOf(run.at(-1)?.seq, run);
   }
 
   /** Stores consecutive entries. Of two runs with a hole between them, the newer one stays. */
@@ -50,7 +57,7 @@ export class StoredHistory {
     if (entries.length === 0) return;
     const merge = (known = []) => {
       const isOlder = entries.at(-1).seq < known[0]?.seq;
-      return newestThatFit(joinEntries(known, entries) ?? (isOlder ? known : entries));
+      return newestThatFit(joinEntries(known, entries, this.#user) ?? (isOlder ? known : entries));
     };
     await Promise.all([
       this.#store.update(`entries/${chat}`, merge),

@@ -9,6 +9,8 @@ const CLIENT_ID_LEAD_MILLISECONDS = 60_000;
 /** An id of this age may have expired, and `follows` does not wait for an expired one. */
 const CLIENT_ID_OLD_MILLISECONDS = 86_400_000;
 const FAILURE_PAUSE_MILLISECONDS = 2000;
+/** A rate limit that asks for a longer wait is worth showing. */
+const HOLD_MILLISECONDS_MINIMUM = 1000;
 
 /**
  * `client.outbox`: messages that the cluster has not stored yet. All tabs show them, and the tab
@@ -16,7 +18,8 @@ const FAILURE_PAUSE_MILLISECONDS = 2000;
  *
  * A message is `{key, chat, time, content, client_id, error}`. `content` has the fields of the
  * `send` frame. `client_id` is stored before the first attempt, so a repeat adds nothing. A
- * message with an `error` was refused, and waits for `retry` or `discard`.
+ * message with an `error` was refused, and waits for `retry` or `discard`. One with `heldUntil`
+ * is sent again at that time, as slow mode or another rate limit asks.
  */
 export class Outbox {
   #context;
@@ -68,7 +71,7 @@ export class Outbox {
 
   /** Sends a refused message again. */
   retry(message) {
-    return this.#update(message, () => ({ error: undefined }));
+    return this.#update(message, () => ({ error: undefined, heldUntil: undefined }));
   }
 
   /** Deletes an unsent message. One that is already on its way may still arrive. */
@@ -152,8 +155,34 @@ export class Outbox {
       await this.#renewID(message, error).catch((failure) => this.#handleRefusal(message, failure));
     } else if (!error.isTemporary) {
       await this.#update(message, () => ({ error: { ...error, message: error.message } }));
+    } else if (error.code === "rate_limited" && error.after_ms >= HOLD_MILLISECONDS_MINIMUM) {
+      await this.#hold(message, error.after_ms);
     } else if (error.retry === "same") {
       await pause(error.after_ms ?? 200);
+    }
+  }
+
+  /** Holds up the message's chat only, and no longer than its rules and the session last. */
+  async #hold(message, milliseconds) {
+    const { events } = this.#context;
+    let release;
+    const released = new Promise((resolve) => (release = resolve));
+    const timer = setTimeout(release, milliseconds);
+    const changesRules = ({ chat, kind }) =>
+      chat === message.chat && (kind === "settings" || kind === "role");
+    const subscriptions = [
+      events.on("status", release),
+      events.on("outbox", () => this.#messages.has(message.key) || release()),
+      events.on("removed", (chat) => chat === message.chat && release()),
+      events.onFrame("gap", ({ chat }) => chat === message.chat && release()),
+      events.onFrame("entry", (entry) => changesRules(entry) && release()),
+    ];
+    try {
+      await this.#update(message, () => ({ heldUntil: Date.now() + milliseconds }));
+      await released;
+    } finally {
+      clearTimeout(timer);
+      for (const stop of subscriptions) stop();
     }
   }
 

@@ -1,5 +1,5 @@
 import { RookeryError } from "./errors.js";
-import { randomHex } from "./identifiers.js";
+import { createClientID, randomHex } from "./identifiers.js";
 import { pause } from "./timing.js";
 
 const ATTEMPTS_MAXIMUM = 4;
@@ -22,8 +22,23 @@ export class Requests {
         return await this.#link.request(frame);
       } catch (error) {
         if (!error.isTemporary || attempt === ATTEMPTS_MAXIMUM) throw error;
+        // Somebody waits for the answer to a POST, and should learn of a long wait at once.
+        if (frame.method === "POST" && error.after_ms > SESSION_WAIT_MILLISECONDS) throw error;
         if (error.retry === "same") await pause(error.after_ms ?? 250 * attempt);
       }
+    }
+  }
+
+  /** A request that adds an entry. All its attempts have the same `client_id`. */
+  async write(frame) {
+    if (!this.#link.isOnline) await this.#nextSession();
+    const now = Date.now() + (this.#link.session?.clockOffset ?? 0);
+    try {
+      return await this.request({ ...frame, client_id: createClientID(now) });
+    } catch (error) {
+      // The device's clock was set during the session.
+      if (error.code !== "client_id_early" && error.code !== "client_id_expired") throw error;
+      return this.request({ ...frame, client_id: createClientID(error.time) });
     }
   }
 

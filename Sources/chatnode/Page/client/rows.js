@@ -1,6 +1,7 @@
 // How frames change a row of the chat list. Rows are never changed in place.
 
 const PREVIEW_LENGTH = 200;
+const KINDS_WITH_KNOWN_EFFECT = ["message", "edit", "react", "pin"];
 
 /** Fills in what the server omits, and shortens the preview. */
 export function completeRow(row) {
@@ -50,5 +51,6 @@ function rowAfterEntry(entry, row, user) {
   }
   // An own message can move the read position.
   const mayHaveRead = entry.from === user && row.unread > 0;
-  return { row: next, isStale: !isMessage || mayHaveRead || entry.seq > row.head + 1 };
+  const isExact = KINDS_WITH_KNOWN_EFFECT.includes(entry.kind) && entry.seq === row.head + 1;
+  return { row: next, isStale: !isExact || mayHaveRead };
 }

@@ -1,14 +1,19 @@
+import { isChange, positionOfState, statesAsOf } from "./changes.js";
 import { RookeryError } from "./errors.js";
 import { Events } from "./events.js";
+import { Excerpts } from "./excerpts.js";
 import { joinEntries } from "./history.js";
 import { coalesced } from "./timing.js";
 
 const PAGE_ENTRIES = 40;
 const WINDOW_ENTRIES_MAXIMUM = 150;
+/** So many changes count as one entry, or the reactions to a message would displace it. */
+const CHANGES_PER_ENTRY = 50;
 
 /**
  * A window of up to 150 consecutive entries of one chat, from `client.open`. It shows what the
- * store has, checks it against the server, and follows new entries and gaps.
+ * store has, checks it against the server, and follows new entries and gaps. Messages are in their
+ * latest state, with `edited`, `deleted` and `reactions`.
  */
 export class Timeline {
   /** Whether `entries` has been filled, from the store or the server. */
@@ -27,17 +32,25 @@ export class Timeline {
   #accepted = [];
   #loads = Promise.resolve();
   #wantedSeq;
+  /** The last position at which a message may have changed. */
+  #changedThrough = 0;
+  #excerpts;
+  #refreshSoon;
 
   constructor(context, chat, seq) {
     const { events } = (this.#context = context);
     this.chat = chat;
     const catchUp = coalesced(events, 50, () => this.#load(() => this.#catchUp()));
+    this.#refreshSoon = coalesced(events, 250, () => this.#load(() => {}));
+    this.#excerpts = new Excerpts(context, (seq) => this.entry(seq), () => this.#changed());
     this.#subscriptions = [
+      events.onFrame("gap", (gap) => gap.chat === chat && this.#missed(gap.head)),
       events.onFrame("entry", (entry) => entry.chat === chat && this.#append(entry)),
       events.on("chats", () => this.isFollowing && this.hasNewer && catchUp()),
       events.on("sent", (message) => message.chat === chat && this.#accepted.push(message)),
       events.on("outbox", (changed) => changed === chat && this.#changed()),
       events.on("reset", () => this.#load(() => this.#fetchWindow())),
+      events.onSession(() => this.#excerpts.outdate()),
       events.onSession(() => this.#load(() => this.#fetchWindow())),
     ];
     this.jump(seq);
@@ -94,9 +107,9 @@ export class Timeline {
       const stored = await this.#readStored(before - PAGE_ENTRIES, before - 1);
       const page = stored.at(-1)?.seq === before - 1 ? stored : await this.#fetch({ before });
       if (page.length === 0) this.#firstReadable = before;
-      const joined = joinEntries(this.#window, page) ?? this.#window;
-      if (joined.length > WINDOW_ENTRIES_MAXIMUM) this.isFollowing = false;
-      this.#window = joined.slice(0, WINDOW_ENTRIES_MAXIMUM);
+      const joined = this.#joined(page) ?? this.#window;
+      this.#window = firstThatFit(joined);
+      if (this.#window.length < joined.length) this.isFollowing = false;
     });
   }
 
@@ -115,8 +128,14 @@ export class Timeline {
     const known = this.#window.find((entry) => entry.seq === seq);
     if (known && !known.more) return known;
     const request = { op: "get", chat: this.chat, after: seq - 1, limit: 1 };
-    const { entries } = await this.#context.server.request(request);
-    return entries?.find((entry) => entry.seq === seq);
+    const { entries = [], head } = await this.#context.server.request(request);
+    return statesAsOf(head, entries).find((entry) => entry.seq === seq);
+  }
+
+  /** Any entry of the chat, or `undefined`. Fetches a missing or old one, and reports a change. */
+  peek(seq) {
+    if (seq <= this.#hiddenThrough) return undefined;
+    return this.#excerpts.get(seq, this.#window[seq - this.#window[0]?.seq]);
   }
 
   close() {
@@ -138,7 +157,8 @@ export class Timeline {
       this.error = error;
       this.#changed();
     };
-    this.#loads = this.#loads.then(work).then(() => finish(null), finish);
+    const loaded = this.#loads.then(work).then(() => finish(null));
+    this.#loads = loaded.then(() => this.#refresh()).catch(finish);
     return this.#loads;
   }
 
@@ -149,11 +169,30 @@ export class Timeline {
   async #fetchWindow() {
     const at = this.isFollowing ? undefined : (this.#wantedSeq ?? this.#lastSeq) || undefined;
     const page = await this.#fetch({ at });
+    this.#changedThrough = Math.max(this.#changedThrough, page[0]?.asOf ?? 0);
     if (at && this.#wantedSeq) this.#window = page;
     else if (this.isFollowing) this.#extend(page);
-    else this.#window = (joinEntries(this.#window, page) ?? page).slice(0, WINDOW_ENTRIES_MAXIMUM);
+    else this.#window = firstThatFit(this.#joined(page) ?? page);
     this.#wantedSeq = undefined;
     this.isLoaded = true;
+  }
+
+  /** Changes beyond the end of the window do not pass through it, so it fetches their results. */
+  async #refresh() {
+    const through = this.#changedThrough;
+    let after = 0;
+    const isOld = (entry) =>
+      entry.kind === "message" && entry.seq > after && positionOfState(entry) < through;
+    while (!this.isFollowing && this.#lastSeq < through && this.#context.link.isOnline) {
+      const first = this.#window.find(isOld)?.seq;
+      if (!first) return;
+      const limit = Math.min(this.#lastSeq - first + 1, WINDOW_ENTRIES_MAXIMUM);
+      const page = await this.#fetch({ after: first - 1, limit });
+      if (page.length === 0) return;
+      after = page.at(-1).seq;
+      this.#window = this.#joined(page) ?? page;
+      this.#changed();
+    }
   }
 
   async #readStored(first, last) {
@@ -170,24 +209,47 @@ export class Timeline {
     if (head < knownHead) {
       // The cluster was restored from a backup.
       this.#window = [];
+      this.#changedThrough = head;
       await history.forget(this.chat);
     }
-    events.background(history.add(this.chat, entries));
-    return entries;
+    const page = statesAsOf(head, entries);
+    events.background(history.add(this.chat, page));
+    return page;
   }
 
   #append(entry) {
-    const hasSpace = this.isFollowing || this.#window.length < WINDOW_ENTRIES_MAXIMUM;
+    const hasSpace = this.isFollowing || firstThatFit([...this.#window, entry]).at(-1) === entry;
     if (hasSpace && entry.seq === this.#lastSeq + 1) this.#extend([entry]);
+    if (isChange(entry)) {
+      this.#changedThrough = Math.max(this.#changedThrough, entry.seq);
+      if (entry.kind !== "react") this.#excerpts.outdate(entry.target);
+      const isInWindow = entry.target >= this.#window[0]?.seq && entry.target <= this.#lastSeq;
+      if (isInWindow && entry.seq > this.#lastSeq) this.#refreshSoon();
+    }
     this.#changed();
   }
 
+  #missed(head) {
+    this.#changedThrough = Math.max(this.#changedThrough, head);
+    this.#excerpts.outdate();
+    this.#refreshSoon();
+  }
+
+  #joined(entries) {
+    return joinEntries(this.#window, entries, this.#context.user);
+  }
+
   #extend(entries) {
-    this.#window = (joinEntries(this.#window, entries) ?? entries).slice(-WINDOW_ENTRIES_MAXIMUM);
+    this.#window = firstThatFit((this.#joined(entries) ?? entries).toReversed()).reverse();
   }
 
   #changed() {
     this.#accepted = this.#accepted.filter((message) => message.seq > this.#lastSeq);
     this.#changes.emit("change");
   }
+}
+
+function firstThatFit(entries) {
+  let space = WINDOW_ENTRIES_MAXIMUM * CHANGES_PER_ENTRY;
+  return entries.filter((entry) => (space -= isChange(entry) ? 1 : CHANGES_PER_ENTRY) >= 0);
 }

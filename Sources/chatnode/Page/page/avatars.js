@@ -9,7 +9,8 @@ export function toneOf(id) {
 /** What `avatar` needs to draw a user. */
 export function userLook(client, user) {
   const isOnline = client.presence.isOnline(user);
-  return { name: fullName(client, user), tone: toneOf(user), isOnline };
+  const isBot = client.people.get(user)?.bot;
+  return { name: fullName(client, user), tone: toneOf(user), isOnline, isBot };
 }
 
 export function chatLook(client, row) {
@@ -25,9 +26,19 @@ export function avatar({ name, tone, isOnline }) {
   return node;
 }
 
+/** A name on one line. No name is long enough to push the mark of a bot out of it. */
+export function nameLine(selector, { name, isBot }) {
+  if (!isBot) return element(`${selector}.line`, name);
+  return element(`${selector}.marked`, element("span.line", name), botMark());
+}
+
+export function botMark() {
+  return element("span.bot", "bot");
+}
+
 /** An avatar beside a name and a second line. */
 export function card(look, detail) {
-  const name = element("b.line", look.name);
+  const name = nameLine("b", look);
   return [avatar(look), element("span.lines", name, element("small.line", detail))];
 }
 

@@ -1,32 +1,34 @@
-import { avatar, toneOf } from "./avatars.js";
-import { copyText } from "./dialogs.js";
-import { element, fill, fillIfChanged, setClasses } from "./elements.js";
-import { actionButton, attempt } from "./forms.js";
-import { deliveryIcon, iconButton } from "./icons.js";
-import { fullName } from "./names.js";
+import { messageActions, openMessageMenu, wholeText } from "./actions.js";
+import { avatar, nameLine, toneOf } from "./avatars.js";
+import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
+import { actionButton } from "./forms.js";
+import { deliveryIcon, icon, iconButton } from "./icons.js";
+import { describeMissingText, fullName, messageExcerpt } from "./names.js";
+import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
-import { addressOf, fullAddress, linkTo } from "./routes.js";
-import { clockTime } from "./times.js";
+import { linkTo } from "./routes.js";
+import { clockTime, exactTime } from "./times.js";
 import { formatText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
 const SEND_REFUSALS = { not_allowed: "You cannot write in this chat." };
+const MENU_KEY = "M";
 
 /** The sender and the start of a message, above a reply to it. */
 export function quotation(client, entry) {
-  const text = element("span.line", { dir: "auto" }, entry.text?.slice(0, 200));
+  const text = element("span.line", { dir: "auto" }, messageExcerpt(entry));
   return [element("b.line", fullName(client, entry.from)), text];
 }
 
-/** One message. Its text is drawn once; name, time and ticks change around it. */
+/** One message. Its text is drawn once for each edit; name, time and ticks change around it. */
 export class Bubble {
   #context;
   #item;
   #isInGroup;
   #body;
   #quote;
-  #quoted = null;
   #tools = null;
+  #reactions = null;
   #isTabStop = null;
   #picture = element("span.picture");
   #sender = element("div");
@@ -36,48 +38,44 @@ export class Bubble {
 
   constructor(context, item) {
     const { client, timeline } = (this.#context = context);
-    this.#item = item;
     this.#isInGroup = client.chats.get(timeline.chat).kind !== "direct";
     this.#quote = item.reply_to && element("a.quote", linkTo(timeline.chat, item.reply_to));
     const words = element("div.words", { dir: "auto" }, this.#text, this.#stamp);
     this.#body = element("div.bubble", this.#sender, this.#quote, words, this.#refusal);
     const listeners = {
       onkeydown: (event) => this.#handleKey(event),
-      onpointerenter: () => this.#addTools(),
-      onfocus: () => this.#addTools(),
+      onpointerenter: () => this.#drawTools(),
+      onfocusin: () => this.#drawTools(),
     };
     const picture = this.#isInGroup && !item.isOwn && this.#picture;
     this.node = element("article.message", listeners, picture, this.#body);
-    this.#drawText();
-    if (this.#quote) this.#loadQuote();
   }
 
-  draw(item, { isFirst, isLast }) {
-    const { client } = this.#context;
-    const { isOwn, unsent } = (this.#item = item);
-    const error = unsent?.error;
-    const name = isOwn ? "You" : fullName(client, item.from);
-    const delivery = isOwn && !error && this.#delivery;
-    setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: error });
-    fillIfChanged(this.#stamp, [name, item.time, delivery], () => {
-      const time = clockTime(item.time);
-      this.node.ariaLabel = `${name}, ${time}: ${item.text?.slice(0, 500) ?? ""}`;
-      return [element("time", time), delivery && deliveryIcon(delivery)];
-    });
-    if (this.#quote) this.#drawQuote();
-    if (isOwn) fillIfChanged(this.#refusal, error, () => error && this.#refusalControls(unsent));
+  /** `quoted` is the message that this one replies to, if it is known. */
+  draw(item, { isFirst, isLast, quoted }) {
+    const { isOwn, unsent, deleted, edited, reactions } = (this.#item = item);
+    const name = isOwn ? "You" : fullName(this.#context.client, item.from);
+    const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
+    setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: unsent?.error });
+    fillIfChanged(this.#text, [edited, deleted], () => this.#textNodes());
+    this.#drawStamp(isBot ? `${name} (bot)` : name);
+    if (this.#quote) this.#drawQuote(quoted);
+    if (this.#tools) this.#drawTools();
+    if (reactions || this.#reactions) this.#drawReactions();
+    const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq];
+    if (isOwn) fillIfChanged(this.#refusal, delay, () => unsent && this.#unsentControls(unsent));
     if (isOwn || !this.#isInGroup) return;
-    const tone = toneOf(item.from);
-    const sender = () => isFirst && element(`b.sender.line.${tone}`, name);
-    fillIfChanged(this.#sender, [name, isFirst], sender);
-    fillIfChanged(this.#picture, [name, isLast], () => isLast && avatar({ name, tone }));
+    const look = { name, isBot, tone: toneOf(item.from) };
+    const sender = () => isFirst && nameLine(`b.sender.${look.tone}`, look);
+    fillIfChanged(this.#sender, [look, isFirst], sender);
+    fillIfChanged(this.#picture, [name, isLast], () => isLast && avatar(look));
   }
 
-  /** Only one message of the log takes part in the tab order, with its links. */
+  /** Only one message of the log takes part in the tab order, with its links and reactions. */
   setTabStop(isTabStop) {
     if (isTabStop === this.#isTabStop) return;
     this.#isTabStop = isTabStop;
-    for (const node of [this.node, ...this.node.querySelectorAll("a, .text button")]) {
+    for (const node of [this.node, ...this.node.querySelectorAll("a, .text button, .reaction")]) {
       node.tabIndex = isTabStop ? 0 : -1;
     }
   }
@@ -88,75 +86,105 @@ export class Bubble {
     return this.#context.client.receipts.state(this.#item);
   }
 
+  /** The actions, and last the menu of them all. */
   get #actions() {
-    const { chat, seq } = this.#item;
-    const copy = () => attempt(this.#text, async () => copyText(await this.#wholeText()));
-    const copyLink = () => copyText(fullAddress(addressOf(chat, seq)));
-    return [
-      { key: "r", icon: "reply", label: "Reply", run: () => this.#context.reply(this.#item) },
-      { key: "c", icon: "copy", label: "Copy text", run: copy },
-      { key: "l", icon: "link", label: "Copy link", run: copyLink },
-    ];
+    const actions = messageActions(this.#context, this.#item);
+    const run = () => openMessageMenu(actions);
+    const menu = { key: MENU_KEY, icon: "more", label: "More actions", run, isTool: true };
+    return actions.length > 0 ? [...actions, menu] : [];
   }
 
   #handleKey(event) {
-    if (this.#item.unsent || event.ctrlKey || event.metaKey || event.altKey) return;
-    const action = this.#actions.find(({ key }) => key === event.key.toLowerCase());
-    if (!action) return;
-    event.preventDefault();
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    // The key that is labelled "delete" on a Mac is Backspace.
+    if (this.#run(event.key === "Backspace" ? "Delete" : event.key)) event.preventDefault();
+  }
+
+  #run(key) {
+    const action = this.#actions.find((other) => other.key.toLowerCase() === key.toLowerCase());
+    if (!action) return false;
+    // A dialog returns the focus to where it was, and the tools are hidden by then.
+    this.node.focus({ preventScroll: true });
     action.run();
+    return true;
   }
 
-  #addTools() {
-    if (this.#tools || this.#item.unsent) return;
-    const tool = ({ key, icon, label, run }) =>
-      iconButton(icon, label, { onclick: run, tabindex: -1, "aria-keyshortcuts": key });
-    this.#tools = element("span.tools", { "aria-live": "off" }, this.#actions.map(tool));
-    this.#body.append(this.#tools);
+  #drawTools() {
+    this.#tools ??= this.#body.appendChild(element("span.tools", { "aria-live": "off" }));
+    const tools = this.#actions.filter(({ isTool }) => isTool);
+    const tool = ({ key, icon: name, label }) => {
+      const shortcut = key === "+" ? "Plus" : key;
+      const onclick = () => this.#run(key);
+      return iconButton(name, label, { onclick, tabindex: -1, "aria-keyshortcuts": shortcut });
+    };
+    fillIfChanged(this.#tools, tools, () => tools.map(tool));
   }
 
-  #drawText() {
-    const { text = "", more } = this.#item;
+  #drawStamp(name) {
+    const { client, timeline } = this.#context;
+    const { isOwn, unsent, deleted, edited, seq, text, time } = this.#item;
+    const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
+    const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
+    fillIfChanged(this.#stamp, [name, time, delivery, deleted, edited, isPinned], () => {
+      const moment = `${edited && !deleted ? "edited " : ""}${clockTime(time)}`;
+      const words = describeMissingText(this.#item) ?? text.slice(0, 500);
+      this.node.ariaLabel = `${name}, ${moment}: ${words}`;
+      const pin = isPinned && icon("pinned", "pinned");
+      return [pin, element("time", moment), delivery && deliveryIcon(delivery)];
+    });
+  }
+
+  #drawReactions() {
+    if (!this.#reactions) {
+      this.#reactions = new Reactions(this.#context.client);
+      this.#refusal.before(this.#reactions.node);
+    }
+    this.#reactions.draw(this.#item);
+    this.#isTabStop = null;
+  }
+
+  /** A message of any `type` is shown by its text. */
+  #textNodes() {
+    const { text, more } = this.#item;
+    const missing = describeMissingText(this.#item);
+    this.#isTabStop = null;
+    if (missing) return element("i.quiet", missing);
     const isFolded = more || text.length > FOLDED_LENGTH;
     const unfold = async () => {
-      fill(this.#text, formatText(await this.#wholeText()));
+      const { edited } = this.#item;
+      const whole = await wholeText(this.#context.timeline, this.#item);
+      if (this.#item.edited !== edited || this.#item.deleted) return;
+      fill(this.#text, formatText(whole));
       this.node.focus({ preventScroll: true });
     };
     const rest = isFolded && ["… ", actionButton("Show all", unfold, "link")];
-    fill(this.#text, formatText(text.slice(0, FOLDED_LENGTH)), rest);
+    return [formatText(text.slice(0, FOLDED_LENGTH)), rest];
   }
 
-  async #wholeText() {
-    const { more, seq, text } = this.#item;
-    return more ? (await this.#context.timeline.entry(seq)).text : text;
-  }
-
-  async #loadQuote() {
-    try {
-      this.#quoted = await this.#context.timeline.entry(this.#item.reply_to);
-      this.#drawQuote();
-    } catch (error) {
-      this.#quote.title = explain(error);
-    }
-  }
-
-  #drawQuote() {
+  #drawQuote(quoted) {
     const { client } = this.#context;
-    fillIfChanged(this.#quote, this.#quoted && fullName(client, this.#quoted.from), () => {
-      if (this.#quoted) return quotation(client, this.#quoted);
+    setAttributes(this.#quote, { hidden: Boolean(this.#item.deleted) });
+    const state = quoted && [fullName(client, quoted.from), quoted.edited, quoted.deleted];
+    fillIfChanged(this.#quote, state, () => {
+      if (quoted) return quotation(client, quoted);
       return [element("b.line", "Reply"), element("span.line", "to an earlier message")];
     });
   }
 
-  #refusalControls(unsent) {
+  #unsentControls(unsent) {
     const { outbox } = this.#context.client;
+    const { error, heldUntil, seq } = unsent;
+    if (seq || !(error || heldUntil)) return [];
     const rewrite = () => {
       this.#context.rewrite(unsent.content.text);
       return outbox.discard(unsent);
     };
+    const reason = error
+      ? `Not sent. ${explain(error, SEND_REFUSALS)}`
+      : `Will be sent at ${exactTime(heldUntil)}.`;
     return [
-      element("p", { role: "alert" }, `Not sent. ${explain(unsent.error, SEND_REFUSALS)}`),
-      actionButton("Try again", () => outbox.retry(unsent), "link"),
+      element("p", { role: "alert" }, reason),
+      error && actionButton("Try again", () => outbox.retry(unsent), "link"),
       actionButton("Change", rewrite, "link"),
       actionButton("Delete", () => outbox.discard(unsent), "link"),
     ];

@@ -1,4 +1,4 @@
-import { avatar, chatLook } from "./avatars.js";
+import { avatar, chatLook, nameLine } from "./avatars.js";
 import { Composer } from "./composer.js";
 import { ChatDetails } from "./details.js";
 import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
@@ -7,6 +7,7 @@ import { MessageLog } from "./log.js";
 import { Members } from "./members.js";
 import { counted, describePresence, describeTyping, nameList, partnerOf } from "./names.js";
 import { goTo } from "./routes.js";
+import { writingLimit } from "./rules.js";
 
 /** One open chat: header, messages, composer, and the details beside them. */
 export class ChatView {
@@ -25,6 +26,7 @@ export class ChatView {
     this.#members = new Members(client, chat, redraw);
     this.#log = new MessageLog(client, chat, seq, {
       reply: (entry) => this.#composer.replyTo(entry),
+      edit: (entry) => this.#composer.edit(entry),
       rewrite: (text) => this.#composer.insert(text),
     });
     this.#composer = new Composer(client, chat, this.#members, this.#log);
@@ -36,9 +38,9 @@ export class ChatView {
       iconButton("search", "Search in this chat", { onclick: () => search.begin(chat) }),
       this.#details.opener,
     );
-    const column = element("div.chat", header, line, this.#log.node, this.#composer.node);
-    this.nodes = [column, this.#details.node];
-    const names = ["chats", "people", "presence", "typing", "contacts"];
+    const parts = [header, line, this.#log.pinned.node, this.#log.node, this.#composer.node];
+    this.nodes = [element("div.chat", parts), this.#details.node];
+    const names = ["chats", "people", "presence", "typing", "contacts", "properties", "features"];
     this.#stopListening = listen(client, names, redraw);
     this.#draw();
   }
@@ -63,6 +65,7 @@ export class ChatView {
 
   close() {
     this.#stopListening();
+    this.#members.close();
     this.#log.close();
     this.#composer.close();
   }
@@ -75,10 +78,11 @@ export class ChatView {
     const subtitle = typing || this.#describePeople(row);
     fillIfChanged(this.#heading, [look, subtitle], () => {
       const second = element(typing ? "small.line.typing" : "small.line", subtitle);
-      return [avatar(look), element("div.lines", element("h2.line", look.name), second)];
+      return [avatar(look), element("div.lines", nameLine("h2", look), second)];
     });
     this.#members.follow(row);
     this.#composer.setTitle(look.name);
+    this.#composer.setLimit(writingLimit(this.#client, this.chat, this.#members.ownSilence));
     this.#details.draw();
   }
 

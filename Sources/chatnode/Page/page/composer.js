@@ -1,12 +1,14 @@
 import { quotation } from "./bubble.js";
-import { element, fill, isTouchScreen, setAttributes } from "./elements.js";
+import { showFailure, showToast } from "./dialogs.js";
+import { element, fill, fillIfChanged, isTouchScreen, setAttributes } from "./elements.js";
 import { emojiPicker } from "./emoji.js";
-import { problem } from "./forms.js";
+import { button, problem } from "./forms.js";
 import { iconButton } from "./icons.js";
 import { Mentions } from "./mentions.js";
+import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
 
-/** The field for a new message, with its draft and the message that it replies to. */
+/** The field for a new message, with its draft and the message that it replies to, or an edit. */
 export class Composer {
   #client;
   #chat;
@@ -14,11 +16,19 @@ export class Composer {
   #mentions;
   #stopListening;
   #repliedEntry = null;
+  /** The message whose text is in the field. The draft waits meanwhile. */
+  #editedEntry = null;
+  #isBlocked = false;
+  #buttons;
+  #limit = element("p.limit", { id: "limit", "aria-live": "polite" });
   #reply = element("div.reply");
   #problem = element("div");
+  /** Unlike other problems, it stays while the user types. */
+  #refusedEdit = element("div");
   #input = element("textarea", {
     rows: 1,
     dir: "auto",
+    "aria-describedby": "limit",
     enterkeyhint: isTouchScreen() ? "enter" : "send",
     oninput: () => this.#edited(),
     onkeydown: (event) => this.#handleKey(event),
@@ -37,7 +47,9 @@ export class Composer {
     });
     const emoji = emojiPicker((text) => this.insert(text));
     const controls = element("div.controls", this.#input, emoji, send);
-    this.node = element("div.composer", this.#mentions.node, this.#problem, this.#reply, controls);
+    const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply];
+    this.#buttons = [emoji[0], send];
+    this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
   }
@@ -45,6 +57,14 @@ export class Composer {
   setTitle(title) {
     const label = `Message ${title}`;
     setAttributes(this.#input, { placeholder: label, "aria-label": label });
+  }
+
+  /** Says what limits the user's writing. A blocked field keeps its draft. */
+  setLimit({ text, isBlocked = false }) {
+    fillIfChanged(this.#limit, text, () => text);
+    this.#isBlocked = isBlocked;
+    setAttributes(this.#input, { readonly: isBlocked });
+    for (const control of this.#buttons) setAttributes(control, { disabled: isBlocked });
   }
 
   focus() {
@@ -60,10 +80,18 @@ export class Composer {
 
   /** Makes the next message a reply to `entry`, or with `null` an ordinary one. */
   replyTo(entry) {
+    if (this.#editedEntry) this.#endEdit();
     this.focus();
     this.#repliedEntry = entry;
     const cancel = iconButton("close", "Cancel the reply", { onclick: () => this.replyTo(null) });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
+  }
+
+  /** Puts the text of an own message into the field. */
+  async edit(entry) {
+    if (this.#isBlocked) return showToast(this.#limit.textContent, 4000);
+    const text = entry.more ? await this.#log.wholeText(entry) : (entry.text ?? "");
+    this.#beginEdit({ ...entry, text }, text);
   }
 
   close() {
@@ -71,8 +99,49 @@ export class Composer {
     this.#client.typing.stop(this.#chat);
   }
 
+  #beginEdit(entry, text) {
+    this.replyTo(null);
+    this.#editedEntry = entry;
+    const cancel = iconButton("close", "Cancel the edit", { onclick: () => this.#endEdit() });
+    const words = element("span.line", { dir: "auto" }, messageExcerpt(entry));
+    fill(this.#reply, element("div.quote", element("b.line", "Edit message"), words), cancel);
+    fill(this.#refusedEdit);
+    this.#input.value = text;
+    this.#showDraft();
+  }
+
+  #endEdit() {
+    this.#editedEntry = null;
+    fill(this.#reply);
+    fill(this.#problem);
+    this.#showDraft();
+    this.focus();
+  }
+
+  /** The field is free at once. A refused text is one click away. */
+  async #saveEdit(text) {
+    const entry = this.#editedEntry;
+    this.#endEdit();
+    if (text === entry.text) return;
+    try {
+      await this.#client.messages.edit(entry, text);
+    } catch (error) {
+      const reason = `Not edited. ${explain(error)} `;
+      if (!this.node.isConnected) return showToast(reason, 6000);
+      const again = button("Edit again", () => this.#beginEdit(entry, text), "link");
+      fill(this.#refusedEdit, problem([reason, again]));
+    }
+  }
+
+  #goUp() {
+    const mayEdit = this.#client.supports("edit") && !this.#isBlocked && !this.#repliedEntry;
+    const own = mayEdit && this.#log.lastOwnMessage;
+    if (own) showFailure(() => this.edit(own));
+    else this.#log.focus();
+  }
+
   #showDraft() {
-    const draft = this.#client.drafts.get(this.#chat);
+    const draft = this.#editedEntry ? this.#input.value : this.#client.drafts.get(this.#chat);
     if (this.#input.value !== draft) this.#input.value = draft;
     if (CSS.supports("field-sizing", "content")) return;
     this.#input.style.height = "";
@@ -81,8 +150,9 @@ export class Composer {
 
   #edited() {
     const { drafts, typing } = this.#client;
-    drafts.set(this.#chat, this.#input.value);
-    if (this.#input.value) typing.start(this.#chat);
+    if (this.#editedEntry) this.#showDraft();
+    else drafts.set(this.#chat, this.#input.value);
+    if (this.#input.value && !this.#editedEntry) typing.start(this.#chat);
     else typing.stop(this.#chat);
     this.#mentions.suggest();
     fill(this.#problem);
@@ -93,14 +163,17 @@ export class Composer {
     if (this.#mentions.handleKey(event.key)) return event.preventDefault();
     if (event.key === "Enter" && !isTouchScreen()) this.#send();
     else if (event.key === "Escape" && this.#repliedEntry) this.replyTo(null);
-    else if (event.key === "ArrowUp" && !this.#input.value) this.#log.focus();
+    else if (event.key === "Escape" && this.#editedEntry) this.#endEdit();
+    else if (event.key === "ArrowUp" && !this.#input.value && !this.#editedEntry) this.#goUp();
     else return;
     event.preventDefault();
   }
 
   async #send() {
     const text = this.#input.value.trim();
-    if (!text) return;
+    if (!text || this.#isBlocked) return;
+    fill(this.#refusedEdit);
+    if (this.#editedEntry) return this.#saveEdit(text);
     const fields = {
       ...this.#mentions.fieldsFor(text),
       reply_to: this.#repliedEntry?.seq,

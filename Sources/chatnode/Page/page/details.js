@@ -1,11 +1,14 @@
-import { avatar, chatLook } from "./avatars.js";
+import { avatar, botMark, chatLook } from "./avatars.js";
 import { dangerButton } from "./dialogs.js";
 import { element, fill, fillIfChanged } from "./elements.js";
-import { section, toggle } from "./forms.js";
+import { button, section, toggle } from "./forms.js";
 import { relationButtons } from "./friends.js";
 import { iconButton } from "./icons.js";
+import { openInvites } from "./invites.js";
 import { partnerOf } from "./names.js";
+import { reportButton } from "./reports.js";
 import { goTo } from "./routes.js";
+import { describeRules, isAdminOf, openGroupEditor } from "./rules.js";
 
 const MUTED_FOR_GOOD = Date.UTC(2200, 0);
 
@@ -37,6 +40,7 @@ export class ChatDetails {
   #chat;
   #members;
   #profile = element("div.profile");
+  #administration = element("div.buttons");
   #actions = element("div.buttons");
   #switches = new Map();
 
@@ -63,19 +67,34 @@ export class ChatDetails {
     const row = this.#row;
     const partner = partnerOf(row);
     const look = chatLook(this.#client, row);
-    const { name, about } = (partner && this.#client.people.get(partner)) ?? {};
-    fillIfChanged(this.#profile, [look, name, about], () => [
+    const properties = this.#client.properties.get(this.#chat);
+    const { name, about } = partner ? (this.#client.people.get(partner) ?? {}) : properties;
+    const rules = describeRules(properties);
+    fillIfChanged(this.#profile, [look, name, about, rules], () => [
       avatar(look),
       element("b", look.name),
+      look.isBot && botMark(),
       name && element("small", `@${name}`),
-      about && element("p", { dir: "auto" }, about),
+      about && element("p.about", { dir: "auto" }, about),
+      rules.map((rule) => element("small", rule)),
     ]);
+    this.#drawAdministration();
     for (const [setting, { control }] of this.#switches) {
       if (!control.ariaBusy) control.checked = setting.isOn(row);
     }
     if (!partner) this.#members.draw();
     const relation = this.#client.contacts.relation(partner);
-    fillIfChanged(this.#actions, relation, () => this.#actionButtons(partner, relation));
+    const state = [relation, this.#client.supports("reports")];
+    fillIfChanged(this.#actions, state, () => this.#actionButtons(partner, relation));
+  }
+
+  #drawAdministration() {
+    const [client, chat] = [this.#client, this.#chat];
+    const may = (feature) => isAdminOf(client, chat) && client.supports(feature);
+    fillIfChanged(this.#administration, [may("groups"), may("invites")], () => [
+      may("groups") && button("Edit group", () => openGroupEditor(client, chat)),
+      may("invites") && button("Invite links", () => openInvites(client, chat)),
+    ]);
   }
 
   get #row() {
@@ -94,10 +113,11 @@ export class ChatDetails {
     }
     const close = iconButton("close", "Close", { onclick: () => this.toggle() });
     const settings = section("For you", element("div", [...this.#switches.values()]));
+    const parts = [this.#profile, this.#administration, settings, this.#members.node];
     fill(
       this.node,
       element("header", element("h2.line", "About this chat"), close),
-      element("div.sheet", this.#profile, settings, this.#members.node, this.#actions),
+      element("div.sheet", parts, this.#actions),
     );
   }
 
@@ -111,7 +131,8 @@ export class ChatDetails {
       partner && relationButtons(this.#client, partner),
       dangerButton("Clear history", "The messages disappear for you. Others keep them.", hide),
       mayBlock && dangerButton("Block", "This person can no longer write to you.", block),
-      !partner && dangerButton("Leave group", "Only an admin can add you again.", leave),
+      partner && reportButton(this.#client, partner),
+      !partner && dangerButton("Leave group", "Only an admin can let you in again.", leave),
     ];
   }
 }

@@ -1,6 +1,7 @@
 import { element } from "./elements.js";
 import { actionButton, button } from "./forms.js";
 import { iconButton } from "./icons.js";
+import { explain } from "./refusals.js";
 
 /** Opens a modal dialog. The browser keeps the focus in it, and closes it on Escape. */
 export function openDialog(title, ...children) {
@@ -40,7 +41,21 @@ export async function copyText(text) {
     openDialog("Copy this", element("div.field", box));
     return box.select();
   }
-  const toast = element("p.toast", { role: "alert" }, "Copied");
-  (document.querySelector("dialog") ?? document.body).append(toast);
-  setTimeout(() => toast.remove(), 1500);
+  showToast("Copied");
+}
+
+export function showToast(text, milliseconds = 1500) {
+  const toast = element("p.toast", { role: "alert" }, text);
+  document.querySelector(".toast")?.remove();
+  ([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body).append(toast);
+  setTimeout(() => toast.remove(), milliseconds);
+}
+
+/** Runs an action that has no control beside which its refusal could stand. */
+export async function showFailure(action) {
+  try {
+    await action();
+  } catch (error) {
+    showToast(explain(error), 6000);
+  }
 }

@@ -2,7 +2,8 @@ import { element, fill } from "./elements.js";
 import { button } from "./forms.js";
 import { iconButton } from "./icons.js";
 
-const COMMON_EMOJI = "😀 😂 😊 😉 😍 😎 🤔 😅 😮 😢 😴 🙈 👍 👎 👋 👏 🙏 💪 ❤️ 🎉 🔥 ✅ 👀 ☕".split(" ");
+export const COMMON_EMOJI =
+  "😀 😂 😊 😉 😍 😎 🤔 😅 😮 😢 😴 🙈 👍 👎 👋 👏 🙏 💪 ❤️ 🎉 🔥 ✅ 👀 ☕".split(" ");
 
 /** A button, and the panel of common emoji that it opens. */
 export function emojiPicker(insert) {

@@ -60,7 +60,9 @@ export class EntryRows {
     const firstNew = items[0]?.seq <= read + 1 && items.find(isNew);
     for (const [index, item] of items.entries()) {
       const newCount = item === firstNew ? unread : 0;
-      rows[index].draw(item, { previous: items[index - 1], next: items[index + 1], newCount });
+      const quoted = item.reply_to && this.#context.timeline.peek(item.reply_to);
+      const [previous, next] = [items[index - 1], items[index + 1]];
+      rows[index].draw(item, { previous, next, newCount, quoted });
       const { node } = rows[index];
       if (isLive && !item.isOwn && !node.isConnected) node.classList.add("arriving");
     }
@@ -109,7 +111,7 @@ export class EntryRows {
   }
 }
 
-/** A message or a change of members, with the date and the line for new messages above it. */
+/** A message or a change of the chat, with the date and the line for new messages above it. */
 class EntryRow {
   #client;
   #notes = element("div");
@@ -121,8 +123,8 @@ class EntryRow {
     this.node = element("div.entry", this.#notes, this.bubble?.node);
   }
 
-  draw(item, { previous, next, newCount }) {
-    const state = [item, previous, next, newCount];
+  draw(item, { previous, next, newCount, quoted }) {
+    const state = [item, previous, next, newCount, quoted];
     if (state.every((value, index) => value === this.#drawn[index])) return;
     this.#drawn = state;
     this.item = item;
@@ -134,7 +136,7 @@ class EntryRow {
       change && element("p.note", change),
     ]);
     const isFirst = Boolean(day) || newCount > 0 || !isSameRun(previous, item);
-    this.bubble?.draw(item, { isFirst, isLast: !isSameRun(item, next) });
+    this.bubble?.draw(item, { isFirst, isLast: !isSameRun(item, next), quoted });
   }
 
   highlight() {

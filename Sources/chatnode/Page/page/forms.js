@@ -17,14 +17,20 @@ export function section(title, ...children) {
 }
 
 /** A labelled input. Its `name` is the field that the server names in a refusal. */
-export function field(label, { hint, ...attributes }) {
+export function field(label, { hint, ...attributes }, tag = "input", ...children) {
   const id = `field-${++lastFieldNumber}`;
   return element(
     "div.field",
     element("label", { for: id }, label),
-    element("input", { id, "aria-describedby": hint && `${id}-hint`, ...attributes }),
+    element(tag, { id, "aria-describedby": hint && `${id}-hint`, ...attributes }, children),
     hint && element("small", { id: `${id}-hint` }, hint),
   );
+}
+
+/** A labelled list to choose from. Each choice is `[value, text]`. */
+export function choiceField(label, attributes, choices, chosen) {
+  const option = ([value, text]) => element("option", { value, selected: value === chosen }, text);
+  return field(label, attributes, "select", choices.map(option));
 }
 
 /**

@@ -1,8 +1,10 @@
+import { wholeText } from "./actions.js";
 import { beforeNextFrame, element, fillIfChanged, listen, skeleton } from "./elements.js";
 import { EntryRows } from "./entries.js";
 import { button } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { firstName, partnerOf } from "./names.js";
+import { PinnedLine } from "./pins.js";
 import { watchReading } from "./reading.js";
 import { explain } from "./refusals.js";
 import { addressOf } from "./routes.js";
@@ -29,19 +31,21 @@ export class MessageLog {
   #wantedSeq;
   #isPaging = false;
 
-  /** `actions` has `reply(entry)` and `rewrite(text)`. */
+  /** `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text)`. */
   constructor(client, chat, seq, actions) {
     this.#client = client;
     this.#wantedSeq = seq;
     this.#timeline = client.open(chat, seq);
     this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
+    this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     this.#reading = watchReading(client, chat, () => this.lastVisibleSeq);
     this.node = element("div.log", this.#scroller.node, this.#newest);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
-    this.#stopListening = listen(client, ["chats", "people", "receipts", "status"], () => {
+    const names = ["chats", "people", "receipts", "status", "properties", "features"];
+    this.#stopListening = listen(client, names, () => {
       this.#rows.invalidate();
       this.#redraw();
     });
@@ -50,6 +54,18 @@ export class MessageLog {
 
   get lastVisibleSeq() {
     return this.#rows.lastSeqAmong(this.#scroller.visibleRows);
+  }
+
+  /** The user's newest message, if it is in the window and can be edited. */
+  get lastOwnMessage() {
+    const { entries, unsent, hasNewer } = this.#timeline;
+    if (hasNewer || unsent.length > 0) return undefined;
+    const isOwn = ({ kind, from }) => kind === "message" && from === this.#client.user;
+    return entries.findLast((entry) => isOwn(entry) && !entry.deleted);
+  }
+
+  wholeText(entry) {
+    return wholeText(this.#timeline, entry);
   }
 
   focus() {
@@ -80,6 +96,7 @@ export class MessageLog {
   #draw() {
     if (!this.node.isConnected) return;
     const change = () => {
+      this.pinned.draw();
       this.#rows.draw();
       this.#drawStart();
       this.#drawEnd();

@@ -3,6 +3,7 @@ import { openNewChat } from "./creation.js";
 import { closeDialogs } from "./dialogs.js";
 import { element, fill, fillIfChanged, listen, setClasses, shortly } from "./elements.js";
 import { button } from "./forms.js";
+import { openInvitation } from "./invites.js";
 import { installShortcuts } from "./keys.js";
 import { chatTitle } from "./names.js";
 import { installNotifications } from "./notifications.js";
@@ -43,7 +44,7 @@ export class Messenger {
   }
 
   #navigate() {
-    const { chat, seq, name } = currentRoute();
+    const { chat, seq, name, invite } = currentRoute();
     const previous = this.view;
     closeDialogs();
     this.#update();
@@ -51,6 +52,7 @@ export class Messenger {
     if (previous && previous === this.view) previous.reveal(seq);
     if (previous && !chat) this.sidebar.list.focus(previous.chat);
     if (name) openNewChat(this.#client, name);
+    if (invite) openInvitation(this.#client, invite);
     setPreference("chat", chat ?? "");
   }
 

@@ -1,8 +1,8 @@
 // Words for people, chats and entries.
-import { calendarDate, clockTime, daysAgo } from "./times.js";
+import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
 
 /** Keeps the direction of a name from reordering the sentence around it. */
-function isolated(name) {
+export function isolated(name) {
   const plain = name.replace(/[\u202a-\u202e\u2066-\u2069]/g, "").replace(/\s+/g, " ");
   const mayRunLeftwards = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc]/.test(plain);
   return mayRunLeftwards ? `\u2068${plain}\u2069` : plain;
@@ -26,7 +26,11 @@ export function nameList(client, users, total = users.length) {
   const name = (user) => (user === client.user ? "you" : firstName(client, user));
   const names = users.slice(0, total > 4 ? 3 : 4).map(name);
   if (total > names.length) names.push(counted(total - names.length, "other"));
-  return [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
+  return enumerated(names);
+}
+
+function enumerated(words) {
+  return [words.slice(0, -1).join(", "), words.at(-1)].filter(Boolean).join(" and ");
 }
 
 /** The other user of a direct chat. */
@@ -53,30 +57,79 @@ export function describePresence(client, user) {
   return `last seen ${daysAgo(time) === 0 ? `at ${clockTime(time)}` : `on ${calendarDate(time)}`}`;
 }
 
-/** Describes a change of members. Other kinds of entries have no words. */
+/** Describes a change of the chat. Messages, their changes and unknown kinds have no words. */
 export function describeChange(client, entry) {
-  const actor = entry.from === client.user ? "You" : firstName(client, entry.from);
+  const deed = describeDeed(client, entry);
+  return deed && `${actorName(client, entry)} ${deed}`;
+}
+
+function actorName(client, { from }) {
+  return from === client.user ? "You" : firstName(client, from);
+}
+
+function describeDeed(client, entry) {
   const others = () => nameList(client, (entry.users ?? []).filter((user) => user !== entry.from));
   switch (entry.kind) {
     case "join":
-      if (entry.seq === 1) return `${actor} started the chat`;
-      return others() ? `${actor} added ${others()}` : `${actor} joined`;
+      if (entry.seq === 1) return "started the chat";
+      return others() ? `added ${others()}` : "joined";
     case "leave":
-      return others() ? `${actor} removed ${others()}` : `${actor} left`;
-    case "role": {
-      const role = { owner: "the owner", admin: "an admin" }[entry.role] ?? "a member";
-      return others() ? `${actor} made ${others()} ${role}` : `${actor} became ${role}`;
-    }
+      return others() ? `${entry.banned ? "banned" : "removed"} ${others()}` : "left";
+    case "role":
+      return describeRole(entry, others());
+    case "title":
+      return entry.title ? `named the group “${isolated(entry.title)}”` : "removed the title";
+    case "settings":
+      return describeSettings(entry.settings ?? {});
+    case "pin":
+      return entry.on ? "pinned a message" : "unpinned a message";
     default:
       return "";
   }
 }
 
+function describeRole({ role, silenced_until: until }, others) {
+  if (until > 0) return `silenced ${others} until ${dateAndTime(until)}`;
+  if (until === 0) return `let ${others} write again`;
+  const words = { owner: "the owner", admin: "an admin" }[role] ?? "a member";
+  return others ? `made ${others} ${words}` : `became ${words}`;
+}
+
+function describeSettings({ about, post, slow_s: seconds }) {
+  const deeds = [
+    about !== undefined && (about ? "changed the description" : "removed the description"),
+    post && (post === "admins" ? "let only admins write" : "let everybody write"),
+    seconds > 0 && `set slow mode to ${duration(seconds)}`,
+    seconds === 0 && "turned slow mode off",
+  ].filter(Boolean);
+  return enumerated(deeds) || "changed the settings";
+}
+
+/** What stands in the place of a message without a text, else `undefined`. */
+export function describeMissingText({ deleted, text }) {
+  if (deleted) return "Deleted message";
+  return text ? undefined : "A message that this app cannot show";
+}
+
+export function messageExcerpt(message) {
+  return describeMissingText(message) ?? message.text.slice(0, 200);
+}
+
 /** One line about an entry, for the chat list, search results and notifications. */
 export function describeEntry(client, entry) {
-  if (entry.kind !== "message") return describeChange(client, entry);
-  const text = entry.text?.slice(0, 200) ?? "";
-  if (entry.from === client.user) return `You: ${text}`;
-  const isDirect = client.chats.get(entry.chat)?.kind === "direct";
-  return isDirect ? text : `${firstName(client, entry.from)}: ${text}`;
+  const actor = actorName(client, entry);
+  switch (entry.kind) {
+    case "message": {
+      const isPlain = entry.from !== client.user && client.chats.get(entry.chat)?.kind === "direct";
+      return isPlain ? messageExcerpt(entry) : `${actor}: ${messageExcerpt(entry)}`;
+    }
+    case "edit":
+      return `${actor} edited: ${messageExcerpt(entry)}`;
+    case "delete":
+      return `${actor} deleted a message`;
+    case "react":
+      return entry.on ? `${actor} reacted ${isolated(entry.emoji)}` : `${actor} removed a reaction`;
+    default:
+      return describeChange(client, entry);
+  }
 }

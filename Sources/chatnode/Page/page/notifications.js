@@ -41,7 +41,13 @@ export async function installNotifications(client) {
     const row = client.chats.get(entry.chat);
     const title = row ? chatTitle(client, row) : fullName(client, entry.from);
     const body = describeEntry(client, entry);
-    worker.showNotification(title, { body, tag: entry.chat, icon: "icon.svg" });
+    worker.showNotification(title, { body, tag: entry.chat, data: entry.seq, icon: "icon.svg" });
+  });
+
+  client.on("change", async ({ kind, chat, target }) => {
+    if (kind !== "delete" || !wantsNotifications()) return;
+    const notifications = await worker.getNotifications({ tag: chat });
+    notifications.find(({ data }) => data === target)?.close();
   });
 
   client.on("chats", shortly(followUnread));

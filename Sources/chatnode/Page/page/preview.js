@@ -1,8 +1,8 @@
 // The content of one row of the chat list.
-import { avatar, chatLook } from "./avatars.js";
+import { avatar, chatLook, nameLine } from "./avatars.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
-import { describeEntry, describeTyping } from "./names.js";
+import { describeEntry, describeTyping, messageExcerpt } from "./names.js";
 import { briefTime } from "./times.js";
 
 export function drawPreview(node, client, row, { isOpen }) {
@@ -15,7 +15,7 @@ export function drawPreview(node, client, row, { isOpen }) {
   setClasses(node, { unread, muted });
   fillIfChanged(node, [look, time, text, style, delivery, unread, mentions, pinned, muted], () => [
     avatar(look),
-    element("b.name.line", look.name),
+    nameLine("b.name", look),
     element("time", time),
     element(`span.preview.line.${style}`, text),
     element(
@@ -35,7 +35,7 @@ function latestActivity(client, row, { isOpen }) {
   const draft = !isOpen && client.drafts.get(row.chat).slice(0, 200).trim();
   if (draft) return { text: `Draft: ${draft}`, style: "danger" };
   const unsent = client.outbox.list(row.chat).at(-1);
-  const unsentText = unsent?.content.text.slice(0, 200);
+  const unsentText = unsent && messageExcerpt(unsent.content);
   if (unsent?.error) return { text: `Not sent: ${unsentText}`, style: "danger" };
   if (unsent) return { text: `You: ${unsentText}`, delivery: "waiting" };
   const { last } = row;

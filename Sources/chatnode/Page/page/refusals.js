@@ -21,6 +21,7 @@ const FIELD_REFUSALS = {
   name: "This name has other characters, or too many.",
   password: "This password is too short, too long or too common.",
   new: "This password is too short, too long or too common.",
+  seq: "This message has been deleted.",
 };
 
 /** Says in words why something failed. `special` has better words for some codes. */

@@ -1,14 +1,19 @@
-// Addresses: `#/17` is a chat, `#/17/3041` a message in it, and `#/@anna` a user.
+// Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user, and
+// `#/join/kX3vPq8ZtB1m` an invite.
 
 export function currentRoute() {
-  const pattern = /^#\/(?:(\d{1,20})(?:\/(\d{1,15}))?|@([\w.-]+))$/;
-  const [, chat, seq, name] = location.hash.match(pattern) ?? [];
-  return { chat, seq: Number(seq) || undefined, name };
+  const pattern = /^#\/(?:(\d{1,20})(?:\/(\d{1,15}))?|@([\w.-]+)|join\/([\w-]{1,128}))$/;
+  const [, chat, seq, name, invite] = location.hash.match(pattern) ?? [];
+  return { chat, seq: Number(seq) || undefined, name, invite };
 }
 
 /** Without a chat, it is the address of the list. */
 export function addressOf(chat, seq) {
   return `#/${[chat, seq].filter(Boolean).join("/")}`;
+}
+
+export function addressOfInvite(invite) {
+  return `#/join/${invite}`;
 }
 
 export function fullAddress(address) {

@@ -11,6 +11,15 @@ const weekday = timeFormat({ weekday: "short" });
 const shortDate = timeFormat({ day: "numeric", month: "short" });
 const longDate = timeFormat({ day: "numeric", month: "long" });
 const fullDate = timeFormat({ dateStyle: "medium" });
+export const exactTime = timeFormat({ timeStyle: "medium" });
+export const dateAndTime = timeFormat({ dateStyle: "medium", timeStyle: "short" });
+
+/** "30 seconds" or "1 hour", in the largest unit that divides it. */
+export function duration(seconds) {
+  const units = Object.entries({ day: 86_400, hour: 3600, minute: 60, second: 1 });
+  const [unit, size] = units.find(([, size]) => seconds % size === 0) ?? units.at(-1);
+  return `${seconds / size} ${unit}${seconds === size ? "" : "s"}`;
+}
 
 export function isSameDay(earlier, later) {
   const isNear = Math.abs(later - earlier) < 2 * DAY_MILLISECONDS;

@@ -1,0 +1,58 @@
+// How `edit`, `delete` and `react` entries change their messages. Nothing is changed in place.
+
+const REACTIONS_MAXIMUM = 20;
+const REACTION_USERS_MAXIMUM = 10;
+
+export function isChange({ kind }) {
+  return kind === "edit" || kind === "delete" || kind === "react";
+}
+
+/** The position up to which an entry includes all changes. For a push it is its own `seq`. */
+export function positionOfState(entry) {
+  return entry.asOf ?? entry.seq;
+}
+
+/** Records that the entries include all changes up to `position`. */
+export function statesAsOf(position, entries) {
+  const stamp = (entry) => ({ ...entry, asOf: Math.max(position, positionOfState(entry)) });
+  return entries.map(stamp);
+}
+
+/** Applies the changes among consecutive entries to the messages that do not include them yet. */
+export function withChangesApplied(entries, user) {
+  const run = [...entries];
+  const deleted = new Set();
+  for (const change of entries.filter(isChange)) {
+    if (change.kind === "delete") deleted.add(change.target);
+    const index = change.target - run[0].seq;
+    if (run[index]?.kind !== "message" || change.seq <= positionOfState(run[index])) continue;
+    run[index] = { ...messageAfter(change, run[index], user), asOf: change.seq };
+  }
+  const isObsolete = (entry) => entry.kind === "edit" && deleted.has(entry.target);
+  return run.map((entry) => (isObsolete(entry) ? withoutContent(entry) : entry));
+}
+
+function messageAfter(change, message, user) {
+  // An edit without content belongs to a message that was deleted later.
+  if (message.deleted || change.deleted || change.kind === "delete") return withoutContent(message);
+  if (change.kind === "react") {
+    return { ...message, reactions: reactionsAfter(change, message.reactions ?? [], user) };
+  }
+  const { text, data = message.data, more } = change;
+  return { ...message, text, data, more, edited: change.seq };
+}
+
+function withoutContent({ chat, seq, ord, time, from, kind, client_id, target, digest, asOf }) {
+  return { chat, seq, ord, time, from, kind, client_id, target, digest, asOf, deleted: true };
+}
+
+/** The cluster adds no entry for a reaction that changes nothing, so each one counts. */
+function reactionsAfter({ emoji, from, on }, reactions, user) {
+  const known = reactions.find((reaction) => reaction.emoji === emoji);
+  const users = (known?.users ?? []).filter((other) => other !== from);
+  if (on) users.splice(from === user ? 0 : users.length, 0, from);
+  const count = (known?.count ?? 0) + (on ? 1 : -1);
+  const next = { emoji, count, users: users.slice(0, REACTION_USERS_MAXIMUM) };
+  const all = known ? reactions.with(reactions.indexOf(known), next) : [...reactions, next];
+  return all.filter((reaction) => reaction.count > 0).slice(0, REACTIONS_MAXIMUM);
+}

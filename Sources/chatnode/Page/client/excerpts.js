@@ -1,0 +1,53 @@
+import { positionOfState } from "./changes.js";
+
+const EXCERPTS_MAXIMUM = 300;
+
+/** Single entries outside of a timeline's window, such as quoted and pinned messages. */
+export class Excerpts {
+  #context;
+  #fetch;
+  #changed;
+  /** By `seq`, the least recently used first: `{entry, isRequested}`. */
+  #slots = new Map();
+
+  /** `fetch(seq)` resolves to an entry, and `changed` is called when it has arrived. */
+  constructor(context, fetch, changed) {
+    this.#context = context;
+    this.#fetch = fetch;
+    this.#changed = changed;
+  }
+
+  /** Returns `inWindow` if there is one, and keeps it for the moment after the window moves. */
+  get(seq, inWindow) {
+    const slot = this.#slots.get(seq) ?? {};
+    this.#slots.delete(seq);
+    this.#slots.set(seq, slot);
+    if (this.#slots.size > EXCERPTS_MAXIMUM) this.#slots.delete(this.#slots.keys().next().value);
+    if (inWindow) {
+      slot.entry = inWindow;
+    } else if (!slot.isRequested && this.#context.link.isOnline) {
+      slot.isRequested = true;
+      this.#context.events.background(this.#fill(slot, seq));
+    }
+    return slot.entry;
+  }
+
+  /** Lets the next `get` fetch the entry again, or without `seq` any entry. */
+  outdate(seq) {
+    const slots = seq ? [this.#slots.get(seq) ?? {}] : this.#slots.values();
+    for (const slot of slots) slot.isRequested = false;
+  }
+
+  async #fill(slot, seq) {
+    try {
+      const entry = await this.#fetch(seq);
+      // Answers can overtake each other.
+      if (entry && slot.entry && positionOfState(entry) < positionOfState(slot.entry)) return;
+      slot.entry = entry;
+      this.#changed();
+    } catch (error) {
+      // The user may have left the chat in the meantime.
+      if (error.code !== "not_found") throw error;
+    }
+  }
+}

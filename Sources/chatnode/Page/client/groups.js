@@ -1,0 +1,62 @@
+/** `client.groups`: what admins do in a group, and joining one through an invite. */
+export class Groups {
+  #context;
+  #chats;
+
+  constructor(context, chats) {
+    this.#context = context;
+    this.#chats = chats;
+  }
+
+  /** Changes `title`, `about`, `post` ("all" or "admins") or `slow_s`. */
+  change(chat, changes) {
+    return this.#call("groups", "PATCH", `/v1/chats/${chat}`, changes);
+  }
+
+  /** Keeps a member from writing until a time. 0 ends the silence. */
+  silence(chat, user, until) {
+    const path = `/v1/chats/${chat}/members/${user}`;
+    return this.#call("groups", "PUT", path, { silenced_until: until });
+  }
+
+  /** Removes a user, who cannot return through an invite. Adding the user lifts the ban. */
+  ban(chat, user) {
+    return this.#call("groups", "DELETE", `/v1/chats/${chat}/members/${user}?ban=true`);
+  }
+
+  /** Resolves to `[{invite, uses, expires}]`. */
+  async invites(chat) {
+    return (await this.#call("invites", "GET", `/v1/chats/${chat}/invites`)).invites ?? [];
+  }
+
+  /** Resolves to the code of a new invite. Without `uses` and `expires` it has no limit. */
+  async createInvite(chat, { uses, expires } = {}) {
+    const path = `/v1/chats/${chat}/invites`;
+    return (await this.#call("invites", "POST", path, { uses, expires })).invite;
+  }
+
+  revokeInvite(invite) {
+    return this.#callInvite("DELETE", invite);
+  }
+
+  /** Resolves to `{chat, title, members_count}` of the group that an invite leads to. */
+  previewInvite(invite) {
+    return this.#callInvite("GET", invite);
+  }
+
+  /** Resolves to the id of the group, when it is in the chat list. */
+  async join(invite) {
+    const { chat } = await this.#callInvite("POST", invite);
+    await this.#chats.refresh(chat);
+    return chat;
+  }
+
+  #callInvite(method, invite) {
+    return this.#call("invites", method, `/v1/invites/${encodeURIComponent(invite)}`);
+  }
+
+  #call(feature, method, path, body) {
+    const { features, server } = this.#context;
+    return features.use(feature, server.call(method, path, body));
+  }
+}

@@ -1,0 +1,62 @@
+// What a user can do with a message.
+import { confirmAction, copyText, openDialog, showFailure } from "./dialogs.js";
+import { element, walkByKey } from "./elements.js";
+import { button } from "./forms.js";
+import { icon } from "./icons.js";
+import { openReactionChoice } from "./reactions.js";
+import { openReport } from "./reports.js";
+import { addressOf, fullAddress } from "./routes.js";
+import { isAdminOf } from "./rules.js";
+
+/** The actions that the user has the right to, as `{key, icon, label, run, isTool}`. */
+export function messageActions(context, message) {
+  const { client, timeline } = context;
+  const { chat, seq, isOwn, deleted } = message;
+  if (deleted || message.unsent) return [];
+  const isAdmin = isAdminOf(client, chat);
+  const mayPin = isAdmin || client.chats.get(chat)?.kind === "direct";
+  const isPinned = client.properties.get(chat).pins.includes(seq);
+  const react = () => openReactionChoice(client, message);
+  const pin = () => client.messages.pin(message, !isPinned);
+  const copy = async () => copyText(await wholeText(timeline, message));
+  const consequence = "The message disappears for everybody.";
+  const erase = () => confirmAction("Delete", consequence, () => client.messages.delete(message));
+  const action = (key, name, label, work, isTool = false) => {
+    return { key, icon: name, label, isTool, run: () => showFailure(work) };
+  };
+  return [
+    client.supports("react") && action("+", "emoji", "React", react, true),
+    action("R", "reply", "Reply", () => context.reply(message), true),
+    isOwn && client.supports("edit") && action("E", "pen", "Edit", () => context.edit(message)),
+    mayPin && client.supports("pin") && action("P", "pinned", isPinned ? "Unpin" : "Pin", pin),
+    action("C", "copy", "Copy text", copy),
+    action("L", "link", "Copy link", () => copyText(fullAddress(addressOf(chat, seq)))),
+    (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", "Delete", erase),
+    !isOwn &&
+      client.supports("reports") &&
+      action("!", "flag", "Report", () => openReport(client, "this message", { chat, seq })),
+  ].filter(Boolean);
+}
+
+export function openMessageMenu(actions) {
+  function item({ key, icon: name, label, run }, index) {
+    const hint = element("kbd", { "aria-hidden": true }, key);
+    const node = button([icon(name), element("span.lines", label), hint], () => choose(run), "row");
+    node.autofocus = index === 0;
+    return node;
+  }
+
+  function choose(run) {
+    dialog.close();
+    run();
+  }
+
+  const items = actions.map(item);
+  const onkeydown = (event) => walkByKey(event, items);
+  const dialog = openDialog("Message", element("div.menu", { onkeydown }, items));
+}
+
+/** A long message arrives as a preview. */
+export async function wholeText(timeline, { more, seq, text }) {
+  return (more ? (await timeline.entry(seq))?.text : text) ?? "";
+}
