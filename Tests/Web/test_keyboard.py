@@ -55,7 +55,7 @@ class Keyboard(Check):
         tab.press("Shift+Enter")
         tab.type("moment\n")
         wait_for(tab.texts, ["Who has the map?", "One\nmoment"])
-        for key in ("ArrowUp", "ArrowUp", "r"):
+        for key in ("Shift+Tab", "ArrowUp", "r"):
             tab.press(key)
         tab.type("I do\n")
         wait_for(lambda: self.mara.messages(chat)[-1].get("reply_to"), question)

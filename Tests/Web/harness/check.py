@@ -7,7 +7,7 @@ import unittest
 from playwright.sync_api import expect, sync_playwright
 
 from .cluster import shared_cluster
-from .settings import CHROMIUM, TIMEOUT_SECONDS
+from .settings import CHROMIUM, ROOT, TIMEOUT_SECONDS
 from .tab import Tab
 from .users import User
 from .waiting import wait_for
@@ -15,6 +15,8 @@ from .waiting import wait_for
 DESKTOP = {"viewport": {"width": 1280, "height": 800}, "locale": "en-GB"}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
 LAUNCH = {"executable_path": CHROMIUM, "args": ["--disable-gpu", "--disable-lcd-text"]}
+LOW_CONTRAST = (ROOT / "Tests/Web/contrast.js").read_text()
+NAMED_ROLES = {"button", "link", "textbox", "searchbox", "switch", "combobox", "dialog", "image"}
 
 # The browser logs these for every refused request and lost connection.
 NETWORK_MESSAGES = ("Failed to load resource", "WebSocket connection to", "WebSocket is already")
@@ -82,6 +84,16 @@ class Check(unittest.TestCase):
         wait_for(tab.texts, texts)
         tab.expect_all_sent()
         self.assertEqual(self.mara.texts(self.chat), texts)
+
+    def examine(self, tab, name):
+        """Keeps pictures in both schemes. Texts have enough contrast, and controls have names."""
+        for scheme in ("dark", "light"):
+            tab.page.emulate_media(color_scheme=scheme)
+            tab.picture(f"screens/{name}-{scheme}")
+            self.assertEqual(tab.page.evaluate(LOW_CONTRAST), [], f"{name}, {scheme}")
+        for node in tab.devtools("Accessibility.getFullAXTree")["nodes"]:
+            if node["role"]["value"] in NAMED_ROLES:
+                self.assertTrue(node["name"]["value"], f"{name}: {node['role']} has no name")
 
     def _record(self, message):
         if message.type == "error" and not message.text.startswith(NETWORK_MESSAGES):

@@ -77,6 +77,11 @@ class User:
         path = f"/v1/chats/{chat}/messages"
         return self.call("POST", path, client_id=client_id(), text=text, **fields)["seq"]
 
+    def change(self, chat, op, seq, **fields):
+        """Edits, deletes, reacts to or pins a message."""
+        path = f"/v1/chats/{chat}/messages"
+        self.call("POST", path, op=op, client_id=client_id(), seq=seq, **fields)
+
     def send_numbered(self, chat, count):
         for number in range(1, count + 1):
             self.send(chat, f"Message {number}")

@@ -18,7 +18,7 @@ export function isAdminOf(client, chat) {
 export function describeRules({ post, slow_s }) {
   return [
     post === "admins" && "Only admins can write here.",
-    slow_s > 0 && `Slow mode: one message every ${duration(slow_s)}.`,
+    slow_s > 0 && `Slow mode: ${duration(slow_s)} between messages.`,
   ].filter(Boolean);
 }
 
@@ -48,7 +48,7 @@ export function openGroupEditor(client, chat) {
 
 /** Saves only what the user has changed, so that the changes of other admins stay. */
 function groupForm({ title, about, post, slow_s }, save) {
-  const pace = (seconds) => [seconds, seconds ? `One message every ${duration(seconds)}` : "Off"];
+  const pace = (seconds) => [seconds, seconds ? `${duration(seconds)} between messages` : "Off"];
   const paces = [...new Set([...SLOW_MODE_SECONDS, slow_s])].sort((left, right) => left - right);
   const submit = (values) => {
     const changed = Object.entries(values).filter(([name, value]) => value !== before[name]);

@@ -1,0 +1,96 @@
+"""What admins do in a group, and how the members see it."""
+
+from playwright.sync_api import expect
+
+from harness.check import Check
+from harness.users import User
+from harness.waiting import wait_for
+
+MARKUP = "<img src=x onerror='ran=1'>"
+
+
+class Groups(Check):
+    def act_on_mara(self, tab, *labels):
+        tab.page.locator(".details").get_by_role("button", name="Mara").click()
+        for label in labels:
+            tab.button(label).click()
+        expect(tab.dialog).to_have_count(0)
+
+    def test_an_admin_changes_the_group_and_silences_a_member(self):
+        chat = self.anna.group("Choir", self.mara)
+        self.mara.send(chat, "Buy my boat")
+        anna, mara = self.log_in(self.anna, chat), self.log_in(self.mara, chat)
+        limit = mara.page.locator(".limit")
+        anna.button("About this chat").click()
+        anna.button("Edit group").click()
+        anna.input("Title").fill("W" * 1100)
+        anna.button("Save").click()
+        expect(anna.input("Title").locator("+ [role=alert]")).to_contain_text("too long")
+        anna.input("Title").fill(MARKUP)
+        anna.input("Description").fill(f"Thursdays\n{MARKUP}")
+        anna.input("Who may write").select_option("Only admins")
+        self.examine(anna, "group")
+        anna.button("Save").click()
+        mara.expect_text(f"Anna named the group “{MARKUP}”")
+        mara.expect_text("Anna changed the description and let only admins write")
+        expect(mara.page.locator(".heading h2")).to_have_text(MARKUP)
+        expect(limit).to_have_text("Only admins can write here.")
+        expect(mara.field).not_to_be_editable()
+        expect(anna.page.locator(".about")).to_have_text(f"Thursdays\n{MARKUP}")
+        self.anna.call("PATCH", f"/v1/chats/{chat}", post="all")
+        self.act_on_mara(anna, "Silence", "Silence")
+        mara.expect_text("Anna silenced you until")
+        expect(limit).to_contain_text("You are silenced until")
+        expect(anna.page.locator(".details")).to_contain_text("· silenced")
+        self.act_on_mara(anna, "End silence")
+        mara.expect_text("Anna let you write again")
+        expect(mara.field).to_be_editable()
+        anna.messages.first.press("Delete")
+        anna.button("Delete").click()
+        wait_for(mara.texts, ["Deleted message"])
+        self.act_on_mara(anna, "Make owner", "Make owner")
+        mara.expect_text("Anna made you the owner")
+
+    def test_slow_mode_holds_up_only_its_own_chat(self):
+        chat = self.mara.group("Choir", self.anna)
+        self.mara.call("PATCH", f"/v1/chats/{chat}", slow_s=3600)
+        tab = self.log_in(self.anna, chat)
+        tab.expect_text("Mara set slow mode to 1 hour")
+        expect(tab.page.locator(".limit")).to_have_text("Slow mode: 1 hour between messages.")
+        for text in ("One", "Two", "Three"):
+            tab.write(text)
+        expect(tab.messages.nth(1)).to_contain_text("Will be sent at")
+        tab.open(self.chat)
+        tab.write("Elsewhere")
+        self.expect_history(tab, ["Elsewhere"])
+        self.assertEqual(self.mara.texts(chat), ["One"])
+        self.mara.call("PATCH", f"/v1/chats/{chat}", slow_s=0)
+        wait_for(lambda: self.mara.texts(chat), ["One", "Two", "Three"])
+
+    def test_a_link_admits_people_until_they_are_banned_or_it_is_revoked(self):
+        chat = self.anna.group("Choir", User("Jon Petersen"))
+        anna = self.log_in(self.anna, chat)
+        for label in ("About this chat", "Invite links"):
+            anna.button(label).click()
+        anna.input("Admits").select_option("10 people")
+        anna.button("Make a link").click()
+        anna.expect_text("10 uses left, until")
+        self.examine(anna, "invites")
+        link = anna.dialog.locator("code").text_content()
+        anna.press("Escape")
+        mara = self.log_in(self.mara, url=link)
+        expect(mara.dialog).to_contain_text("Choir2 members")
+        mara.button("Join group").click()
+        mara.expect_text("You joined")
+        self.act_on_mara(anna, "Ban", "Ban")
+        anna.expect_text("You banned Mara")
+        mara.expect_text("You are not in this chat")
+        mara.page.goto(link)
+        mara.button("Join group").click()
+        expect(mara.alert).to_have_text("You cannot join this group.")
+        anna.button("Invite links").click()
+        anna.expect_text("9 uses left")
+        anna.button("Revoke").click()
+        anna.expect_text("There are no links.")
+        mara.reload()
+        expect(mara.alert).to_contain_text("This link is no longer valid.")

@@ -1,0 +1,175 @@
+"""What happens to a message after it is sent: edits, deletion, reactions, pins and reports."""
+
+from playwright.sync_api import expect
+
+from harness.check import PHONE, Check
+from harness.frames import FrameFilter
+from harness.users import PASSWORD, User
+from harness.waiting import wait_for
+
+MARKUP = "<img src=x onerror='ran=1'>"
+
+
+class Messages(Check):
+    def test_edit_react_pin_and_delete_by_keyboard(self):
+        question = self.anna.send(self.chat, "Ferry at nine?")
+        self.mara.send(self.chat, "Yes", reply_to=question)
+        tab = self.log_in(self.anna, self.chat)
+        message, pinned = tab.messages.first, tab.page.locator("a.pinned")
+        tab.press("ArrowUp")
+        expect(tab.field).to_have_value("Ferry at nine?")
+        tab.write("Ferry at ten?")
+        wait_for(tab.texts, ["Ferry at ten?", "Yes"])
+        expect(message.locator("time")).to_contain_text("edited")
+        expect(tab.messages.last.locator(".quote")).to_contain_text("Ferry at ten?")
+        expect(tab.row(self.chat)).to_contain_text("You edited: Ferry at ten?")
+        tab.type("A draft")
+        for key in ("Shift+Tab", "ArrowUp", "e"):
+            tab.press(key)
+        expect(tab.field).to_have_value("Ferry at ten?")
+        tab.press("Escape")
+        expect(tab.field).to_have_value("A draft")
+        for key in ("Shift+Tab", "ArrowUp", "+", "ArrowRight", "Enter", "p"):
+            tab.press(key)
+        self.mara.change(self.chat, "react", question, emoji="❤️", on=True)
+        expect(tab.button("❤️ 2: you and Mara")).to_have_attribute("aria-pressed", "true")
+        expect(pinned).to_contain_text("Ferry at ten?")
+        tab.press("Tab")
+        tab.press("Enter")
+        expect(tab.button("❤️ 1: Mara")).to_be_focused()
+        tab.press("Delete")
+        tab.button("Delete").press("Enter")
+        wait_for(tab.texts, ["Deleted message", "Yes"])
+        expect(message).to_be_focused()
+        expect(pinned).to_be_hidden()
+        expect(tab.page.locator(".reaction")).to_have_count(0)
+        expect(tab.page.get_by_text("Ferry").locator("visible=true")).to_have_count(0)
+        wait_for(lambda: tab.stored("JSON.stringify(store).includes('Ferry')"), False)
+        self.assertTrue(self.mara.messages(self.chat)[0]["deleted"])
+
+    def test_a_reaction_counts_once_if_the_page_overtakes_its_push(self):
+        def hold_reactions(frame):
+            return held.append(frame) if frame.get("kind") == "react" else frame
+
+        held, device = [], self.new_device()
+        frames = FrameFilter(device)
+        frames.incoming = hold_reactions
+        seq = self.mara.send(self.chat, "Hello")
+        tab = self.log_in(self.anna)
+        expect(tab.row(self.chat)).to_be_visible()
+        self.mara.change(self.chat, "react", seq, emoji=MARKUP, on=True)
+        wait_for(lambda: (tab.texts(), len(held)), ([], 1))
+        tab.open(self.chat)
+        frames.incoming = lambda frame: frame
+        frames.push(**held[0])
+        self.anna.change(self.chat, "react", seq, emoji="👍", on=True)
+        expect(tab.page.locator(".reaction")).to_have_text([f"{MARKUP}1", "👍1"])
+        self.set_offline(tab, True)
+        tab.go("")
+        tab.open(self.chat)
+        expect(tab.page.locator(".reaction")).to_have_text([f"{MARKUP}1", "👍1"])
+
+    def test_messages_far_from_the_newest_stay_current(self):
+        first, second = self.mara.send(self.chat, "First"), self.mara.send(self.chat, "Second")
+        self.mara.change(self.chat, "pin", first, on=True)
+        self.mara.send_numbered(self.chat, 120)
+        self.mara.send(self.chat, "Answer", reply_to=second)
+        tab = self.log_in(self.anna, self.chat)
+        pinned = tab.page.locator("a.pinned")
+        expect(pinned).to_contain_text("First")
+        expect(tab.page.locator(".quote")).to_contain_text("Second")
+        self.mara.change(self.chat, "edit", first, text="Edited")
+        self.mara.change(self.chat, "delete", second)
+        expect(pinned).to_contain_text("Edited")
+        expect(tab.page.locator(".quote")).to_contain_text("Deleted message")
+        pinned.click()
+        expect(tab.page.locator(".highlighted .text")).to_have_text("Edited")
+        self.mara.change(self.chat, "react", first, emoji="👍", on=True)
+        expect(tab.button("👍 1: Mara")).to_be_visible()
+        self.set_offline(tab, True)
+        self.mara.change(self.chat, "edit", first, text="Missed")
+        self.set_offline(tab, False)
+        expect(tab.page.locator(".highlighted .text")).to_have_text("Missed")
+        self.assertNotIn("Answer", tab.texts())
+
+    def test_many_reactions_do_not_displace_their_message(self):
+        seq = self.mara.send(self.chat, "Popular")
+        tab = self.log_in(self.anna, self.chat)
+        bubble = tab.messages.last.element_handle()
+        for number in range(161):
+            self.mara.change(self.chat, "react", seq, emoji="👍", on=number % 2 == 0)
+        self.mara.send(self.chat, "Done")
+        wait_for(tab.texts, ["Popular", "Done"])
+        expect(tab.page.locator(".reaction")).to_have_text(["👍1"])
+        self.assertTrue(bubble.evaluate("(node) => node.isConnected"), "it was drawn again")
+
+    def test_a_refused_edit_is_kept_and_a_missing_feature_is_hidden(self):
+        def refuse_reactions(frame):
+            if frame["op"] != "react":
+                return frame
+            return frames.push(op="error", id=frame["id"], code="unknown_op", retry="no")
+
+        device = self.new_device()
+        frames = FrameFilter(device)
+        frames.outgoing = refuse_reactions
+        seq = self.anna.send(self.chat, "Hello")
+        tab = self.log_in(self.anna, self.chat, device)
+        for key in ("Shift+Tab", "+", "Enter"):
+            tab.press(key)
+        expect(tab.alert).to_have_text("This server does not have that feature.")
+        expect(tab.button("Reply")).to_be_visible()
+        expect(tab.button("React")).to_have_count(0)
+        tab.press("e")
+        expect(tab.field).to_have_value("Hello")
+        self.anna.change(self.chat, "delete", seq)
+        tab.write("Too late")
+        tab.expect_text("Not edited. This message has been deleted.")
+        tab.button("Edit again").click()
+        expect(tab.field).to_have_value("Too late")
+
+    def test_a_bot_sends_its_own_types_and_is_reported_on_a_phone(self):
+        def mark_bot(frame):
+            for profile in [*frame.get("people", []), *frame.get("body", {}).get("users", [])]:
+                profile["bot"] = profile["user"] == shop.id
+            return frame
+
+        def record_reports(frame):
+            if frame.get("path") == "/v1/reports":
+                reports.append(frame["body"])
+            return frame
+
+        script = """async ([name, password, chat]) => {
+            const { connect } = await import("./client.js");
+            const shop = await connect({ name, password, storage: null });
+            await shop.send(chat, "Shipped", { type: "shop/order", data: { order: "A-1042" } });
+            await shop.send(chat, "", { type: "shop/map", data: [54.18, 7.89] });
+        }"""
+        shop, reports, device = User("Shop " + "W" * 100), [], self.new_device(**PHONE)
+        chat = shop.group("Orders", self.anna)
+        frames = FrameFilter(device)
+        frames.incoming, frames.outgoing = mark_bot, record_reports
+        tab = self.log_in(self.anna, chat, device)
+        tab.page.evaluate(script, [shop.name, PASSWORD, chat])
+        wait_for(tab.texts, ["Shipped", "A message that this app cannot show"])
+        order = self.anna.messages(chat)[0]
+        self.assertEqual((order["type"], order["data"]), ("shop/order", {"order": "A-1042"}))
+        expect(tab.messages.first.locator(".bot")).to_be_in_viewport(ratio=0.99)
+        tab.messages.first.locator(".text").tap()
+        tab.button("More actions").tap()
+        expect(tab.dialog.locator(".lines")).to_have_text(
+            ["React", "Reply", "Copy text", "Copy link", "Report"]
+        )
+        self.examine(tab, "phone-actions")
+        tab.button("Report").tap()
+        tab.input("Details").fill("Third time today")
+        tab.button("Send report").tap()
+        expect(tab.dialog).to_have_count(0)
+        tab.button("About this chat").tap()
+        tab.page.locator(".details").get_by_role("button", name="Shop").tap()
+        tab.button("Report").tap()
+        tab.input("Reason").select_option("Harassment")
+        tab.button("Send report").tap()
+        expect(tab.page.get_by_role("dialog")).to_have_count(1)
+        of_message = {"chat": chat, "seq": order["seq"], "text": "Third time today"}
+        self.assertEqual(reports[0], {**of_message, "reason": "spam"})
+        self.assertEqual(reports[-1], {"user": shop.id, "reason": "harassment"})
