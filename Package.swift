@@ -105,6 +105,12 @@ let modules: [Module] = [
         ],
         testUses: ["ChatWire"], testFiles: ["Formats"]),
     Module(
+        name: "Backup", layer: .node, kind: .pure,
+        uses: [
+            "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
+            "Raft", "LogStorage", "Base", "Settings",
+        ]),
+    Module(
         name: "ChatClient", layer: .node, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "Base"], servesClients: true,
         hasTests: false),
@@ -124,6 +130,7 @@ let modules: [Module] = [
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [
+            "Backup", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
         ]),
     Module(

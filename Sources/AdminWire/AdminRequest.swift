@@ -35,6 +35,7 @@ public enum AdminRequest: Hashable, Sendable {
     case storage
     /// Begins a scrub of all files of this node now.
     case scrub
+    case backup(BackupRequest)
     case userDevices(UserReference)
     case changeUser(UserReference, AccountChange)
     case importUser(UserImport)
@@ -65,6 +66,7 @@ public enum AdminRequest: Hashable, Sendable {
     public var isOpen: Bool {
         switch self {
         case .health, .readiness: true
+        case .backup: false
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
             .ring, .ringOwner, .placement, .importUser, .issueToken, .changeGroup, .upgrade,
             .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser, .monitor,
@@ -75,6 +77,7 @@ public enum AdminRequest: Hashable, Sendable {
 
     public var method: Method {
         switch self {
+        case .backup: .post
         case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser,
             .scrub:
             .post
@@ -110,6 +113,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .settings, .changeSetting: "/admin/v1/settings"
         case .storage: "/admin/v1/storage"
         case .scrub: "/admin/v1/storage/scrub"
+        case .backup: "/admin/v1/backup"
         case .userDevices(let user): "/admin/v1/users/\(user.text)/devices"
         case .changeUser(let user, _): "/admin/v1/users/\(user.text)/change"
         case .importUser: "/admin/v1/users"
@@ -121,6 +125,7 @@ public enum AdminRequest: Hashable, Sendable {
     /// The body of the HTTP request; empty for GET.
     public var body: Bytes {
         switch self {
+        case .backup(let request): request.encoded()
         case .importUser(let account): account.encoded()
         case .issueToken(let request): request.encoded()
         case .changeGroup(_, let change): change.encoded()
@@ -165,6 +170,7 @@ public enum AdminRequest: Hashable, Sendable {
             return isPost ? .changeSetting(try shape(of: body)) : .settings
         case "/admin/v1/storage": return .storage
         case "/admin/v1/storage/scrub": return .scrub
+        case "/admin/v1/backup": return .backup(try shape(of: body))
         case "/admin/v1/znodes": return .znode(try question(query))
         case "/admin/v1/tokens": return .issueToken(try shape(of: body))
         case "/admin/v1/users" where isPost: return .importUser(try shape(of: body))

@@ -1,8 +1,8 @@
 import Base
 
 /// Percent-encoding of text in a URL. Source: RFC 3986 §2.1.
-enum PercentText {
-    static func encode(_ text: String) -> String {
+public enum PercentText {
+    public static func encode(_ text: String) -> String {
         var result: [UInt8] = []
         for byte in text.utf8 {
             switch byte {

@@ -15,6 +15,7 @@ public struct AuditedChange: Hashable, Sendable {
         case tokenOfUser(UserID)
         /// `action` as `clusterctl` names it.
         case account(UserID, action: String)
+        case backup
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)
         /// A limit of all groups, by its key.
@@ -101,6 +102,7 @@ extension AuditedChange: Loggable {
                     "audit.requested_account_change", "\(action) \(user)",
                     [.user(user), .action(action)]
                 )
+            case .backup: ("audit.requested_backup", "make a backup", [])
             case .upgrade(let format):
                 (
                     "audit.requested_upgrade", "finish the upgrade to format \(format.digits)",

@@ -88,6 +88,7 @@ extension NodeInstance {
         case .storage, .scrub:
             if asked == .scrub { history.beginScrub(at: moment.monotonic) }
             respond(connection, 200, storageStatus.encoded(), into: &directives)
+        case .backup(let request): serve(request, for: connection, at: moment, into: &directives)
         case .chat(let chat): read(chat, for: connection, at: moment.monotonic, into: &directives)
         case .user(.id(let user)):
             lookUp(.user(user), for: connection, .describeUser, at: moment)

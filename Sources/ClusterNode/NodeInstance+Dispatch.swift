@@ -39,6 +39,8 @@ extension NodeInstance {
                 carryOutCoordination(at: moment, into: &directives)
             } else if controller?.hasDirectives == true {
                 carryOutController(at: moment)
+            } else if backup.hasDirectives {
+                carryOutBackup(at: moment, into: &directives)
             } else if admin.hasWork {
                 serveAdmins(at: moment, into: &directives)
             } else {
@@ -80,6 +82,7 @@ extension NodeInstance {
             history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
+        case (.backup(let work), let result): backupWorkEnded(work, result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
             (.history, _), (.hook, _):

@@ -13,6 +13,7 @@ struct PendingWork: Sendable {
         case reading(ReplicaGroupID, for: Requester)
         case lookup(ReplicaGroupID, ReplicaID, RequestID)
         case history(HistoryJob)
+        case backup(BackupWork)
         case hook(RequestID)
     }
 

@@ -26,6 +26,8 @@ enum RequestPurpose: Sendable {
     /// How far the coordination tree must be applied to say which nodes are registered.
     case treeIndex(Requester)
     case admin(ConnectionID, AdminOperation)
+    /// The read before a group's state is captured for a backup.
+    case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)
     case marks
 

@@ -101,7 +101,7 @@ extension MembershipMachine {
     }
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {
-        let updates = users[index].updates.after(since)
+        let updates = since < restores.index ? nil : users[index].updates.after(since)
         return UserUpdateList(
             through: applied.index, updates ?? [], isComplete: updates != nil)
     }

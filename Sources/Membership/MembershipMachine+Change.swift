@@ -44,7 +44,7 @@ extension MembershipMachine {
         }
     }
 
-    func user(at index: Int) -> UserID { UserID(UInt64(index) + 1) }
+    func user(at index: Int) -> UserID { UserID(restores.users.id(at: index)) }
 
     /// Remembers an update for devices that are away, and tells those that are there.
     mutating func tell(

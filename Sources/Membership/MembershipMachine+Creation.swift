@@ -88,7 +88,7 @@ extension MembershipMachine {
         return nil
     }
 
-    private var nextChat: ChatID { ChatID(UInt64(chats.count) + 1) }
+    var nextChat: ChatID { ChatID(restores.chats.id(at: chats.count)) }
 
     private func sortedSet(_ users: [UserID]) -> [UserID] {
         var set: [UserID] = []

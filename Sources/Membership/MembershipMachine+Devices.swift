@@ -104,9 +104,10 @@ extension MembershipMachine {
 
     /// Drops revocations of tokens that have expired.
     mutating func forgetRevocations() {
-        let (age, now, users) = (accountsAge, applied.time, users)
+        let (age, now, users, ids) = (accountsAge, applied.time, users, restores.users)
         revocations.removeFirst { logIndex, user in
-            guard let revoked = users[Int(user.rawValue) - 1].revoked, revoked.index == logIndex
+            guard let place = ids.place(of: user.rawValue, among: users.count),
+                let revoked = users[place].revoked, revoked.index == logIndex
             else { return true }
             return age - revoked.at > MembershipBounds.revocationMilliseconds
                 && Revocation.isOver(revoked.lastIssued, at: now)
@@ -127,7 +128,7 @@ extension MembershipMachine {
         var found: [Revocation] = []
         for entry in revocations.after(index) {
             // A later revocation of the user replaces this one.
-            guard let revocation = revocation(of: Int(entry.user.rawValue) - 1),
+            guard let revocation = self.index(of: entry.user).flatMap(self.revocation(of:)),
                 revocation.index == entry.index
             else { continue }
             found.append(revocation)

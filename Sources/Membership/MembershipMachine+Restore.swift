@@ -13,14 +13,14 @@ extension MembershipMachine {
         for device in state.devices.all {
             try reader.expect(device.id.rawValue <= devicesCreated, "\(device.id)")
         }
-        let user = UserID(UInt64(users.count) + 1)
+        let user = user(at: users.count)
         let isNew = reserve(name)
         try reader.expect(isNew, "second account named as \(user)")
         users.append(consume state)
     }
 
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {
-        let id = ChatID(UInt64(chats.count) + 1)
+        let id = nextChat
         let chat = try ChatRecord(from: &reader, chat: id)
         for member in chat.members {
             guard let index = index(of: member.user) else {
@@ -42,7 +42,7 @@ extension MembershipMachine {
         var all: [(index: LogIndex, user: UserID)] = []
         for index in 0..<users.count {
             if let revoked = users[index].revoked {
-                all.append((revoked.index, UserID(UInt64(index) + 1)))
+                all.append((revoked.index, user(at: index)))
             }
         }
         revocations.restore(all)

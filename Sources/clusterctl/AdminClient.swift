@@ -63,7 +63,7 @@ struct AdminClient {
     }
 
     /// Advances all exchanges until each has ended or the time is up.
-    private func run(_ exchanges: [AdminExchange]) throws(ControlFailure) {
+    func run(_ exchanges: [AdminExchange]) throws(ControlFailure) {
         let deadline = SystemClock.instant() + timeout
         do throws(SystemCallFailure) {
             var poll = try EventPoll(eventsMaximum: max(1, exchanges.count))

@@ -56,6 +56,14 @@ struct AdminEndpoints {
             nodes, request)
     }
 
+    /// Sends some nodes at once a request that they may have to forward to a group.
+    func ask(
+        all nodes: [NodeConfiguration], _ request: AdminRequest
+    ) throws(ControlFailure) -> [NodeAnswer] {
+        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
+            .ask(nodes, request)
+    }
+
     /// Sends one node a request that it may have to forward to a group.
     func ask(
         _ node: NodeConfiguration, _ request: AdminRequest

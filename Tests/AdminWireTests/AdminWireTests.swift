@@ -193,6 +193,7 @@ private func user() -> UserStatus {
         .health, .readiness, .metrics, .status, .nodes, .groups(digests: true),
         .groups(digests: false), .shards, .chat(ChatID(17)), .user(.id(UserID(3))),
         .user(.name("anna")), .user(.name("Änna & co/ü%")), .user(.name("17")), .storage, .scrub,
+        .backup(BackupRequest(.begin, of: .max)),
         .importUser(UserImport(name: "a", displayName: "b", hash: "c")),
         .userDevices(.id(UserID(7))), .userDevices(.name("anna")), .userDevices(.name("17")),
         .changeUser(.name("a.b"), AccountChange(.disable)),

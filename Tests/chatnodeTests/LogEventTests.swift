@@ -99,6 +99,7 @@ struct LogEventTests {
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
+            .audit(AuditedChange(.backup, .begun)),
             .audit(AuditedChange(.upgrade(.newest), .done)),
             .audit(AuditedChange(.setting("chats.membersMaximum", 500), .done)),
         ]
@@ -208,6 +209,7 @@ struct LogEventTests {
 
     private static let rows = """
         audit.requested_account_change info actor user action result
+        audit.requested_backup info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_setting info actor setting value result
         audit.requested_token info actor result reason

@@ -20,10 +20,8 @@ extension NodeInstance {
                     to: group(of: record.chat), as: .command, .harmless,
                     for: .applyChange(record.chat, version: record.version), at: moment)
             case .remove(let chat, let version, let seq):
-                submit(
-                    MembershipCommand.delivered(chat: chat, version: version, seq: seq).encoded(),
-                    to: membership, as: .command, .harmless,
-                    for: .removeRecord(chat, version: version), at: moment)
+                let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
+                if !backup.holds(change) { removeFromOutbox(change, at: moment) }
             case .read(let last): outbox.read(readOutbox(of: membership, after: last))
             case .reply(let result, let requester):
                 router.reply(result, to: requester, in: membership, at: moment.monotonic)
@@ -40,6 +38,15 @@ extension NodeInstance {
             }
         }
         outbox.reuse(taken)
+    }
+
+    mutating func removeFromOutbox(_ change: BackupSource.HeldChange, at moment: Moment) {
+        guard let membership = plan.membershipGroup?.id else { return }
+        let (chat, version) = (change.chat, change.version)
+        submit(
+            MembershipCommand.delivered(chat: chat, version: version, seq: change.seq).encoded(),
+            to: membership, as: .command, .harmless, for: .removeRecord(chat, version: version),
+            at: moment)
     }
 
     /// A page of the changes that the membership group has decided and the message groups may lack,

@@ -16,7 +16,7 @@ extension HistoryStore {
     private static var yieldFactor: Int { 4 }
 
     mutating func mergeIfDue() {
-        guard merging == nil, space.isAmple else { return }
+        guard merging == nil, space.isAmple, !isMergingPaused else { return }
         let smallest = groups.values.compactMap { $0.runs.merges(under: settings).first }
             .map { (runs: $0, bytes: $0.reduce(0) { $0 + $1.bytes }) }
             .min { $0.bytes < $1.bytes }

@@ -90,6 +90,8 @@ public struct HistoryStore: Sendable {
     public internal(set) var isOutOfSpace = false
     /// Merging slows down while this is set.
     public var isLogSlow = false
+    /// No merge begins while this is set: a backup needs runs that end at the seals of its states.
+    public var isMergingPaused = false
     public private(set) var nextDeadline: Instant?
 
     /// Takes the names and sizes of the files. It changes none of them before `begin`.

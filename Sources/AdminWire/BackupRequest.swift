@@ -1,0 +1,170 @@
+public import Base
+
+/// One step of a backup: the body of `POST /admin/v1/backup`.
+public struct BackupRequest: AdminShape {
+    public enum Step: Hashable, Sendable {
+        /// Ends any other backup on this node, and holds the outbox.
+        case begin
+        /// Captures the message groups that this node leads.
+        case captureMessages
+        /// Captures the membership group and releases the outbox, if this node leads the group.
+        case captureAccounts
+        /// A part of a captured state. The node forgets it after the first part that is not full.
+        case state(ReplicaGroupID, offset: Int)
+        /// The runs that a captured state needs.
+        case runs(ReplicaGroupID)
+        /// A part of a run, by the name of its file.
+        case run(String, offset: Int)
+        /// Says that all is captured and the backup goes on.
+        case keep
+        case end
+    }
+
+    /// Of a full part.
+    public static let partBytes = 1 << 20
+    /// The status of an empty answer that means: ask again.
+    public static let laterStatus = 202
+
+    /// A random number, the same in all steps.
+    public var backup: UInt64
+    public var step: Step
+
+    public init(_ step: Step, of backup: UInt64) {
+        self.backup = backup
+        self.step = step
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("backup", digest: backup)
+        switch step {
+        case .begin: json.member("step", "begin")
+        case .captureMessages: json.member("step", "capture-messages")
+        case .captureAccounts: json.member("step", "capture-accounts")
+        case .state(let group, let offset):
+            json.member("step", "state")
+            json.member("group", numbered: group)
+            json.member("offset", Int64(offset))
+        case .runs(let group):
+            json.member("step", "runs")
+            json.member("group", numbered: group)
+        case .run(let name, let offset):
+            json.member("step", "run")
+            json.member("name", name)
+            json.member("offset", Int64(offset))
+        case .keep: json.member("step", "keep")
+        case .end: json.member("step", "end")
+        }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "request")
+        backup = try fields.digest("backup")
+        switch try fields.text("step") {
+        case "begin": step = .begin
+        case "capture-messages": step = .captureMessages
+        case "capture-accounts": step = .captureAccounts
+        case "state": step = .state(try fields.numbered("group"), offset: try fields.size("offset"))
+        case "runs": step = .runs(try fields.numbered("group"))
+        case "run": step = .run(try fields.text("name"), offset: try fields.size("offset"))
+        case "keep": step = .keep
+        case "end": step = .end
+        default:
+            let known = "begin, capture-messages, capture-accounts, state, runs, run, keep, end"
+            throw .invalidField("step", expected: "one of \(known)")
+        }
+    }
+}
+
+/// The response to a step of a backup that returns no part.
+public struct BackupStatus: AdminShape {
+    public struct Capture: AdminShape {
+        public var group: ReplicaGroupID
+        public var index: LogIndex
+        /// Of the group's runs; 0 before its first seal.
+        public var lineage: UInt64
+
+        public init(group: ReplicaGroupID, index: LogIndex, lineage: UInt64) {
+            self.group = group
+            self.index = index
+            self.lineage = lineage
+        }
+
+        public func write(into json: inout JSONWriter) {
+            json.beginObject()
+            json.member("group", numbered: group)
+            json.member("index", numbered: index)
+            json.member("lineage", digest: lineage)
+            json.endObject()
+        }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "capture")
+            group = try fields.numbered("group")
+            index = LogIndex(UInt64(try fields.size("index")))
+            lineage = try fields.digest("lineage")
+        }
+    }
+
+    public struct File: AdminShape {
+        public var name: String
+        public var bytes: Int
+
+        public init(name: String, bytes: Int) {
+            self.name = name
+            self.bytes = bytes
+        }
+
+        public func write(into json: inout JSONWriter) {
+            json.beginObject()
+            json.member("name", name)
+            json.member("bytes", Int64(bytes))
+            json.endObject()
+        }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "file")
+            name = try fields.text("name")
+            bytes = try fields.size("bytes")
+        }
+    }
+
+    public var cluster: String
+    public var shardsCount: Int
+    /// All that this node has captured for the backup.
+    public var captures: [Capture] = []
+    /// Only for the step `runs`.
+    public var runs: [File] = []
+
+    public init(cluster: String, shardsCount: Int) {
+        self.cluster = cluster
+        self.shardsCount = shardsCount
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("cluster", cluster)
+        json.member("shards", Int64(shardsCount))
+        json.member("captures", captures)
+        json.member("runs", runs)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        cluster = try fields.text("cluster")
+        shardsCount = try fields.size("shards")
+        captures = try fields.list("captures")
+        runs = try fields.list("runs")
+    }
+}
+
+extension AdminFields {
+    fileprivate func size(_ name: StaticString) throws(AdminFailure) -> Int {
+        guard let number = value(name)?.integer, (0..<1 << 60).contains(number) else {
+            throw .invalidField("\(name)", expected: "an integer from 0 to 2^60")
+        }
+        return Int(number)
+    }
+}

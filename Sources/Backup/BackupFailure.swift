@@ -1,0 +1,30 @@
+public import Base
+public import LogStorage
+
+/// Why a backup cannot be used, or not be continued.
+public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    case damaged(FileName, what: String)
+    /// The bytes are as they were written, but this program cannot decode them.
+    case undecodable(FileName, DecodeFailure)
+    case otherCluster(found: String, expected: String)
+    case otherShards(found: Int, expected: Int)
+    /// The group does not continue the history that the backup has of it.
+    case otherHistory(ReplicaGroupID)
+
+    public var description: String {
+        switch self {
+        case .damaged(let file, let what): "\(file) is damaged: \(what)"
+        case .undecodable(let file, let failure):
+            "cannot decode \(file), which is not damaged: use the clusterctl of the version that"
+                + " the cluster ran: \(failure)"
+        case .otherCluster(let found, let expected):
+            "the backup is of the cluster \"\(LogLine.foreign(found))\", and the configuration"
+                + " has cluster: \"\(expected)\""
+        case .otherShards(let found, let expected):
+            "the backup has \(found) message groups, and the configuration has shards: \(expected)"
+        case .otherHistory(let group):
+            "the backup has another or a longer history of \(group) than the cluster: keep it,"
+                + " and use another folder"
+        }
+    }
+}

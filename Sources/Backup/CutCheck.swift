@@ -1,0 +1,58 @@
+public import Base
+import Membership
+import Messages
+import Placement
+import Replication
+
+/// Opens the states of a backup one after the other, and finds the chats on whose members they
+/// disagree in a way that the outbox does not settle.
+public struct CutCheck: Sendable {
+    public struct Mismatch: Hashable, Sendable {
+        public let chat: ChatID
+        /// Of the last change that has left the outbox.
+        public let delivered: UInt64
+        /// Of the last change in the message group.
+        public let applied: UInt64
+    }
+
+    private let partitions: PartitionMap
+    private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
+    public private(set) var mismatches: [Mismatch] = []
+
+    public init(shardsCount: Int) { partitions = .balanced(shardsCount: shardsCount) }
+
+    /// Returns the group for the manifest, still without its runs.
+    ///
+    /// - Parameter state: the bytes of a `CapturedState`.
+    /// - Precondition: the membership group comes first.
+    public mutating func add(
+        _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
+    ) throws(BackupFailure) -> BackupManifest.Group {
+        let group = BackupManifest.Group(id, at: index, seal: .none, state: state)
+        let seal = try open(group, state: state)
+        return BackupManifest.Group(id, at: index, seal: seal, state: state)
+    }
+
+    /// The same for a group of a manifest. Returns the last seal of the state.
+    @discardableResult
+    public mutating func open(
+        _ group: BackupManifest.Group, state: Bytes
+    ) throws(BackupFailure) -> Seal {
+        let image = try group.image(in: state)
+        guard group.id != GroupNumbers.membership else {
+            let accounts = try group.machine(MembershipMachine.self, in: image)
+            accounts.forEachChat { chat, versions in
+                expected[partitions.group(of: chat), default: []].append((chat, versions))
+            }
+            return .none
+        }
+        let messages = try group.machine(MessageMachine.self, in: image)
+        for (chat, versions) in expected.removeValue(forKey: group.id) ?? [] {
+            let applied = messages.membersVersion(of: chat)
+            guard !versions.contains(applied) else { continue }
+            mismatches.append(
+                Mismatch(chat: chat, delivered: versions.lowerBound, applied: applied))
+        }
+        return messages.lastSeal
+    }
+}

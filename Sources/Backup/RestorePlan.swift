@@ -1,0 +1,135 @@
+public import Base
+import Coordination
+public import LogStorage
+import Membership
+import Placement
+import Raft
+import Replication
+public import Settings
+
+/// Makes the data directories of a new cluster from the states of a backup. Each voter gets a
+/// snapshot of its group, and a log that names it.
+public struct RestorePlan: Sendable {
+    private struct Seeded: Sendable {
+        let group: ReplicaGroupID
+        let voters: [RaftMember]
+        let index: LogIndex
+    }
+
+    private static let term = Term(1)
+
+    private let cluster: UInt64
+    private let groups: [GroupPlan]
+    private let now: WallTime
+    private var random: SeededRandom
+    private var seeded: [Seeded] = []
+    /// The newest of all states so far.
+    private var rules = MachineRules()
+
+    /// - Parameter groups: those of the new cluster's configuration.
+    public init(cluster: String, groups: [GroupPlan], at now: WallTime, random: SeededRandom) {
+        self.cluster = LogIdentity.hash(ofClusterName: cluster)
+        self.groups = groups
+        self.now = now
+        self.random = random
+    }
+
+    public func voters(of group: ReplicaGroupID) -> [NodeID] {
+        groups.first { $0.id == group }?.voters ?? []
+    }
+
+    /// The snapshot for all voters of a group.
+    public mutating func snapshot(
+        of group: BackupManifest.Group, state: Bytes
+    ) throws(BackupFailure) -> SnapshotFile {
+        var (image, index) = (try group.image(in: state), group.index)
+        if group.id == GroupNumbers.membership {
+            var accounts = try group.machine(MembershipMachine.self, in: image)
+            index = accounts.resume(after: index, at: now)
+            image.machine = accounts.snapshot.encode()
+        }
+        if image.rules.revision >= rules.revision { rules = image.rules }
+        return seed(group.id, with: image, at: index)
+    }
+
+    /// An empty tree with the rules of the other groups, from which the controller takes the
+    /// cluster's limits. Call it after those groups.
+    public mutating func coordinationSnapshot() -> SnapshotFile {
+        let tree = CoordinationMachine(group: GroupNumbers.coordination).snapshot.encode()
+        let image = StateImage(time: WallTime(milliseconds: 0), rules: rules, machine: tree)
+        return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
+    }
+
+    private mutating func seed(
+        _ group: ReplicaGroupID, with image: StateImage, at index: LogIndex
+    ) -> SnapshotFile {
+        var members: [RaftMember] = []
+        for node in voters(of: group) {
+            members.append(RaftMember(node: node, replica: ReplicaID(max(1, random.next()))))
+        }
+        seeded.append(Seeded(group: group, voters: members, index: index))
+        return SnapshotFile(
+            format: .rules, cluster: cluster, group: group, index: index, term: Self.term,
+            configuration: RaftConfiguration(voters: members).encoded(), body: image.body)
+    }
+
+    // MARK: Logs
+
+    /// The files of a node's log, which names its snapshots; none for a node without any.
+    public func log(of node: NodeID) -> SortedMap<FileName, Bytes> {
+        let records = seeded.flatMap { seed -> [WriteAheadLogRecord] in
+            guard let member = seed.voters.first(where: { $0.node == node }) else { return [] }
+            let file = SnapshotFile.name(group: seed.group, index: seed.index)
+            return [
+                .replicaCreated(seed.group, member.replica),
+                .hardState(seed.group, term: Self.term, vote: nil),
+                .snapshotInstalled(seed.group, index: seed.index, term: Self.term, file: file),
+            ]
+        }
+        guard !records.isEmpty else { return SortedMap() }
+        let empty = emptyLog(of: node)
+        var (log, directives) = (empty.log, empty.directives)
+        log.didComplete(empty.token)
+        for record in records { log.append(record) }
+        while let token = log.flush(into: &directives) { log.didComplete(token) }
+        log.confirm(into: &directives)
+        return Self.files(after: directives)
+    }
+
+    private func emptyLog(of node: NodeID) -> Recovery {
+        // One small segment holds all records. The node begins its own at its start.
+        var settings = LogStorageSettings()
+        (settings.segmentBytes, settings.batchBytesMaximum) = (2 << 20, 1 << 20)
+        let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
+        do throws(LogStorageFailure) {
+            return try WriteAheadLog.recover(
+                from: StoredFiles(), identity: identity, settings: settings, random: random)
+        } catch {
+            unreachable("an empty directory has nothing to refuse: \(error)")
+        }
+    }
+
+    /// Carries the directives out in memory, so that a log reaches the disk whole or not at all.
+    private static func files(after directives: [StorageDirective]) -> SortedMap<FileName, Bytes> {
+        var files: SortedMap<FileName, [UInt8]> = SortedMap()
+        for directive in directives {
+            switch directive {
+            case .create(let file, let count): files[file] = [UInt8](repeating: 0, count: count)
+            case .write(let file, let offset, let bytes):
+                files.update(file) { content in
+                    let end = offset + bytes.count
+                    content += repeatElement(0, count: max(0, end - content.count))
+                    content.replaceSubrange(offset..<end, with: bytes.array)
+                }
+            case .rename(let file, let other):
+                let content = files.removeValue(forKey: file)
+                files[other] = content
+            case .remove(let file): files[file] = nil
+            case .synchronize, .synchronizeDirectory, .complete: break
+            }
+        }
+        var result: SortedMap<FileName, Bytes> = SortedMap()
+        for (file, content) in files { result[file] = Bytes(content) }
+        return result
+    }
+}

@@ -1,0 +1,186 @@
+import AdminWire
+import Base
+import Placement
+import Replication
+
+/// This node's part in a backup: the states that it has captured, until an operator has read them.
+///
+///     begin ──▶ message groups captured ──▶ membership group captured ──▶ parts are read ──▶ end
+///       └──────────────── the outbox is held ───────────────┘
+///
+/// While the outbox is held, changes reach their message groups but do not leave it. So a change
+/// that the state of a message group lacks is in the outbox of the membership group's state.
+package struct BackupSource: Sendable {
+    package enum Directive: Sendable {
+        /// Make a linearizable read of the group, and report to `confirmed`.
+        case confirm(ReplicaGroupID, backup: UInt64)
+        /// Answer the request to capture.
+        case respond(to: ConnectionID)
+        /// The change may leave the outbox now.
+        case remove(HeldChange)
+        /// For a worker. Report to `encoded`.
+        case encode(CapturedState, ReplicaGroupID, backup: UInt64)
+        case release(any Sendable)
+    }
+
+    /// A change that its message group has applied at `seq`.
+    package struct HeldChange: Hashable, Sendable {
+        package let chat: ChatID
+        package let version: UInt64
+        package let seq: SequenceNumber
+
+        package init(chat: ChatID, version: UInt64, seq: SequenceNumber) {
+            self.chat = chat
+            self.version = version
+            self.seq = seq
+        }
+    }
+
+    package enum Part: Hashable, Sendable {
+        case bytes(Bytes)
+        /// A worker encodes the state.
+        case later
+        case missing
+    }
+
+    private enum Content: Sendable {
+        case captured(CapturedState)
+        case encoding
+        case encoded(Bytes)
+        case sent
+    }
+
+    private struct Capture: Sendable {
+        let index: LogIndex
+        let seal: Seal
+        var content: Content
+    }
+
+    /// Later changes of a chat wait during the hold, and their callers give up after 10 s.
+    package static let holdMaximum: Duration = .seconds(5)
+    /// A backup without a request for this long was given up.
+    package static let silenceMaximum: Duration = .seconds(300)
+
+    private var open: (backup: UInt64, until: Instant)?
+    private var holdsUntil: Instant?
+    private var held: [HeldChange] = []
+    /// The request to capture that has no answer yet, and the groups that it waits for.
+    private var request: (connection: ConnectionID, groups: [ReplicaGroupID])?
+    private var groups: SortedMap<ReplicaGroupID, Capture> = SortedMap()
+    private var directives = DirectiveQueue<Directive>()
+
+    package init() {}
+
+    package var hasDirectives: Bool { !directives.isEmpty }
+    package mutating func takeDirectives() -> [Directive] { directives.take() }
+
+    package var isOpen: Bool { open != nil }
+    package var nextDeadline: Instant? { holdsUntil ?? open?.until }
+
+    // MARK: Beginning and end
+
+    package mutating func begin(_ backup: UInt64, at now: Instant) {
+        end()
+        open = (backup, now + Self.silenceMaximum)
+        holdsUntil = now + Self.holdMaximum
+    }
+
+    /// Notes a request. Returns false if its backup is not the open one.
+    package mutating func continues(_ backup: UInt64, at now: Instant) -> Bool {
+        guard open?.backup == backup else { return false }
+        open = (backup, now + Self.silenceMaximum)
+        return true
+    }
+
+    package mutating func end() {
+        endHold()
+        endRequest()
+        if !groups.isEmpty { directives.append(.release(groups)) }
+        (open, groups) = (nil, SortedMap())
+    }
+
+    package mutating func timeDidAdvance(to now: Instant) {
+        if let holdsUntil, holdsUntil <= now { endHold() }
+        if let open, open.until <= now { end() }
+    }
+
+    // MARK: The outbox
+
+    /// Returns false if the change may leave the outbox at once.
+    package mutating func holds(_ change: HeldChange) -> Bool {
+        guard holdsUntil != nil else { return false }
+        held.append(change)
+        return true
+    }
+
+    package mutating func endHold() {
+        for change in held { directives.append(.remove(change)) }
+        (holdsUntil, held) = (nil, [])
+    }
+
+    // MARK: Capturing
+
+    /// Captures each group once it has all that was acknowledged before now.
+    package mutating func capture(_ wanted: [ReplicaGroupID], for connection: ConnectionID) {
+        endRequest()
+        guard let open, !wanted.isEmpty else { return directives.append(.respond(to: connection)) }
+        request = (connection, wanted)
+        for group in wanted { directives.append(.confirm(group, backup: open.backup)) }
+    }
+
+    /// - Parameter state: nil if the read failed, or this node no longer leads the group.
+    package mutating func confirmed(
+        _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?
+    ) {
+        guard open?.backup == backup, request?.groups.contains(group) == true else { return }
+        if let state, groups[group] == nil {
+            groups[group] = Capture(index: state.index, seal: state.seal, content: .captured(state))
+        }
+        if group == GroupNumbers.membership { endHold() }
+        request?.groups.removeAll { $0 == group }
+        if request?.groups.isEmpty == true { endRequest() }
+    }
+
+    private mutating func endRequest() {
+        if let ended = request.take() { directives.append(.respond(to: ended.connection)) }
+    }
+
+    package var captures: [BackupStatus.Capture] {
+        groups.map {
+            BackupStatus.Capture(
+                group: $0.key, index: $0.value.index, lineage: $0.value.seal.lineage)
+        }
+    }
+
+    /// The last seal in the group's state; nil if that was not captured here.
+    package func seal(of group: ReplicaGroupID) -> Seal? { groups[group]?.seal }
+
+    // MARK: Reading
+
+    /// States are encoded when they are asked for, so that only one takes memory twice.
+    package mutating func part(of group: ReplicaGroupID, from offset: Int) -> Part {
+        guard let open, let content = groups[group]?.content else { return .missing }
+        switch content {
+        case .captured(let state):
+            groups[group]?.content = .encoding
+            directives.append(.encode(state, group, backup: open.backup))
+            return .later
+        case .encoding: return .later
+        case .encoded(let bytes):
+            guard offset <= bytes.count else { return .missing }
+            let part = bytes.slice(offset..<min(offset + BackupRequest.partBytes, bytes.count))
+            guard part.count < BackupRequest.partBytes else { return .bytes(part) }
+            groups[group]?.content = .sent
+            directives.append(.release(bytes))
+            return .bytes(part.detached())
+        case .sent: return .missing
+        }
+    }
+
+    package mutating func encoded(_ bytes: Bytes, of group: ReplicaGroupID, backup: UInt64) {
+        guard open?.backup == backup, case .encoding? = groups[group]?.content else {
+            return directives.append(.release(bytes))
+        }
+        groups[group]?.content = .encoded(bytes)
+    }
+}

@@ -1,0 +1,53 @@
+public import Base
+public import LogStorage
+
+/// A backup copies runs as they are.
+extension HistoryStore {
+    /// The runs that a snapshot at `seal` needs; nil while one is being written or fetched.
+    public func runs(of group: ReplicaGroupID, through seal: Seal) -> [Run]? {
+        let runs = groups[group]?.runs.intact.filter { $0.name.last.number <= seal.number } ?? []
+        return runs.cover(through: seal) ? runs : nil
+    }
+
+    /// Work that reads a part of a run; nil if the run is not here, or ends before `offset`.
+    public func copying(_ name: RunName, from offset: Int, count: Int) -> HistoryWork? {
+        guard let run = groups[name.group]?.runs.intact.first(where: { $0.name == name }),
+            (0..<run.bytes).contains(offset)
+        else { return nil }
+        let range = offset..<min(offset + count, run.bytes)
+        return HistoryWork(step: .copy(RunFile(run, cluster: cluster), range), urgency: .reading)
+    }
+}
+
+extension HistoryResult {
+    /// The result of `HistoryStore.copying`; nil if the file could not be read.
+    public var copied: Bytes? { if case .bytes(let bytes) = outcome { bytes } else { nil } }
+}
+
+extension [Run] {
+    /// Whether these runs follow each other from the first seal to `seal`, and are of its history.
+    public func cover(through seal: Seal) -> Bool {
+        var reached = Seal.none
+        for run in self {
+            guard run.name.first == reached.number + 1, run.name.last.lineage == seal.lineage
+            else { return false }
+            reached = run.name.last
+        }
+        return reached == seal
+    }
+}
+
+extension Run {
+    /// Checks every byte of a copy of this run. Returns what is wrong with it; nil if nothing is.
+    public func damage(
+        ofCopy file: FileName, among files: some RunFiles, cluster: UInt64
+    ) -> String? {
+        var scanner = RunScanner(RunFile(self, in: file, cluster: cluster))
+        do throws(RunDamage) {
+            try scanner.check(bytes: Swift.max(bytes, 1), from: files)
+            return nil
+        } catch {
+            return error.what
+        }
+    }
+}

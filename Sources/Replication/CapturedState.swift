@@ -1,0 +1,70 @@
+public import Base
+
+/// References to a replica's state at one log index, for a backup. A worker encodes it.
+public struct CapturedState: MachineSnapshot {
+    public let index: LogIndex
+    public let seal: Seal
+    private let time: WallTime
+    private let rules: MachineRules
+    private let state: any MachineSnapshot
+
+    public init(
+        of machine: some ReplicatedMachine, at index: LogIndex, time: WallTime, rules: MachineRules
+    ) {
+        self.index = index
+        self.time = time
+        self.rules = rules
+        seal = machine.lastSeal
+        state = machine.snapshot
+    }
+
+    /// The body of a snapshot, then its CRC-32C.
+    public func encode() -> Bytes {
+        let machine = state.encode()
+        var writer = ByteWriter(reserving: machine.count + 512)
+        SnapshotBody.encode(time, rules, machine, into: &writer)
+        writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
+        return writer.take()
+    }
+}
+
+/// A state that belongs to no replica, with the state machine's bytes left as they are.
+public struct StateImage: Sendable {
+    public var time: WallTime
+    public var rules: MachineRules
+    public var machine: Bytes
+
+    public init(time: WallTime, rules: MachineRules, machine: Bytes) {
+        self.time = time
+        self.rules = rules
+        self.machine = machine
+    }
+
+    /// Reads the bytes of a `CapturedState`.
+    public init(captured bytes: Bytes) throws(DecodeFailure) {
+        let content = bytes.slice(0..<max(0, bytes.count - 4))
+        var trailer = ByteReader(bytes.suffix(from: content.count))
+        guard try trailer.read(UInt32.self) == CRC32C.checksum(of: content) else {
+            throw .invalid(what: "a wrong checksum", offset: content.count)
+        }
+        let body = try SnapshotBody(content)
+        guard let rules = body.rules else {
+            throw .invalid(what: "a state without rules", offset: 0)
+        }
+        self.init(time: body.time, rules: rules, machine: body.machine)
+    }
+
+    /// What a snapshot file keeps as its body.
+    public var body: [Bytes] {
+        var writer = ByteWriter()
+        SnapshotBody.encode(time, rules, Bytes(), into: &writer)
+        return [writer.take(), machine]
+    }
+}
+
+extension ReplicaInstance {
+    /// Nil until the log has rules.
+    public var captured: CapturedState? {
+        loggedRules.map { CapturedState(of: machine, at: applied, time: logTime, rules: $0) }
+    }
+}

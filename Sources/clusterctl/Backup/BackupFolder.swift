@@ -1,0 +1,154 @@
+import Backup
+import Base
+import HistoryStorage
+import LogStorage
+import SystemIO
+
+/// A folder with a backup. Its manifest says which files count.
+struct BackupFolder {
+    static let unfinishedSuffix = ".unfinished"
+
+    let folder: Folder
+    private let cluster: UInt64
+
+    init(_ path: String, cluster: String) {
+        folder = Folder(path)
+        self.cluster = LogIdentity.hash(ofClusterName: cluster)
+    }
+
+    /// Carries out work on the folder. Its failures name the folder or the file.
+    func access<Value>(_ body: () throws -> Value) throws(ControlFailure) -> Value {
+        do {
+            return try body()
+        } catch let failure as BackupFailure {
+            throw .bad("\(folder.path): \(failure)")
+        } catch {
+            throw error as? ControlFailure ?? .bad("\(error)")
+        }
+    }
+
+    /// Nil if no backup into the folder was completed.
+    func manifest() throws(ControlFailure) -> BackupManifest? {
+        try access {
+            guard try folder.contents().contains(BackupManifest.file.text) else { return nil }
+            return try BackupManifest(decoding: try folder.read(BackupManifest.file.text))
+        }
+    }
+
+    /// A backup removes files, so it takes no folder that has those of others.
+    func expectOnlyOwnFiles() throws(ControlFailure) {
+        let names = try access { try folder.contents() }
+        guard let other = names.first(where: { !Self.isOwn($0) }) else { return }
+        throw .bad(
+            "\(folder.path) has \"\(Table.printable(other))\", which is no part of a backup: use a"
+                + " folder of its own")
+    }
+
+    private static func isOwn(_ name: String) -> Bool {
+        let finished =
+            name.hasSuffix(unfinishedSuffix) ? String(name.dropLast(unfinishedSuffix.count)) : name
+        return isRun(finished) || finished == BackupManifest.file.text
+            || BackupManifest.isStateFile(finished)
+    }
+
+    private static func isRun(_ name: String) -> Bool {
+        FileName(name).flatMap(RunName.init) != nil
+    }
+
+    /// What is wrong with a copy of the run; nil if it is whole.
+    func damage(of run: Run, in file: FileName) -> String? {
+        do throws(SystemCallFailure) {
+            let count = try OpenFile(folder.path(of: file.text), .read).byteCount
+            guard count == run.bytes else { return "it has \(count) of \(run.bytes) bytes" }
+        } catch {
+            return "\(error)"
+        }
+        return run.damage(ofCopy: file, among: self, cluster: cluster)
+    }
+
+    /// Reads every byte of the backup, and opens its states.
+    func check(_ manifest: BackupManifest) throws(ControlFailure) -> [CutCheck.Mismatch] {
+        try access {
+            let present = Set(try folder.contents())
+            if let file = manifest.files.first(where: { !present.contains($0.text) }) {
+                throw ControlFailure.bad("\(folder.path): the backup lacks the file \(file)")
+            }
+            var check = CutCheck(shardsCount: manifest.groups.count - 1)
+            for group in manifest.groups {
+                try check.open(group, state: try folder.read(group.stateFile.text))
+            }
+            for run in manifest.runs {
+                guard let what = damage(of: run, in: run.name.file) else { continue }
+                throw BackupFailure.damaged(run.name.file, what: what)
+            }
+            return check.mismatches
+        }
+    }
+
+    /// Removes what an interrupted backup has left. Its whole runs need not be copied again.
+    func removeLeftovers(beside manifest: BackupManifest?) throws(ControlFailure) {
+        try remove(beside: manifest) { !Self.isRun($0) }
+    }
+
+    /// Makes the backup the one that counts, then removes the files of the one before.
+    func complete(_ manifest: BackupManifest) throws(ControlFailure) {
+        try access {
+            try folder.synchronize()
+            try folder.replace(BackupManifest.file.text, by: manifest.encoded())
+        }
+        try remove(beside: manifest) { _ in true }
+    }
+
+    private func remove(
+        beside manifest: BackupManifest?, where isUseless: (String) -> Bool
+    ) throws(ControlFailure) {
+        let kept = Set(((manifest?.files ?? []) + [BackupManifest.file]).map(\.text))
+        for name in try access({ try folder.contents() })
+        where Self.isOwn(name) && !kept.contains(name) && isUseless(name) {
+            _ = try access { try folder.remove(name) }
+        }
+    }
+}
+
+extension BackupFolder: RunFiles {
+    func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
+        do throws(SystemCallFailure) {
+            return try OpenFile(folder.path(of: file.text), .read).read(range)
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
+    }
+}
+
+extension Folder {
+    /// The names in it, without the lock and what a new file system has; none if it does not exist.
+    func contents() throws(SystemCallFailure) -> [String] {
+        do throws(SystemCallFailure) {
+            return try names().filter { $0 != FolderLock.name && $0 != "lost+found" }
+        } catch {
+            guard error.isMissing else { throw error }
+            return []
+        }
+    }
+}
+
+/// Creates a folder, and keeps nodes and other commands out of it.
+///
+/// A class, because it owns a file and is stored in an array with others.
+final class FolderLock {
+    static let name = "lock"
+
+    private let file: LockFile
+
+    private init(_ file: consuming LockFile) { self.file = file }
+
+    static func take(_ folder: Folder) throws(ControlFailure) -> FolderLock {
+        do throws(SystemCallFailure) {
+            try folder.create()
+            if let file = try LockFile.take(folder.path(of: name)) { return FolderLock(file) }
+        } catch {
+            throw .bad("\(error)")
+        }
+        throw .bad("another process uses \(folder.path)")
+    }
+}

@@ -1,0 +1,38 @@
+import Backup
+import Base
+
+/// What `backup` and `restore` print.
+struct BackupSummary {
+    let manifest: BackupManifest
+    let mismatches: [CutCheck.Mismatch]
+    /// Further rows of the table.
+    var facts: [(String, String)] = []
+    /// Further members of the JSON object.
+    var members: [(String, JSONValue)] = []
+
+    func write(_ options: GlobalOptions, _ console: inout some Console) {
+        if !mismatches.isEmpty {
+            let some = mismatches.prefix(10).map { "\($0.chat)" }.joined(separator: " ")
+            console.writeError(
+                "g1 and the message groups disagreed in the cluster itself on the members of"
+                    + " \(mismatches.count) chats, such as \(some), and do so in the backup")
+        }
+        let time = manifest.time.iso8601
+        guard options.printsJSON else {
+            let common = [
+                ("cluster", manifest.cluster), ("backup of", time),
+                ("message groups", "\(manifest.groups.count - 1)"),
+                ("runs", "\(manifest.runs.count)"),
+                ("size", Quantity.bytes(UInt64(clamping: manifest.bytes))),
+            ]
+            return console.write(Table.facts(common + facts).text)
+        }
+        var object: JSONObject = [
+            "cluster": .text(manifest.cluster), "time": .integer(manifest.time.milliseconds),
+            "shards": .integer(Int64(manifest.groups.count - 1)),
+            "runs": .integer(Int64(manifest.runs.count)), "bytes": .integer(Int64(manifest.bytes)),
+        ]
+        for (key, value) in members { object.set(key, to: value) }
+        console.write(JSONValue.object(object).encoded().line)
+    }
+}

@@ -1,0 +1,139 @@
+import Backup
+import Base
+import Configuration
+import HistoryStorage
+import LogStorage
+import SystemIO
+
+/// `clusterctl restore`
+struct RestoreCommand: Command {
+    static let description = CommandDescription(
+        path: ["restore"], summary: "Makes the data directories of a new cluster from a backup.",
+        operands: [.init("FOLDER", help: "the backup")],
+        options: [
+            .init("--into", "DIR", help: "write DIR/n1, DIR/n2, ... for nodes on other machines"),
+            .init("--check", help: "only read and check all of the backup"),
+        ],
+        details: """
+            The configuration may have other nodes than the backup's cluster, but needs the same
+            "cluster" and "shards". All data directories must be empty. Start the nodes when each has
+            its directory, all from the same call. No node is asked.
+            JSON: {cluster, time, shards, runs, bytes, directories}.
+            """)
+
+    private static let pieceBytes = 1 << 20
+
+    private let path: String
+    private let into: String?
+    private let onlyChecks: Bool
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        path = arguments.operands[0]
+        into = arguments.options["--into"]
+        onlyChecks = arguments.has("--check")
+        guard !path.isEmpty else { throw .usage("FOLDER is empty") }
+        guard into == nil || !onlyChecks else { throw .usage("--check writes nothing: omit --into") }
+        guard !arguments.has("--node") else {
+            throw .usage("--node does not fit: one call makes the directories of all nodes")
+        }
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let configuration = try options.configuration()
+        let source = BackupFolder(path, cluster: configuration.cluster)
+        guard let manifest = try source.manifest() else {
+            throw .bad("\(path) has no complete backup: the file \(BackupManifest.file) is missing")
+        }
+        try source.access {
+            try manifest.expect(
+                cluster: configuration.cluster, shardsCount: configuration.shardsCount)
+        }
+        let folders = onlyChecks ? SortedMap() : try directories(of: configuration)
+        try expectEmpty(folders, source)
+        var summary = BackupSummary(manifest: manifest, mismatches: try source.check(manifest))
+        if !onlyChecks {
+            var locks: [FolderLock] = []
+            defer { withExtendedLifetime(locks) {} }
+            for folder in folders.values { locks.append(try FolderLock.take(folder)) }
+            try expectEmpty(folders, source)
+            do throws(ControlFailure) {
+                try source.access { try write(manifest, source, configuration, into: folders) }
+            } catch {
+                throw .bad("\(error.message): empty the data directories before you try again")
+            }
+        }
+        summary.facts = folders.map { ("\($0.key)", $0.value.path) }
+        summary.members = [("directories", .array(folders.values.map { .text($0.path) }))]
+        summary.write(options, &console)
+        return .good
+    }
+
+    private func directories(
+        of configuration: ClusterConfiguration
+    ) throws(ControlFailure) -> SortedMap<NodeID, Folder> {
+        let machines = configuration.nodes.map { $0.host.hasPrefix("127.") ? "localhost" : $0.host }
+        guard into != nil || Set(machines).count == 1 else {
+            throw .usage("the nodes are on several machines: use --into DIR, and copy from there")
+        }
+        var folders: SortedMap<NodeID, Folder> = SortedMap()
+        for node in configuration.nodes {
+            folders[node.id] = Folder(into.map { "\($0)/\(node.id)" } ?? node.dataDirectory)
+        }
+        return folders
+    }
+
+    private func expectEmpty(
+        _ folders: SortedMap<NodeID, Folder>, _ source: BackupFolder
+    ) throws(ControlFailure) {
+        for (node, folder) in folders {
+            guard let name = try source.access({ try folder.contents().first }) else { continue }
+            throw .bad(
+                "the cluster is not empty: \(folder.path) of \(node) has"
+                    + " \"\(Table.printable(name))\". Stop all nodes and move their data away")
+        }
+    }
+
+    /// A node refuses to start with snapshots and no log. So snapshots come first and logs last,
+    /// and an interrupted restore leaves no node that would serve a part of the backup.
+    private func write(
+        _ manifest: BackupManifest, _ source: BackupFolder, _ configuration: ClusterConfiguration,
+        into folders: SortedMap<NodeID, Folder>
+    ) throws {
+        var plan = RestorePlan(
+            cluster: configuration.cluster, groups: configuration.groups,
+            at: SystemClock.now().wall, random: SeededRandom(seed: SystemRandom.seed()))
+        func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
+            let bytes = snapshot.encode()
+            for node in plan.voters(of: snapshot.group) {
+                try folders[node]?.replace(snapshot.name.text, by: bytes)
+            }
+        }
+        for group in manifest.groups {
+            let state = try source.folder.read(group.stateFile.text)
+            try save(try plan.snapshot(of: group, state: state))
+        }
+        try save(plan.coordinationSnapshot())
+        for run in manifest.runs {
+            for folder in plan.voters(of: run.name.group).compactMap({ folders[$0] }) {
+                try Self.copy(run, from: source.folder, to: folder)
+            }
+        }
+        for folder in folders.values { try folder.synchronize() }
+        for (node, folder) in folders {
+            for (file, bytes) in plan.log(of: node) { try folder.replace(file.text, by: bytes) }
+        }
+    }
+
+    private static func copy(
+        _ run: Run, from source: Folder, to target: Folder
+    ) throws(SystemCallFailure) {
+        let original = try OpenFile(source.path(of: run.name.file.text), .read)
+        let copy = try OpenFile(target.path(of: run.name.file.text), .replace)
+        for offset in stride(from: 0, to: run.bytes, by: pieceBytes) {
+            try copy.write(try original.read(offset..<offset + pieceBytes), at: offset)
+        }
+        try copy.synchronize()
+    }
+}

@@ -1,0 +1,40 @@
+import AdminWire
+import Base
+import Testing
+
+struct BackupRequestTests {
+    private static let group = ReplicaGroupID(100)
+    static let steps: [BackupRequest.Step] = [
+        .begin, .captureMessages, .captureAccounts, .state(group, offset: 1 << 40), .runs(group),
+        .run("history-100-a-1-8-b", offset: 0), .keep, .end,
+    ]
+
+    @Test("each step is read back, and needs the admin token", arguments: steps)
+    func roundTrip(step: BackupRequest.Step) throws {
+        let request = BackupRequest(step, of: .max)
+        #expect(try BackupRequest.decode(request.encoded()) == request)
+        #expect(!AdminRequest.backup(request).isOpen)
+    }
+
+    @Test("a status is read back")
+    func status() throws {
+        var status = BackupStatus(cluster: "harbor", shardsCount: 4)
+        status.captures = [.init(group: Self.group, index: LogIndex(1 << 52), lineage: .max)]
+        status.runs = [.init(name: "history-100-a-1-8-b", bytes: 1 << 33)]
+        #expect(try BackupStatus.decode(status.encoded()) == status)
+    }
+
+    @Test(
+        "a wrong field is named",
+        arguments: [
+            (#""step":"copy""#, "step"), (#""step":"runs""#, "group"),
+            (#""step":"state","group":1,"offset":-1"#, "offset"),
+            (#""step":"run","name":"a","offset":9223372036854775807"#, "offset"),
+        ])
+    func refused(members: String, field: String) {
+        let failure = #expect(throws: AdminFailure.self) {
+            try BackupRequest.decode(Bytes(#"{"backup":"00000000000000ab",\#(members)}"#))
+        }
+        #expect(failure?.description.hasPrefix("field \"\(field)\"") == true)
+    }
+}

@@ -1,0 +1,211 @@
+import Backup
+import Base
+import HistoryStorage
+import LogStorage
+import Membership
+import Messages
+import Raft
+import Replication
+import Settings
+import Testing
+
+/// A membership group and one message group, with one chat of anna. The test moves the changes.
+private struct Groups {
+    static let now = WallTime(milliseconds: 1_800_000_000_000)
+    static let chat = ChatID(1)
+
+    var accounts = MembershipMachine(group: ReplicaGroupID(1))
+    var messages = MessageMachine(group: ReplicaGroupID(100))
+    private var index: UInt64 = 0
+    private var announced: [MembershipChange] = []
+
+    init() {
+        for name in ["anna", "ben", "cleo"] {
+            decide(.register(name: name, displayName: "", email: "", hash: "$y$hash"))
+        }
+        decide(.createGroup(CreateGroup(actor: UserID(1), title: "Rooks", members: [])))
+    }
+
+    mutating func decide(_ command: MembershipCommand) {
+        index += 1
+        var effects: [MembershipEffect] = []
+        let position = AppliedPosition(index: LogIndex(index), time: Self.now)
+        _ = accounts.apply(command.encoded(), at: position, into: &effects)
+        for case .outbox(let change) in effects { announced.append(change) }
+    }
+
+    mutating func add(_ user: UInt64) {
+        decide(.setMember(actor: UserID(1), chat: Self.chat, user: UserID(user), role: nil))
+    }
+
+    mutating func apply() {
+        index += 1
+        var effects: [AppliedChange] = []
+        let position = AppliedPosition(index: LogIndex(index), time: Self.now)
+        _ = messages.apply(
+            MessageCommand.change(announced[0]).encoded(), at: position, into: &effects)
+    }
+
+    mutating func removeFromOutbox() {
+        let version = announced.removeFirst().version
+        decide(.delivered(chat: Self.chat, version: version, seq: SequenceNumber(version)))
+    }
+}
+
+private struct Cut {
+    let states: [Bytes]
+    let manifest: BackupManifest
+    let mismatches: [CutCheck.Mismatch]
+
+    init(_ accounts: MembershipMachine, _ messages: MessageMachine) throws {
+        let (index, rules) = (LogIndex(50), MachineRules(revision: 3, shardsCount: 1))
+        states = [
+            CapturedState(of: accounts, at: index, time: Groups.now, rules: rules).encode(),
+            CapturedState(of: messages, at: index, time: Groups.now, rules: rules).encode(),
+        ]
+        var check = CutCheck(shardsCount: 1)
+        let groups = [
+            try check.add(accounts.group, at: index, state: states[0]),
+            try check.add(messages.group, at: index, state: states[1]),
+        ]
+        manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: groups)
+        mismatches = check.mismatches
+    }
+
+    init() throws {
+        let groups = Groups()
+        try self.init(groups.accounts, groups.messages)
+    }
+}
+
+struct CutCheckTests {
+    @Test("states fit while the outbox has what the message group lacks")
+    func held() throws {
+        var groups = Groups()
+        let before = groups.messages
+        groups.apply()
+        groups.add(2)
+        #expect(try Cut(groups.accounts, before).mismatches.isEmpty)
+        #expect(try Cut(groups.accounts, groups.messages).mismatches.isEmpty)
+    }
+
+    @Test("a change that left the outbox after the message group was captured is found")
+    func lost() throws {
+        var groups = Groups()
+        let before = groups.messages
+        groups.apply()
+        groups.removeFromOutbox()
+        let found = try Cut(groups.accounts, before).mismatches
+        #expect(found.map { [$0.chat.rawValue, $0.delivered, $0.applied] } == [[1, 1, 0]])
+    }
+
+    @Test("a message group that is ahead of the decisions is found")
+    func ahead() throws {
+        var groups = Groups()
+        groups.apply()
+        groups.removeFromOutbox()
+        let before = groups.accounts
+        groups.add(2)
+        groups.apply()
+        #expect(try Cut(before, groups.messages).mismatches.map(\.applied) == [2])
+    }
+
+    @Test("a state with a changed or a missing byte is refused by the name of its file")
+    func damage() throws {
+        let cut = try Cut()
+        let (group, state) = (cut.manifest.groups[0], cut.states[0])
+        var changed = state.array
+        changed[40] ^= 1
+        for bytes in [Bytes(changed), state.slice(0..<state.count - 1), Bytes()] {
+            var check = CutCheck(shardsCount: 1)
+            let failure = #expect(throws: BackupFailure.self) { try check.open(group, state: bytes) }
+            #expect(failure?.description.hasPrefix("\(group.stateFile) is damaged") == true)
+        }
+    }
+}
+
+struct BackupManifestTests {
+    @Test("it is read back, and refused with any changed or missing byte")
+    func bytes() throws {
+        let manifest = try Cut().manifest
+        let bytes = manifest.encoded()
+        #expect(try BackupManifest(decoding: bytes) == manifest)
+        #expect(manifest.files.allSatisfy { BackupManifest.isStateFile($0.text) })
+        for offset in 0..<bytes.count {
+            var changed = bytes.array
+            changed[offset] ^= 0x10
+            for wrong in [Bytes(changed), bytes.slice(0..<offset)] {
+                #expect(throws: BackupFailure.self) { try BackupManifest(decoding: wrong) }
+            }
+        }
+    }
+
+    @Test("a state needs runs for all its seals, of its own history")
+    func runs() throws {
+        var groups = Groups()
+        var effects: [AppliedChange] = []
+        for stamp in [5, 6] as [UInt64] {
+            let position = AppliedPosition(index: LogIndex(stamp), time: Groups.now)
+            let seal = groups.messages.sealCommand(stamp: stamp)
+            _ = groups.messages.apply(seal, at: position, into: &effects)
+        }
+        var listed = try Cut(groups.accounts, groups.messages).manifest.groups
+        let (id, seal) = (listed[1].id, listed[1].seal)
+        func read(from first: UInt64, to last: Seal) throws -> BackupManifest {
+            listed[1].runs = [Run(RunName(group: id, first: first, last: last), bytes: 99)]
+            let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)
+            return try BackupManifest(decoding: manifest.encoded())
+        }
+        #expect(throws: BackupFailure.self) { try read(from: 2, to: seal) }
+        #expect(throws: BackupFailure.self) {
+            try read(from: 1, to: Seal(lineage: 5, number: 2, stamp: 7))
+        }
+        let manifest = try read(from: 1, to: seal)
+        try manifest.expectContinuation(of: id, at: LogIndex(50), lineage: 5)
+        #expect(throws: BackupFailure.otherHistory(id)) {
+            try manifest.expectContinuation(of: id, at: LogIndex(99), lineage: 4)
+        }
+        #expect(throws: BackupFailure.otherHistory(id)) {
+            try manifest.expectContinuation(of: id, at: LogIndex(49), lineage: 5)
+        }
+    }
+}
+
+struct RestorePlanTests {
+    @Test("each voter's log names its snapshots, whose configurations name its replicas")
+    func directories() throws {
+        let cut = try Cut()
+        let (one, two) = (NodeID(1), NodeID(2))
+        var plan = RestorePlan(
+            cluster: "harbor",
+            groups: [
+                GroupPlan(id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: [one]),
+                GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: [one, two]),
+                GroupPlan(id: ReplicaGroupID(100), kind: .messages, shard: nil, voters: [two]),
+            ], at: Groups.now, random: SeededRandom(seed: 1))
+        var snapshots: [SnapshotFile] = []
+        for (group, state) in zip(cut.manifest.groups, cut.states) {
+            snapshots.append(try plan.snapshot(of: group, state: state))
+        }
+        snapshots.append(plan.coordinationSnapshot())
+        #expect(snapshots.map(\.index.rawValue) == [1_800_000_000_000_000, 50, 1])
+        #expect(plan.log(of: NodeID(3)).isEmpty)
+        for (node, expected) in [(one, [0, 1] as [UInt32]), (two, [1, 100])] {
+            let files = plan.log(of: node)
+            #expect(files.count == 1)
+            let recovery = try WriteAheadLog.recover(
+                from: StoredFiles(files),
+                identity: LogIdentity(
+                    cluster: LogIdentity.hash(ofClusterName: "harbor"), node: node,
+                    incarnation: Incarnation(1)), settings: LogStorageSettings(),
+                random: SeededRandom(seed: 2))
+            #expect(recovery.damage.isEmpty && recovery.groups.keys.map(\.rawValue) == expected)
+            for snapshot in snapshots {
+                guard let group = recovery.groups[snapshot.group] else { continue }
+                #expect(group.snapshot?.file == snapshot.name)
+                let configuration = try RaftConfiguration(decoding: snapshot.configuration)
+                #expect(configuration.isVoter(RaftMember(node: node, replica: group.replica)))
+            }
+        }
+    }
+}

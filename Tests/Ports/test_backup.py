@@ -1,0 +1,367 @@
+"""Three nodes are backed up under load, and five are restored from that."""
+
+import concurrent.futures
+import fcntl
+import http.client
+import itertools
+import json
+import random
+import shutil
+import subprocess
+import threading
+import unittest
+
+import monitored
+import nodes
+from monitored import attempts
+
+PASSWORD = "correct horse"
+
+
+class Cluster(monitored.Cluster):
+    def __init__(self, size, **sections):
+        usual = {"shards": 3, "gateway": {"messagesPerSecond": 0}, "history": {"sealBytes": 8192}}
+        super().__init__(size, **usual | sections)
+
+    def call(self, session, method, path, body=None):
+        """Returns status and JSON from any node. Asks again while the cluster says "later"."""
+        for _ in attempts(f"an answer to {method} {path}", 30):
+            address = self.address("client", random.choice(list(self.running)))
+            client = http.client.HTTPConnection(*address, timeout=30)
+            try:
+                headers = {"Authorization": f"Bearer {session['token']}"} if session else {}
+                client.request(method, path, body and json.dumps(body), headers)
+                response = client.getresponse()
+                answer = json.loads(response.read() or "{}")
+            finally:
+                client.close()
+            if response.status not in (429, 503):
+                return response.status, answer
+
+    def do(self, *request):
+        status, answer = self.call(*request)
+        assert status < 300, (request, answer)
+        return answer
+
+    def log_in(self, name):
+        return self.do(None, "POST", "/v1/sessions", {"name": name, "password": PASSWORD})
+
+    def register(self, name):
+        self.do(None, "POST", "/v1/users", {"name": name, "password": PASSWORD})
+        return self.log_in(name)
+
+    def create(self, owner, *members):
+        body = {"kind": "group", "members": [member["user"] for member in members]}
+        return self.do(owner, "POST", "/v1/chats", body)["chat"]
+
+    def post(self, session, chat):
+        body = nodes.message(random.randbytes(400).hex())
+        return self.do(session, "POST", f"/v1/chats/{chat}/messages", body)["seq"]
+
+    def entries(self, session, chat):
+        found = []
+        while True:
+            page = self.do(session, "GET", f"/v1/chats/{chat}/messages?after={len(found)}")
+            found += page["entries"]
+            if len(found) >= page["head"]:
+                return found
+
+    def sync(self, session):
+        """All chats of the user, and the cursor."""
+        chats, query = set(), ""
+        while True:
+            page = self.do(session, "GET", "/v1/chats" + query)
+            chats |= {row["chat"] for row in page["chats"]}
+            query = "?cursor=" + page["cursor"]
+            if page["done"]:
+                return chats, page["cursor"]
+
+    def stop(self):
+        self.kill(*list(self.running))
+
+
+def files(folder):
+    return {
+        file.relative_to(folder): file.read_bytes()
+        for file in folder.rglob("*")
+        if file.is_file() and file.name != "lock"
+    }
+
+
+def runs(folder):
+    return {file.name: file.stat().st_ino for file in folder.glob("history-*")}
+
+
+def flip_byte(file):
+    data = bytearray(file.read_bytes())
+    data[len(data) // 2] ^= 1
+    file.write_bytes(data)
+
+
+class Load:
+    """Posts, changes members and creates chats, and notes what is acknowledged."""
+
+    def __init__(self, cluster, anna, ben):
+        self.cluster, self.anna, self.ben = cluster, anna, ben
+        self.chats = [cluster.create(anna) for _ in range(6)]
+        self.heads = {chat: 1 for chat in self.chats}
+        self.posts, self.is_over = 0, threading.Event()
+
+    def post(self, chat):
+        self.heads[chat] = self.cluster.post(self.anna, chat)
+        self.posts += 1
+
+    def change(self, chat):
+        for method in ["PUT", "DELETE"]:
+            self.cluster.do(self.anna, method, f"/v1/chats/{chat}/members/{self.ben['user']}")
+
+    def create(self, _):
+        self.heads[self.cluster.create(self.anna, self.ben)] = 1
+
+    def repeat(self, action, chats):
+        for chat in itertools.cycle(chats):
+            if self.is_over.is_set():
+                return
+            action(chat)
+
+    def __enter__(self):
+        self.pool = concurrent.futures.ThreadPoolExecutor(6)
+        work = [(self.post, self.chats[:3]), (self.post, self.chats[3:])]
+        work += [(self.change, [chat]) for chat in self.chats[:3]]
+        self.workers = [self.pool.submit(self.repeat, *one) for one in work]
+        return self
+
+    def wait(self, posts):
+        end = self.posts + posts
+        for _ in attempts(f"{posts} more messages"):
+            concurrent.futures.wait(self.workers, timeout=0.02)
+            if self.posts >= end or any(worker.done() for worker in self.workers):
+                return
+
+    def create_chats(self):
+        self.workers.append(self.pool.submit(self.repeat, self.create, [None]))
+
+    def __exit__(self, *_):
+        self.is_over.set()
+        self.pool.shutdown()
+        for worker in self.workers:
+            worker.result()
+
+
+class Backup(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        old = cls.old = cls.enterClassContext(Cluster(3))
+        cls.folder = old.folder / "backup"
+        old.start()
+        old.run("clusterctl", "set", "chats.membersMaximum", "77").check_returncode()
+        cls.anna, cls.ben = old.register("anna"), old.register("ben")
+        cls.cursors = [old.sync(cls.anna)[1]]
+        with Load(old, cls.anna, cls.ben) as load:
+            load.wait(150)
+            cls.first = cls.back_up(cls.folder)
+            cls.first_runs = runs(cls.folder)
+            load.wait(30)
+            load.create_chats()
+            cls.acknowledged = dict(load.heads)
+            cls.second = cls.back_up(cls.folder)
+            load.wait(10)
+        cls.busy = load.chats
+        cls.lost = old.register("lost")
+        cls.lost_chat = old.create(cls.lost)
+        chats, cursor = old.sync(cls.anna)
+        cls.cursors.append(cursor)
+        cls.history = {chat: old.entries(cls.anna, chat) for chat in chats}
+
+    @classmethod
+    def back_up(cls, folder):
+        result = cls.old.run("clusterctl", "backup", folder, "--json")
+        assert (result.returncode, result.stderr) == (0, ""), result.stderr + cls.old.log()
+        return json.loads(result.stdout)
+
+    def copy(self):
+        """A copy of the backup that the test may change."""
+        copy = self.old.folder / f"copy-{random.getrandbits(32)}"
+        return shutil.copytree(self.folder, copy)
+
+    def assert_refused(self, cluster, words, text, unchanged):
+        before = files(unchanged)
+        result = cluster.run("clusterctl", *words)
+        self.assertEqual((result.returncode, result.stdout), (1, ""), result.stderr)
+        self.assertIn(text, result.stderr)
+        self.assertEqual(files(unchanged), before)
+
+    def test_five_nodes_go_on_from_the_backup(self):
+        new = self.enterContext(Cluster(5))
+        shutil.copy(self.old.folder / "secrets/tokens", new.folder / "secrets")
+        result = new.run("clusterctl", "restore", self.folder)
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        new.start()
+        anna, ben = new.log_in("anna"), new.log_in("ben")
+        self.assertEqual((anna["user"], ben["user"]), (self.anna["user"], self.ben["user"]))
+        self.assertRegex(new.run("clusterctl", "settings").stdout, r"membersMaximum +77\n")
+        self.check_chats(new, anna, ben)
+        self.check_cursors(new, anna)
+        cleo, chat = self.check_ids(new, anna)
+
+        # The restored cluster seals, restarts and is backed up like any other.
+        for _ in range(30):
+            new.post(cleo, chat)
+        entries = new.entries(cleo, chat)
+        new.stop()
+        new.start()
+        self.assertEqual(new.entries(new.log_in("cleo"), chat), entries)
+        result = new.run("clusterctl", "backup", self.copy())
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        self.assertNotIn("damage", new.log())
+
+    def check_chats(self, new, anna, ben):
+        for _ in attempts("the chats that the membership group has, in the message groups"):
+            chats = {user["user"]: new.sync(user)[0] for user in [anna, ben]}
+            decided = {user: new.control("user", "--id", user)["chats"] for user in chats}
+            if decided == {user: len(chats[user]) for user in chats}:
+                break
+        self.assertLessEqual(set(self.acknowledged), chats[anna["user"]])
+        for chat in chats[anna["user"]]:
+            entries = new.entries(anna, chat)
+            pairs = zip(entries, self.history[chat])
+            equal = len(list(itertools.takewhile(lambda pair: pair[0] == pair[1], pairs)))
+            self.assertGreaterEqual(equal, self.acknowledged.get(chat, 0), chat)
+            # What the outbox has added since has another time, and so another digest.
+            self.assertLessEqual({entry["kind"] for entry in entries[equal:]}, {"join", "leave"})
+        for chat in self.busy:
+            # A change is applied only if the message group has all versions before it.
+            path = f"/v1/chats/{chat}/members"
+            new.do(anna, "PUT", f"{path}/{ben['user']}")
+            changed = new.do(anna, "DELETE", f"{path}/{ben['user']}")
+            members = new.do(anna, "GET", path)
+            self.assertEqual(members["members_version"], changed["members_version"])
+            self.assertEqual([member["user"] for member in members["members"]], [anna["user"]])
+            self.assertEqual(new.post(anna, chat), changed["seq"] + 1)
+            self.assertEqual(new.run("clusterctl", "chat", chat).returncode, 0)
+
+    def check_cursors(self, new, anna):
+        for cursor in self.cursors:
+            self.assertTrue(new.do(anna, "GET", f"/v1/chats?cursor={cursor}").get("reset"))
+        self.assertNotIn("reset", new.do(anna, "GET", f"/v1/chats?cursor={new.sync(anna)[1]}"))
+
+    def check_ids(self, new, anna):
+        cleo = new.register("cleo")
+        chat = new.create(cleo, anna)
+        self.assertGreater(int(cleo["user"]), int(self.lost["user"]))
+        self.assertGreater(int(anna["device"]), int(self.lost["device"]))
+        self.assertGreater(int(chat), int(self.lost_chat))
+        for path in ["/v1/users/me", f"/v1/chats/{chat}/messages"]:
+            self.assertEqual(new.call(self.lost, "GET", path)[0], 404)
+        return cleo, chat
+
+    def test_the_states_fit_together_at_the_first_capture(self):
+        self.assertEqual((self.first["captures"], self.second["captures"]), (1, 1))
+
+    def test_a_second_backup_copies_only_new_runs(self):
+        now = runs(self.folder)
+        kept = now.items() & self.first_runs.items()
+        self.assertEqual(self.first["copied_runs"], len(self.first_runs))
+        self.assertEqual(self.second["runs"], len(now))
+        self.assertEqual(self.second["copied_runs"], len(now.keys() - self.first_runs.keys()))
+        self.assertEqual(self.second["copied_runs"] + len(kept), len(now))
+        self.assertEqual(len(list(self.folder.glob("state-*"))), 4)
+
+        # Without new messages, only a run that was damaged in the folder is copied.
+        folder = self.copy()
+        for _ in attempts("a backup without new runs"):
+            if self.back_up(folder)["copied_runs"] == 0:
+                break
+        flip_byte(folder / min(runs(folder)))
+        self.assertEqual(self.back_up(folder)["copied_runs"], 1)
+        self.old.run("clusterctl", "restore", folder, "--check").check_returncode()
+
+    def test_an_interrupted_backup_leaves_the_last_one(self):
+        folder = self.copy()
+        before = files(folder)
+        for _ in attempts("a backup that is killed before its manifest"):
+            command = self.old.command("clusterctl", "backup", folder)
+            with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+                while process.poll() is None and len(list(folder.glob("state-*"))) <= 5:
+                    pass
+                process.kill()
+            if (folder / "manifest").read_bytes() == (self.folder / "manifest").read_bytes():
+                break
+            folder = self.copy()
+        self.assertLess(before.items(), files(folder).items())
+        self.old.run("clusterctl", "restore", folder, "--check").check_returncode()
+        # The next one leaves its runs, four states and the manifest.
+        self.assertEqual(self.back_up(folder)["runs"] + 5, len(files(folder)))
+
+    def test_a_restore_refuses_by_name_and_changes_nothing(self):
+        new = self.enterContext(Cluster(5))
+        names = ["manifest", min(runs(self.folder)), min(self.folder.glob("state-*")).name]
+        harms = [flip_byte, lambda file: file.unlink(), lambda file: file.write_bytes(b"")]
+        for name, harm in itertools.product(names, harms):
+            folder = self.copy()
+            harm(folder / name)
+            self.assert_refused(new, ["restore", folder], name, new.folder)
+        for key, value in [("cluster", "other"), ("shards", 4)]:
+            with Cluster(1, **{key: value}) as foreign:
+                text = f"{key}: {json.dumps(value)}"
+                self.assert_refused(foreign, ["restore", self.folder], text, foreign.folder)
+                self.assert_refused(foreign, ["backup", self.folder], text, self.folder)
+        self.assertFalse((new.folder / "state").exists())
+
+        into = new.folder / "into"
+        new.run("clusterctl", "restore", self.folder, "--into", into).check_returncode()
+        for node in ["n1", "n2", "n3", "n4"]:
+            shutil.rmtree(into / node)
+        self.assert_refused(new, ["restore", self.folder, "--into", into], "of n5 has", new.folder)
+        self.assert_refused(self.old, ["restore", self.folder], "not empty", self.folder)
+
+    def test_a_backup_refuses_a_folder_that_is_not_its_own(self):
+        folder = self.copy()
+        with open(folder / "lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assert_refused(self.old, ["backup", folder], "another process uses", folder)
+        with Cluster(1) as empty:
+            empty.start()
+            self.assert_refused(empty, ["backup", folder], "longer history of g1", folder)
+        (folder / "state-notes").write_text("mine")
+        self.assert_refused(self.old, ["backup", folder], "state-notes", folder)
+
+    def test_parts_need_the_token_and_an_open_backup(self):
+        def step(name, token=None, **members):
+            body = {"backup": "00000000000000ab", "step": name} | members
+            return self.old.ask("/admin/v1/backup", token, body)[0]
+
+        self.assertEqual((step("begin", "wrong"), step("state", group=1, offset=0)), (401, 404))
+        self.assertEqual(step("begin"), 200)
+        self.assertEqual(step("run", name="marks", offset=0), 404)
+        self.assertEqual(step("run", name="marks", offset=-1), 400)
+        self.assertEqual(step("end"), 200)
+        self.assertIn("make a backup", self.old.log())
+
+    def test_an_export_has_the_own_entries_of_all_chats(self):
+        old = self.old
+        dora, eli = old.register("dora"), old.register("eli")
+        shared, late = old.create(dora, eli), old.create(eli, dora)
+        own = [(shared, 1)]
+        for count in range(210):
+            text = nodes.message(f'"{count}"\n\u001b')
+            author = [dora, eli][count % 2]
+            seq = old.do(author, "POST", f"/v1/chats/{shared}/messages", text)["seq"]
+            own += [(shared, seq)] if author is dora else []
+        old.do(dora, "PUT", "/v1/users/me/data/draft.1", {"value": [1]})
+
+        result = old.run("clusterctl", "user", "export", "dora")
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        found = {}
+        for line in result.stdout.splitlines():
+            ((kind, value),) = json.loads(line).items()
+            found.setdefault(kind, []).append(value)
+        self.assertEqual(found["account"][0]["name"], "dora")
+        self.assertEqual([(one["key"], one["value"]) for one in found["data"]], [("draft.1", [1])])
+        self.assertEqual({chat["chat"] for chat in found["chat"]}, {shared, late})
+        self.assertEqual([(entry["chat"], entry["seq"]) for entry in found["entry"]], own)
+        self.assertEqual(found["entry"][-1]["text"], '"208"\n\u001b')
+        self.assertNotIn(r'\"209\"', result.stdout)
+        self.assertEqual(found["end"], [{"chats": 2, "entries": len(own)}])
+        self.assertEqual(old.control("user", "dora")["devices"], [dora["device"]])
+        self.assertIn("no such user", old.run("clusterctl", "user", "export", "nobody").stderr)
