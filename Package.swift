@@ -125,6 +125,7 @@ let modules: [Module] = [
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
+            "Credentials",
         ]),
     Module(
         name: "chatbench", layer: .programs, kind: .io,

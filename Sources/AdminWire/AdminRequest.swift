@@ -8,6 +8,7 @@ public enum AdminRequest: Hashable, Sendable {
     case readiness
     case metrics
     case monitor(MonitorRequest)
+    case app(AppRequest)
     case status
     case nodes
     /// The replicas on this node. With `digests`, the node reads the whole state of each.
@@ -64,6 +65,7 @@ public enum AdminRequest: Hashable, Sendable {
     /// Whether the request needs no admin token. Probes have none, and learn only yes or no.
     public var isOpen: Bool {
         switch self {
+        case .app: false
         case .health, .readiness: true
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
             .ring, .ringOwner, .placement, .importUser, .issueToken, .changeGroup, .upgrade,
@@ -75,6 +77,7 @@ public enum AdminRequest: Hashable, Sendable {
 
     public var method: Method {
         switch self {
+        case .app(let request): request.body == nil ? .get : .post
         case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser,
             .scrub:
             .post
@@ -92,6 +95,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .readiness: "/readyz"
         case .metrics: "/metrics"
         case .monitor(let request): request.target
+        case .app(let request): request.target
         case .status: "/admin/v1/status"
         case .nodes: "/admin/v1/nodes"
         case .groups(let digests): "/admin/v1/groups" + (digests ? "?digests=true" : "")
@@ -121,6 +125,7 @@ public enum AdminRequest: Hashable, Sendable {
     /// The body of the HTTP request; empty for GET.
     public var body: Bytes {
         switch self {
+        case .app(let request): request.body ?? Bytes()
         case .importUser(let account): account.encoded()
         case .issueToken(let request): request.encoded()
         case .changeGroup(_, let change): change.encoded()
@@ -172,6 +177,9 @@ public enum AdminRequest: Hashable, Sendable {
             return .user(.name(try name(in: query)))
         default:
             if let request = try readMonitor(path, query: query) { return .monitor(request) }
+            if let request = try AppRequest.read(path, query: query, body: isPost ? body : nil) {
+                return .app(request)
+            }
             return try readIdentified(path, body)
         }
     }

@@ -9,6 +9,8 @@ public struct OwnUserAnswer: Hashable, Sendable {
     public var about: String?
     public var status: StatusNote?
     public var sharesReads = true
+    public var avatar: String?
+    public var isBot = false
 
     public init(user: UserID, name: String, displayName: String? = nil, email: String? = nil) {
         self.user = user
@@ -27,6 +29,8 @@ extension OwnUserAnswer: JSONBody {
         json.member("about", ifAny: about)
         json.member("status", ifAny: status)
         if !sharesReads { json.member("receipts", false) }
+        json.member("avatar", ifAny: avatar)
+        json.member("bot", ifTrue: isBot)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -37,5 +41,7 @@ extension OwnUserAnswer: JSONBody {
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
         sharesReads = try fields.optionalFlag("receipts") ?? true
+        avatar = try fields.optionalText("avatar")
+        isBot = try fields.optionalFlag("bot") ?? false
     }
 }

@@ -9,6 +9,11 @@ public struct UserProfile: Hashable, Sendable {
     public var about: String?
     public var status: StatusNote?
     public var isDeleted = false
+    /// An `https` address, or the id of a picture.
+    public var avatar: String?
+    public var isBot = false
+    /// The app's id for the user. Only server keys see it.
+    public var external: String?
 
     public init(user: UserID, name: String, displayName: String? = nil) {
         self.user = user
@@ -46,6 +51,9 @@ public struct ProfileRequest: Hashable, Sendable {
     public var status: StatusNote?
     /// Whether the user sends and gets `read` receipts.
     public var sharesReads: Bool?
+    public var avatar: String?
+    /// Only for server keys.
+    public var isDisabled: Bool?
 
     public init() {}
 }
@@ -69,6 +77,9 @@ extension UserProfile: JSONBody {
         json.member("about", ifAny: about)
         json.member("status", ifAny: status)
         json.member("deleted", ifTrue: isDeleted)
+        json.member("avatar", ifAny: avatar)
+        json.member("bot", ifTrue: isBot)
+        json.member("external", ifAny: external)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -78,6 +89,9 @@ extension UserProfile: JSONBody {
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
         isDeleted = try fields.optionalFlag("deleted") ?? false
+        avatar = try fields.optionalText("avatar")
+        isBot = try fields.optionalFlag("bot") ?? false
+        external = try fields.optionalText("external")
     }
 }
 
@@ -131,6 +145,8 @@ extension ProfileRequest: JSONBody {
         json.member("about", ifAny: about)
         json.member("status", ifAny: status)
         if let sharesReads { json.member("receipts", sharesReads) }
+        json.member("avatar", ifAny: avatar)
+        if let isDisabled { json.member("disabled", isDisabled) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -139,6 +155,8 @@ extension ProfileRequest: JSONBody {
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
         sharesReads = try fields.optionalFlag("receipts")
+        avatar = try fields.optionalPictureID("avatar")
+        isDisabled = try fields.optionalFlag("disabled")
     }
 }
 

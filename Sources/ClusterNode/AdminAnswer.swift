@@ -7,6 +7,7 @@ import Messages
 
 /// What an operator's request to a replica group is for.
 enum AdminOperation: Sendable {
+    case app(AppRequest)
     case describeUser
     /// The devices of a user who is known by name or id.
     case listDevices
@@ -53,6 +54,8 @@ struct AdminAnswer: Sendable {
         case .membership(.refused(.nameTaken)): (409, "name_taken", "the name is taken")
         case .membership(.refused(.invalidField(let field))):
             (400, "invalid_field", "invalid value for \(field)")
+        case .membership(.refused(.disabled)): (403, "not_allowed", "the account is disabled")
+        case .membership(.refused(.limitReached)): (409, "limit_reached", "limit reached")
         case .membership(let reply): (500, "internal", "unexpected: \(reply)")
         case .found(let found): (500, "internal", "unexpected: \(found)")
         case .message, .page, .list: (500, "internal", "unexpected type of answer")

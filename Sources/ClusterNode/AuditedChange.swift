@@ -10,6 +10,8 @@ public struct AuditedChange: Hashable, Sendable {
         /// `action` as `clusterctl` and the admin port name it.
         case group(ReplicaGroupID, action: String, NodeID)
         case userImport(name: String)
+        /// The server keys of a bot. `action` as `clusterctl` names it.
+        case key(name: String, action: String)
         /// For a name while the user is looked up, then for the user.
         case token(name: String)
         case tokenOfUser(UserID)
@@ -57,6 +59,10 @@ extension AuditedChange {
         let response: ClusterResponse
         switch operation {
         case .describeUser, .listDevices, .changeUser, .findOwner, .readTree: return nil
+        case .app(let asked):
+            guard let audited = Request(asked) else { return nil }
+            request = audited
+            response = ClusterResponse(result, .membershipReply)
         case .userChanged(let user, let action):
             request = .account(user, action: action.rawValue)
             response = ClusterResponse(result, .membershipReply)
@@ -73,7 +79,7 @@ extension AuditedChange {
         switch response {
         case .found(.account): return nil
         case .membership(.registered), .membership(.deviceOpened), .membership(.loggedIn),
-            .membership(.revoked), .membership(.recorded):
+            .membership(.revoked), .membership(.recorded), .membership(.app):
             self.init(request, .done)
         case .membership, .found, .message, .page, .list, .failed:
             self.init(request, .failed(AdminAnswer.describe(response).message))
@@ -82,13 +88,19 @@ extension AuditedChange {
 }
 
 extension AuditedChange: Loggable {
-    public var logLine: LogLine {
-        let (event, what, subjects): (String, String, [LogField]) =
+    /// The request in the words of the log and of the audit log.
+    var subject: (event: String, what: String, fields: [LogField]) {
+        let subject: (String, String, [LogField]) =
             switch request {
             case .group(let group, let action, let node):
                 (
                     "audit.requested_group_change", "\(action) \(node) in \(group)",
                     [.group(group), .peer(node), .action(action)]
+                )
+            case .key(let name, let action):
+                (
+                    "audit.requested_key_change", "key \(action) \(LogLine.foreign(name))",
+                    [.account(LogLine.foreign(name)), .action(action)]
                 )
             case .userImport(let name):
                 ("audit.requested_user_import", "import user \(LogLine.foreign(name))", [])
@@ -112,6 +124,11 @@ extension AuditedChange: Loggable {
                     [.setting(LogLine.foreign(key)), .value(value)]
                 )
             }
+        return subject
+    }
+
+    public var logLine: LogLine {
+        let (event, what, subjects) = subject
         let reason: [LogField] = if case .failed(let text) = result { [.reason(text)] } else { [] }
         return LogLine(
             .info, event, "audit: admin token: \(what): \(result)",

@@ -76,6 +76,7 @@ extension NodeInstance {
                 into: &directives)
         case .metrics: gather(nil, for: connection, at: moment)
         case .monitor(let request): gather(request, for: connection, at: moment)
+        case .app(let request): carryOut(request, for: connection, at: moment)
         case .status: respond(connection, 200, report(at: moment).encoded(), into: &directives)
         case .nodes:
             respond(
@@ -137,7 +138,7 @@ extension NodeInstance {
         }
     }
 
-    private mutating func lookUp(
+    mutating func lookUp(
         _ query: MembershipQuery, for connection: ConnectionID, _ operation: AdminOperation,
         at moment: Moment
     ) {
@@ -147,7 +148,7 @@ extension NodeInstance {
             at: moment)
     }
 
-    private mutating func decide(
+    mutating func decide(
         _ command: MembershipCommand, for connection: ConnectionID, _ operation: AdminOperation,
         at moment: Moment
     ) {
@@ -170,6 +171,7 @@ extension NodeInstance {
         guard admin.has(connection) else { return }
         let answer: AdminAnswer
         switch operation {
+        case .app(let request): answer = AdminAnswer(to: request, result)
         case .describeUser: answer = describeUser(ClusterResponse(result, .membershipAnswer))
         case .listDevices:
             switch ClusterResponse(result, .membershipAnswer) {

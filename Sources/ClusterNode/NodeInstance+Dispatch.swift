@@ -41,12 +41,12 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if admin.hasWork {
                 serveAdmins(at: moment, into: &directives)
-            } else {
+            } else if !observations.isEmpty {
+                passOnObservations(at: moment, into: &directives)
+            } else if !proposeAudit(at: moment) {
                 break
             }
         }
-        for observation in observations { directives.append(.observe(observation)) }
-        observations.removeAll(keepingCapacity: true)
         if let failure { directives.append(.halt(failure)) }
     }
 

@@ -76,6 +76,7 @@ extension NodeInstance {
             case .work(let request, let work):
                 startWork(WorkRequest(work), for: .gateway(request), into: &directives)
             case .notePresent(let user): hooks.notePresent(user)
+            case .audit(let entry): audit.add(entry)
             case .observe(let observation): observations.append(.gateway(observation))
             }
         }
@@ -194,6 +195,7 @@ extension MembershipCommand {
     /// The command in a format that all nodes read; nil if they cannot read it.
     func command(in format: ClusterFormat) -> MembershipCommand? {
         guard format < .rules else { return self }
+        if case .app = self { return nil }
         if case .seen = self { return nil }
         guard case .account(let command) = self else { return self }
         guard case .logIn(let device, _) = command.change else { return nil }
@@ -203,6 +205,7 @@ extension MembershipCommand {
     /// Whether a second execution would change nothing.
     var repetition: Repetition {
         switch self {
+        case .app(let command): command.isRepeatable ? .harmless : .harmful
         case .createDirect, .delivered: .harmless
         case .createGroup(let creation): creation.key.isEmpty ? .harmful : .harmless
         // A late repeat of an addition would bring back a member who was removed since.

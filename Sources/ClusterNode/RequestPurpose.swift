@@ -23,6 +23,8 @@ enum RequestPurpose: Sendable {
     case removeRecord(ChatID, version: UInt64)
     /// The list of revoked tokens.
     case revocations
+    /// A batch of the `AuditQueue`.
+    case audit
     /// How far the coordination tree must be applied to say which nodes are registered.
     case treeIndex(Requester)
     case admin(ConnectionID, AdminOperation)

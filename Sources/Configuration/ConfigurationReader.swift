@@ -117,6 +117,7 @@ struct ConfigurationReader {
         if name == "gateway" {
             settings.node.gateway.originsAllowed = Self.origins(&section)
         }
+        if name == "accounts" { AppSettingsReader.read(&section, into: &settings.node) }
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
         SettingRelations.adapt(name, given: given, in: &settings)
         for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }

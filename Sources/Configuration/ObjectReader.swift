@@ -56,20 +56,33 @@ struct ObjectReader {
     /// A name that can stand in paths and log lines as it is.
     mutating func plainName(_ key: String) -> String? {
         guard let name = text(key) else { return nil }
-        let isPlain = name.utf8.allSatisfy { byte in
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-                UInt8(ascii: "-"):
-                true
-            default: false
-            }
-        }
-        guard isPlain, name.utf8.count <= 64 else {
+        guard Self.isPlain(name) else {
             let line = member(key)?.line ?? self.line
             report(line, "\(named(key)) must be 1 to 64 of a-z, 0-9 and \"-\", not \"\(name)\"")
             return nil
         }
         return name
+    }
+
+    static func isPlain(_ name: String) -> Bool {
+        (1...64).contains(name.utf8.count)
+            && name.utf8.allSatisfy { byte in
+                switch byte {
+                case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
+                    UInt8(ascii: "-"):
+                    true
+                default: false
+                }
+            }
+    }
+
+    mutating func flagIfAny(_ key: String) -> Bool? {
+        guard let member = member(key) else { return nil }
+        guard case .flag(let flag) = member.value.content else {
+            wrong(member, "true or false")
+            return nil
+        }
+        return flag
     }
 
     mutating func textIfAny(_ key: String) -> String? {

@@ -11,6 +11,7 @@ public enum ReferenceText {
             lines.append("")
             lines.append("  \(section): {")
             if section == "gateway" { lines += origins }
+            if section == "accounts" { lines += apps }
             if section == "coordination" { lines += words }
             for key in SettingTable.keys(of: section) { lines += keyLines(key) }
             lines.append("  },")
@@ -23,6 +24,15 @@ public enum ReferenceText {
         "    // Sites whose pages may use the API. With an empty list those of every site may send",
         "    // requests, but browsers do not show them the answers. Default: [].",
         "    originsAllowed: [],",
+    ]
+
+    private static let apps = [
+        "    // Whether anybody may register. If not, accounts come from assertions, server keys and",
+        "    // imports. Default: true.",
+        "    openRegistration: true,",
+        "    // Names of up to 8 keys with which apps sign assertions. Each is the secret \"app-\" and",
+        "    // its name, which \"clusterctl secrets create\" makes. Default: [].",
+        "    appKeys: [],",
     ]
 
     private static var words: [String] {
@@ -128,8 +138,9 @@ public enum ReferenceText {
 
           // Addresses to which events are posted, up to 8. Default: []. For example:
           //   { name: "app", url: "https://app.example/rookery", events: ["message", "notify"] }
-          // "events" has some of "message", "join", "leave", "role" and "notify". Requests are
-          // signed with the secret "hook-" and the name, which "clusterctl secrets create" makes.
+          // "events" has some of "message", "join", "leave", "role", "notify" and "report".
+          // Requests are signed with the secret "hook-" and the name, which
+          // "clusterctl secrets create" makes.
           hooks: [],
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
 }

@@ -1,4 +1,5 @@
 public import Base
+public import Membership
 
 /// What a gateway wants done. The node carries directives out in array order.
 public enum GatewayDirective: Hashable, Sendable {
@@ -14,5 +15,7 @@ public enum GatewayDirective: Hashable, Sendable {
     case work(RequestID, GatewayWork)
     /// A device of the user has answered a `probe`.
     case notePresent(UserID)
+    /// Add an entry to the audit log.
+    case audit(AuditEntry)
     case observe(GatewayObservation)
 }

@@ -3,7 +3,8 @@ import Base
 /// What continues when the answer to a request arrives.
 enum PendingOperation: Sendable {
     // Indirect, so that the cases of the busy path are small and quick to copy.
-    indirect case operation(any Operation, RequestContext)
+    indirect case operation(any RunningOperation, RequestContext)
+    indirect case key(KeyCheck)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
     /// Nobody waits for the answer.

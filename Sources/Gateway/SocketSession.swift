@@ -38,6 +38,8 @@ struct SocketSession: Sendable {
     var stage: Stage
     /// Whether long polling carries the frames.
     var isPolled = false
+    /// `hello` had a server key, so the stage is `greeting` until the key is looked up.
+    var isCheckingKey = false
     /// Whether every message is sent back, for tests of the framing.
     private(set) var isEcho = false
     /// The user's home node when this node last looked.

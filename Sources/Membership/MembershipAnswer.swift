@@ -2,6 +2,7 @@ public import Base
 
 /// The answer to a `MembershipQuery`.
 public enum MembershipAnswer: Hashable, Sendable {
+    case app(AppAnswer)
     case account(Account)
     case chats(position: UInt64, [ListedChat])
     /// `pending` says whether the message group still has to apply a change.
@@ -109,6 +110,7 @@ public struct Account: Hashable, Sendable {
     public var isDisabled = false
     public var isDeleted = false
     public var sharesReads = true
+    public var app = AppProfile()
 
     public init(
         user: UserID, name: String, displayName: String, email: String, hash: Bytes,
@@ -142,6 +144,7 @@ public struct ListedChat: Hashable, Sendable {
 extension MembershipAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let answer): writer.write(app: answer)
         case .account(let account):
             writer.write(UInt8(0))
             writer.write(account)
@@ -199,6 +202,7 @@ extension MembershipAnswer: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .account(try reader.read())
         case 1: self = .chats(position: try reader.read(), try reader.readList())
         case 2:
@@ -258,6 +262,7 @@ extension Account: ByteCodable {
         writer.write(isDisabled)
         writer.write(isDeleted)
         writer.write(sharesReads)
+        writer.write(app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -270,6 +275,7 @@ extension Account: ByteCodable {
         isDisabled = try reader.readBool()
         isDeleted = try reader.readBool()
         sharesReads = try reader.readBool()
+        app = try reader.read()
     }
 }
 

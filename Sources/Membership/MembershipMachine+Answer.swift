@@ -13,8 +13,9 @@ extension MembershipMachine {
 
     public func answer(_ query: MembershipQuery) -> MembershipAnswer {
         switch query {
+        case .app(let query): return answer(app: query)
         case .account(let name):
-            guard let name = AccountName(name), let index = index(named: name),
+            guard let index = AccountName(name).flatMap(index(named:)) ?? index(unnamed: name),
                 !users[index].isDeleted
             else { return .refused(.notFound) }
             return account(of: user(at: index))
@@ -125,6 +126,7 @@ extension MembershipMachine {
         profile.about = state.about
         profile.status = state.status
         profile.isDeleted = state.isDeleted
+        profile.app = apps.profile(of: user)
         return profile
     }
 
@@ -152,6 +154,7 @@ extension MembershipMachine {
         account.isDisabled = state.isDisabled
         account.isDeleted = state.isDeleted
         account.sharesReads = state.sharesReads
+        account.app = apps.profile(of: user)
         return .account(account)
     }
 

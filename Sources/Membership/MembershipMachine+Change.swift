@@ -133,6 +133,7 @@ extension MembershipMachine {
             endRelation(index, other, into: &effects)
         }
         users[index].erase()
+        apps.forget(user)
         return revoke(index, into: &effects)
     }
 }

@@ -7,15 +7,16 @@ extension MembershipMachine {
     ) throws(DecodeFailure) {
         let state = try UserState(from: &reader, isFirst: isFirst)
         try reader.expect(state.revoked?.at ?? 0 <= accountsAge, "time of a revocation")
-        guard let name = AccountName(state.name) else {
-            throw .invalid(what: "an account's name", offset: reader.offset)
-        }
         for device in state.devices.all {
             try reader.expect(device.id.rawValue <= devicesCreated, "\(device.id)")
         }
         let user = UserID(UInt64(users.count) + 1)
-        let isNew = reserve(name)
-        try reader.expect(isNew, "second account named as \(user)")
+        if let name = AccountName(state.name) {
+            let isNew = reserve(name)
+            try reader.expect(isNew, "second account named as \(user)")
+        } else {
+            try reader.expect(state.name == AppState.name(of: user), "an account's name")
+        }
         users.append(consume state)
     }
 

@@ -2,6 +2,7 @@ public import Base
 
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
+    case app(AppQuery)
     case account(name: String)
     case user(UserID)
     /// The newest chats of `user`, as programs of format 1 ask for all of them.
@@ -36,6 +37,7 @@ public enum MembershipQuery: Hashable, Sendable {
 extension MembershipQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let query): writer.write(app: query)
         case .account(let name):
             writer.write(UInt8(0))
             writer.writeCounted(name)
@@ -106,6 +108,7 @@ extension MembershipQuery: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .account(name: try reader.readCountedText())
         case 1: self = .user(try reader.read())
         case 2: self = .chats(user: try reader.read())

@@ -2,6 +2,7 @@ public import Base
 
 /// The reply of `apply` to a `MembershipCommand`.
 public enum MembershipReply: Hashable, Sendable {
+    case app(AppReply)
     case registered(UserID)
     case deviceOpened(DeviceID)
     /// The chat exists, and its message group must apply the change `version` before the caller is
@@ -25,6 +26,7 @@ public enum MembershipReply: Hashable, Sendable {
     /// The revocation of which all nodes must know before the caller is answered.
     public var revocation: LogIndex? {
         switch self {
+        case .app(let reply): reply.revocation
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
@@ -62,6 +64,7 @@ public enum MembershipRefusal: Hashable, Sendable {
 extension MembershipReply: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let reply): writer.write(app: reply)
         case .registered(let user):
             writer.write(UInt8(0))
             writer.write(user)
@@ -103,6 +106,7 @@ extension MembershipReply: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .registered(try reader.read())
         case 1: self = .deviceOpened(try reader.read())
         case 2:

@@ -7,6 +7,7 @@ struct MembershipSnapshot: MachineSnapshot {
     static let accountsVersion: UInt8 = 2
 
     let version: UInt8
+    let apps: AppState
     let applied: AppliedPosition
     let accountsAge: UInt64
     let latestTime: WallTime
@@ -16,7 +17,7 @@ struct MembershipSnapshot: MachineSnapshot {
 
     func encode() -> Bytes {
         var writer = ByteWriter(reserving: 1 << 16)
-        writer.write(version)
+        writer.write(apps.isUsed ? version | AppState.snapshotFlag : version)
         writer.write(applied.index)
         writer.write(applied.time)
         writer.write(devicesCreated)
@@ -30,6 +31,7 @@ struct MembershipSnapshot: MachineSnapshot {
         }
         writer.write(UInt32(chats.count))
         for index in 0..<chats.count { chats[index].encode(into: &writer) }
+        apps.encode(into: &writer)
         return writer.take()
     }
 }

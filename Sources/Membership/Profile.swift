@@ -9,6 +9,7 @@ public struct Profile: Hashable, Sendable {
     public var status: UserStatus?
     /// Nothing but the id is left.
     public var isDeleted = false
+    public var app = AppProfile()
 
     public init(user: UserID, name: String) {
         self.user = user
@@ -75,6 +76,7 @@ extension Profile: ByteCodable {
         writer.writeCounted(about)
         writer.write(optional: status)
         writer.write(isDeleted)
+        writer.write(app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -83,6 +85,7 @@ extension Profile: ByteCodable {
         about = try reader.readCountedText()
         status = try reader.readOptional()
         isDeleted = try reader.readBool()
+        app = try reader.read()
     }
 }
 

@@ -1,9 +1,11 @@
 /// An address of the operator's to which the cluster posts events.
 public struct HookSettings: Hashable, Sendable {
     public static let countMaximum = 8
+    /// Reports of users.
+    public static let report = "report"
     /// Push notifications. All other kinds of events are kinds of entries.
     public static let notify = "notify"
-    public static let kinds = ["message", "join", "leave", "role", notify]
+    public static let kinds = ["message", "join", "leave", "role", notify, report]
 
     /// The hook's positions and its secret are kept under it, so the address may change.
     public var name: String

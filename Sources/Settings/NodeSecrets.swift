@@ -16,6 +16,8 @@ public struct NodeSecrets: Sendable {
     public var coordinationUsers: [CoordinationUser] = []
     /// What signs the requests to each hook, by its name.
     public var hooks: SortedMap<String, Bytes> = SortedMap()
+    /// What signs the assertions of apps, by its `kid`.
+    public var appKeys: SortedMap<String, Bytes> = SortedMap()
 
     public init(cluster: Bytes, tokens: Bytes, admin: Bytes) {
         self.cluster = cluster

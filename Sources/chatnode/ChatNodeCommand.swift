@@ -64,6 +64,8 @@ enum ChatNodeCommand {
             secrets = try Secrets.load(configuration.secretDirectory)
             let hooks = configuration.settings.node.hooks
             secrets.hooks = try Secrets.keys(of: hooks, in: configuration.secretDirectory)
+            secrets.appKeys = try Secrets.appKeys(
+                configuration.settings.node.appKeys, in: configuration.secretDirectory)
             tls = hooks.contains(where: \.address.usesTLS) ? try OpenSSL() : nil
             certificates = try configuration.tls.map { try Certificates($0, OpenSSL()) }
         } catch {

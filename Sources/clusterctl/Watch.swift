@@ -3,7 +3,7 @@ enum Watch {
     private static let interval = Duration.seconds(2)
     private static let commands = [
         "status", "problems", "top", "events", "nodes", "groups", "group list", "shards", "ring",
-        "placement", "sessions", "settings", "upgrade", "storage",
+        "placement", "sessions", "settings", "upgrade", "storage", "reports", "audit",
     ]
     private static let clearScreen = "\u{1B}[H\u{1B}[J"
 

@@ -19,6 +19,8 @@ struct Person: Hashable {
     var token: Bytes
     /// The user's home node.
     var home: Int
+    /// The header with which a server key acts for a user.
+    var onBehalfOf: String?
 }
 
 enum ClientFailure: Error {
@@ -50,6 +52,7 @@ extension Cluster {
         let socket = connect(node)
         var headers = HTTPHeaders()
         if let token = person?.token.text { headers.append("Authorization", "Bearer \(token)") }
+        if let user = person?.onBehalfOf { headers.append("On-Behalf-Of", user) }
         let method = try #require(HTTPMethod(rawValue: "\(route.method)"))
         let target = try HTTPTarget(try #require(route.target.text))
         let request = HTTPRequest(

@@ -28,6 +28,11 @@ enum LargestSamples {
     // MARK: Accounts and chats
 
     static let accounts: [MembershipCommand] = [
+        .app(
+            .audit(
+                AuditBatch(
+                    node: NodeID(.max), incarnation: Incarnation(.max), serial: .max,
+                    entries: Array(audited.prefix(AuditBatch.entriesMaximum))))),
         .register(
             name: text(64), displayName: text(256), email: text(254), hash: bytes(512)),
         .openDevice(user: user, device: DeviceID(.max), label: text(256)),
@@ -44,6 +49,10 @@ enum LargestSamples {
         .seen(seen),
     ]
 
+    private static let audited = [AuditEntry](
+        repeating: AuditEntry(
+            .key, action: text(512), result: text(512), at: WallTime(milliseconds: .max)),
+        count: 1_000)
     private static let seen = [LastSeen](
         repeating: LastSeen(user, at: WallTime(milliseconds: .max)), count: LastSeen.usersMaximum)
     private static let recipients = [UserID](repeating: user, count: Signal.recipientsMaximum)
@@ -51,6 +60,7 @@ enum LargestSamples {
     private static let profile: Profile = {
         var profile = Profile(user: user, name: text(64))
         profile.displayName = text(256)
+        (profile.app.external, profile.app.avatar) = (bytes(128), bytes(1_024))
         profile.status = UserStatus(
             emoji: text(64), text: text(256), until: WallTime(milliseconds: .max))
         return profile
@@ -68,6 +78,7 @@ enum LargestSamples {
         count: 32)
 
     static let accountQueries: [MembershipQuery] = [
+        .app(.user(external: bytes(8 << 10))),
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
         .chat(chat), .outbox(after: chat, limit: .max), .counts,
@@ -81,6 +92,7 @@ enum LargestSamples {
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
+        .app(.audit(audited)),
         .account(
             Account(
                 user: user, name: text(64), displayName: text(256), email: text(254),
@@ -133,6 +145,7 @@ enum LargestSamples {
     ]
 
     static let accountReplies: [MembershipReply] = [
+        .app(.loggedIn(user, DeviceID(.max), generation: .max, revokedAt: LogIndex(.max))),
         .registered(user), .deviceOpened(DeviceID(.max)),
         .pending(chat: chat, version: .max, isNew: true),
         .settled(chat: chat, version: .max, seq: seq, isNew: true), .recorded,

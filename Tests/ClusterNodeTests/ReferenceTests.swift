@@ -56,6 +56,8 @@ struct ReferenceTests {
         let session = try #require(JSONValue.parse(welcome.body)["session"]?.string)
         _ = try prepared.post(2, "The ferry", to: ChatID(17), by: anna, at: 0)
         let id = try #require(JSONValue.parse(prepared.draft(99, ""))["client_id"]?.string)
+        let key = try prepared.createKey("shop", may: [.users])
+        try call(#"POST /v1/users {"external":"4712"}"#, by: key, in: &prepared)
         for (example, answer) in calls {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
@@ -63,7 +65,8 @@ struct ReferenceTests {
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
                 .replacing("after=3048", with: "after=1").replacing(
                     "9357181344700275454", with: session)
-            let response = try call(String(request.dropFirst(2)), by: anna, in: &cluster)
+            let caller = example.contains("?external=") ? key : anna
+            let response = try call(String(request.dropFirst(2)), by: caller, in: &cluster)
             #expect(answer.hasPrefix("< \(response.status)"), "\(example)")
             guard answer.contains("{") else { continue }
             let missing = Self.shape(of: try JSONValue.parse(Self.document(of: answer)))

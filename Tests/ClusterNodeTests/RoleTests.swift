@@ -113,6 +113,7 @@ struct RoleTests {
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
             case "PUT /v1/users/me/data/{key}": #"{"value":1}"#
             case "POST /v1/poll": #"{"op":"hello"}"#
+            case "POST /v1/reports": Bytes(#"{"user":"\#(rita.user.digits)","reason":"spam"}"#)
             case "POST /v1/poll/{id}": #"{"frames":[]}"#
             case "POST /v1/friends": Bytes(#"{"user":"\#(rita.user.digits)"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(rita.user.digits)"]}"#)
@@ -139,11 +140,11 @@ struct RoleTests {
     }
 
     /// The rows of the table in the reference.
-    private static func rows() throws -> [String] {
+    private static func rows(after prefix: String = "| `") throws -> [String] {
         let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
         let file = root.appending(path: "Sources/chatnode/Manual/roles.md")
         return try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
-            .filter { $0.hasPrefix("| `") }.map(String.init)
+            .filter { $0.hasPrefix(prefix) }.map(String.init)
     }
 
     @Test("each call has the result that the reference names for each role")
@@ -160,6 +161,36 @@ struct RoleTests {
         let rows = try Self.rows()
         for row in found where !rows.contains(row) { Issue.record("\(row)") }
         #expect(rows.count == found.count)
+    }
+
+    @Test("a server key makes each call for the owner with one right, and not with all others")
+    func serverKeys() throws {
+        var scene = try Scene()
+        let owner = try #require(scene.persons[.owner]).user
+        let all = KeyRight.allCases
+        let keys = try all.map { right in
+            (
+                with: try scene.cluster.createKey("shop", may: [right]),
+                without: try scene.cluster.createKey("shop", may: all.filter { $0 != right })
+            )
+        }
+        func status(_ endpoint: String, by key: Person) throws -> Int {
+            scene.persons[.owner] = key.acting(for: owner)
+            return try scene.call(endpoint, by: .owner).status
+        }
+        let rows = try Self.rows(after: "| on behalf: `")
+        for endpoint in OperationTable.endpoints.sorted() {
+            var cells = ["none", "403", "403"]
+            for (right, key) in zip(all, keys) {
+                let with = try status(endpoint, by: key.with)
+                guard with != 403 else { continue }
+                let without = try status(endpoint, by: key.without)
+                cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
+            }
+            let row = "| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |"
+            if !rows.contains(row) { Issue.record("\(row)") }
+        }
+        #expect(rows.count == OperationTable.endpoints.count)
     }
 
     @Test("a chat of others cannot be told from one that does not exist")

@@ -20,6 +20,7 @@ struct Rig {
     var closed: Set<ConnectionID> = []
     /// Users who have answered a probe.
     var present: [UserID] = []
+    var audited: [AuditEntry] = []
     var observations: [GatewayObservation] = []
     /// Nodes that acknowledge at once what they are told.
     private var attentive: Set<NodeID> = []
@@ -126,6 +127,7 @@ struct Rig {
             case .ask(let request, let question): asked.append((request, question))
             case .work(let request, let work): works.append((request, work))
             case .notePresent(let user): present.append(user)
+            case .audit(let entry): audited.append(entry)
             case .observe(let observation): observations.append(observation)
             }
         }

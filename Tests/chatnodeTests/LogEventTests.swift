@@ -95,6 +95,7 @@ struct LogEventTests {
                 peer, remembered: LogMark(log: 1, frame: 9), standsAside: true),
             .tornTailCut(file, offset: 12), .unreadable(file, ReadFailure(offset: 4_096, code: 5)),
             .audit(AuditedChange(.group(group, action: "promote", peer), .done)),
+            .audit(AuditedChange(.key(name: "shop", action: "revoke"), .done)),
             .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
@@ -209,6 +210,7 @@ struct LogEventTests {
     private static let rows = """
         audit.requested_account_change info actor user action result
         audit.requested_group_change info actor group peer action result
+        audit.requested_key_change info actor account action result
         audit.requested_setting info actor setting value result
         audit.requested_token info actor result reason
         audit.requested_token info actor user result

@@ -9,6 +9,7 @@ struct HelpTests {
         "user", "user import", "token",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
+        "key", "key create", "key list", "key revoke", "reports", "audit",
 
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",

@@ -1,9 +1,10 @@
 import Base
 import Gateway
 import Messages
+import Placement
 import Settings
 
-/// The readers of all hooks in the message groups that this node leads. `hooks.md` describes them.
+/// The readers of all hooks in the groups that this node leads. `hooks.md` describes them.
 struct HookDispatcher: Sendable {
     /// What a reader of this group wants done. `handle` takes the result.
     struct Directive: Sendable {
@@ -57,7 +58,7 @@ struct HookDispatcher: Sendable {
         ).sorted()
     }
 
-    /// - Parameter led: the message groups that this node leads now.
+    /// - Parameter led: the membership and message groups that this node leads now.
     mutating func timeDidAdvance(to now: Moment, leading led: [ReplicaGroupID]) {
         if led != groups {
             running.removeAll { !led.contains($0.reader.group) }
@@ -104,12 +105,11 @@ struct HookDispatcher: Sendable {
 
     /// Notifications wait for some seconds, so they have a reader of their own.
     private mutating func addReaders(of group: ReplicaGroupID, at now: Instant) {
+        let subjects: [HookReader.Subject] =
+            group == GroupNumbers.membership ? [.reports] : [.entries, .notifications]
         for hook in hooks {
-            let wanted: [HookReader.Subject] = hook.events.map {
-                $0 == HookSettings.notify ? .notifications : .entries
-            }
-            for subject in [HookReader.Subject.entries, .notifications]
-            where wanted.contains(subject) {
+            let wanted = hook.events.map(HookReader.Subject.init(ofEvents:))
+            for subject in subjects where wanted.contains(subject) {
                 running.append(
                     Running(reader: HookReader(of: subject, in: group, for: hook), deadline: now))
             }

@@ -17,11 +17,16 @@ public struct HookPost: Sendable {
     }
 
     init(_ events: some Sequence<HookEvent>, to hook: HookSettings) {
+        self.init(documents: events.map(\.document), to: hook)
+    }
+
+    /// - Parameter documents: a JSON object for each event.
+    init(documents: [Bytes], to hook: HookSettings) {
         var json = JSONWriter()
         json.beginObject()
         json.key("events")
         json.beginArray()
-        for event in events { json.raw(event.document) }
+        for document in documents { json.raw(document) }
         json.endArray()
         json.endObject()
         self.hook = hook

@@ -11,7 +11,17 @@ import Settings
 /// A failure ends the round. The next one reads everything again, so it notices what users have
 /// read meanwhile.
 struct HookReader: Sendable {
-    enum Subject: String, Sendable { case entries, notifications }
+    enum Subject: String, Sendable {
+        case entries, notifications, reports
+
+        init(ofEvents kind: String) {
+            switch kind {
+            case HookSettings.notify: self = .notifications
+            case HookSettings.report: self = .reports
+            default: self = .entries
+            }
+        }
+    }
 
     enum Event: Sendable {
         case answered(ClusterResponse)
@@ -68,6 +78,8 @@ struct HookReader: Sendable {
     private var spans: [ChatSpan] = []
     private var events: ArraySlice<HookEvent> = []
     var notifications: NotificationRound?
+    /// In the membership group, this does all the work.
+    private var reports: ReportReader?
     #if PLANTED_FAULTS
         var plantedFault: PlantedNodeFault?
     #endif
@@ -76,18 +88,20 @@ struct HookReader: Sendable {
         self.subject = subject
         self.group = group
         self.hook = hook
+        if subject == .reports { reports = ReportReader(for: hook) }
     }
 
     var isResting: Bool { if case .resting = phase { true } else { false } }
 
     var problems: [HookObservation] {
-        [retries.parkedBy.map { .parked($0) }, lastSkipped].compactMap(\.self)
+        [(reports?.parkedBy ?? retries.parkedBy).map { .parked($0) }, lastSkipped].compactMap(\.self)
     }
 
     /// Its positions are stored under this.
     var name: Bytes { Bytes("\(hook.name)/\(subject.rawValue)") }
 
     mutating func next(_ event: Event, at now: Moment) -> Step {
+        if let step = reports?.next(event, at: now.monotonic, &observations) { return step }
         switch (phase, event) {
         case (.resting, _):
             phase = .finding(since: now.monotonic)

@@ -57,6 +57,7 @@ extension GatewayInstance {
             let exchange = exchanges[connection], !exchange.isAuthenticated
         else { return }
         if let request = exchange.partialRequest, case .success = identify(request) { return }
+        if let request = exchange.partialRequest, hasKnownKey(request) { return }
         largeAnonymous = largeAnonymous.filter {
             $0 != connection && exchanges[$0]?.unfinishedBytes ?? 0 > Self.anonymousBytesMaximum
         }

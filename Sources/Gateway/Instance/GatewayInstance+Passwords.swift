@@ -40,7 +40,7 @@ extension GatewayInstance {
 
     /// Starts or queues `work`, or returns an error if too much waits.
     mutating func start(
-        _ work: GatewayWork, of operation: any Operation, for context: RequestContext
+        _ work: GatewayWork, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
         // Nobody waits for the answer any more.
         guard let client = clients[context.connection] else { return nil }

@@ -23,6 +23,8 @@ enum CommandTable {
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,
         UserRevokeCommand.self, UserImportCommand.self, TokenIssueCommand.self,
         RingCommand.self, RingOwnerCommand.self, PlacementCommand.self,
+        KeyCreateCommand.self, KeyListCommand.self, KeyRevokeCommand.self, ReportsCommand.self,
+        AuditCommand.self,
         SettingsCommand.self, SetCommand.self,
         UpgradeCommand.self, UpgradeFinishCommand.self,
         ZnodeListCommand.self, ZnodeGetCommand.self, ZnodeStatCommand.self,

@@ -23,16 +23,16 @@ struct SecretsCreateCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let directory: String
-        var hooks: [HookSettings] = []
+        var node = NodeSettings()
         if let given = self.directory {
             directory = PathResolver.current.resolve(given)
         } else {
             let configuration = try options.configuration()
-            (directory, hooks) = (configuration.secretDirectory, configuration.settings.node.hooks)
+            (directory, node) = (configuration.secretDirectory, configuration.settings.node)
         }
         let created: [String]
         do throws(SecretsFailure) {
-            created = try Secrets.create(directory, for: hooks)
+            created = try Secrets.create(directory, for: node.hooks, appKeys: node.appKeys)
         } catch {
             throw .bad("\(error)")
         }

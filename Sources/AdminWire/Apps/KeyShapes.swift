@@ -1,0 +1,134 @@
+public import Base
+
+/// The body of `POST /admin/v1/keys`. The caller makes the secret, and no node ever stores it.
+public struct KeyCreation: AdminShape {
+    /// Of the bot.
+    public var name: String
+    /// SHA-256 of the key's text.
+    public var hash: Bytes
+    public var rights: [KeyRight]
+
+    public init(name: String, hash: Bytes, rights: [KeyRight]) {
+        self.name = name
+        self.hash = hash
+        self.rights = rights
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("name", name)
+        json.member("hash", HexDigits.encode(hash))
+        json.member("may", texts: rights.map(\.jsonName))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "request")
+        name = try fields.botName()
+        guard let hash = HexDigits.decode(try fields.text("hash")), hash.count == SHA256.digestBytes
+        else { throw .invalidField("hash", expected: "64 hexadecimal digits") }
+        self.hash = hash
+        rights = try fields.rights()
+    }
+}
+
+/// The body of `POST /admin/v1/keys/revoke`, and its response.
+public struct KeyRevocation: AdminShape {
+    public var name: String
+    /// Nil for all keys of the bot.
+    public var key: DeviceID?
+
+    public init(name: String, key: DeviceID?) {
+        self.name = name
+        self.key = key
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("name", name)
+        json.member("key", ifAny: key?.digits)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "revocation")
+        name = try fields.botName()
+        key = try fields.namedIfAny("key")
+    }
+}
+
+/// A server key as operators see it.
+public struct KeyStatus: AdminShape {
+    public var key: DeviceID
+    public var name: String
+    /// The bot.
+    public var user: UserID
+    public var rights: [KeyRight]
+    public var created: WallTime
+    /// Only in what `clusterctl key create` prints.
+    public var token: String?
+
+    public init(key: DeviceID, name: String, user: UserID, rights: [KeyRight], created: WallTime) {
+        self.key = key
+        self.name = name
+        self.user = user
+        self.rights = rights
+        self.created = created
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("key", named: key)
+        json.member("name", name)
+        json.member("user", named: user)
+        json.member("may", texts: rights.map(\.jsonName))
+        json.member("created", created.milliseconds)
+        json.member("token", ifAny: token)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "key")
+        self.init(
+            key: try fields.named("key"), name: try fields.text("name"),
+            user: try fields.named("user"), rights: try fields.rights(),
+            created: try fields.time("created"))
+        token = try fields.textIfAny("token")
+    }
+}
+
+/// The response to `GET /admin/v1/keys`.
+public struct KeyList: AdminShape {
+    public var keys: [KeyStatus]
+
+    public init(keys: [KeyStatus]) { self.keys = keys }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("keys", keys)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        keys = try AdminFields(value, of: "answer").list("keys")
+    }
+}
+
+extension AdminFields {
+    fileprivate func botName() throws(AdminFailure) -> String {
+        let name = try text("name")
+        guard (1...64).contains(name.utf8.count) else {
+            throw .invalidField("name", expected: "1 to 64 letters, digits, _, . or -")
+        }
+        return name
+    }
+
+    /// Each one once, in the order of `KeyRight`.
+    fileprivate func rights() throws(AdminFailure) -> [KeyRight] {
+        let given = try textsIfAny("may").map { KeyRight(jsonName: $0) }
+        guard !given.contains(nil) else {
+            throw .invalidField("may", expected: "a list of \(KeyRight.jsonNames)")
+        }
+        return KeyRight.allCases.filter { given.contains($0) }
+    }
+}

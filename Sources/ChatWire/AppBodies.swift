@@ -1,0 +1,145 @@
+public import Base
+
+/// What `POST /v1/sessions` has in place of a name and a password.
+public struct AssertionRequest: Hashable, Sendable {
+    /// Nil in a log-in with a password. Nothing else is read then.
+    public var assertion: String?
+    public var device: DeviceID?
+    public var wantsCookie = false
+}
+
+/// The app's own id in the body of `POST /v1/users` or `POST /v1/chats`.
+public struct ExternalRequest: Hashable, Sendable {
+    public var external: Bytes?
+}
+
+/// The body of `POST /v1/users` beside `external`.
+public struct AppUserRequest: Hashable, Sendable {
+    /// Both or neither, with `password`.
+    public var name: String?
+    public var password: Bytes?
+    public var displayName: String?
+    public var email: String?
+}
+
+/// The body of `POST /v1/reports`.
+public struct ReportRequest: Hashable, Sendable {
+    public enum Subject: Hashable, Sendable {
+        case message(ChatID, SequenceNumber)
+        case user(UserID)
+    }
+
+    public var subject: Subject
+    public var reason: String
+    public var text: String?
+}
+
+/// The answer to `POST /v1/reports`.
+public struct ReportAnswer: Hashable, Sendable {
+    public var report: ReportID
+
+    public init(report: ReportID) { self.report = report }
+}
+
+extension AssertionRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("assertion", ifAny: assertion)
+        if let device { json.member("device", device) }
+        json.member("cookie", ifTrue: wantsCookie)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        assertion = try fields.optionalText("assertion")
+        guard assertion != nil else { return }
+        device = try fields.optionalIdentifier("device")
+        wantsCookie = try fields.optionalFlag("cookie") ?? false
+    }
+}
+
+extension ExternalRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) { json.member("external", ifAny: external) }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        external = try fields.optionalText("external", bytes: 1...128).map { Bytes($0) }
+    }
+}
+
+extension AppUserRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("name", ifAny: name)
+        json.member("password", ifAny: password)
+        json.member("display_name", ifAny: displayName)
+        json.member("email", ifAny: email)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        name = try fields.optionalText("name", bytes: 1...64)
+        password = try fields.optionalBytes("password")
+        displayName = try fields.optionalText("display_name", bytes: 0...256)
+        email = try fields.optionalText("email", bytes: 0...254)
+        guard (name == nil) == (password == nil) else {
+            throw .invalidField(
+                name == nil ? "name" : "password", "is missing: give name and password, or neither")
+        }
+    }
+}
+
+extension ReportRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        switch subject {
+        case .message(let chat, let seq):
+            json.member("chat", chat)
+            json.member("seq", seq)
+        case .user(let user): json.member("user", user)
+        }
+        json.member("reason", reason)
+        json.member("text", ifAny: text)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        if let user = try fields.optionalIdentifier("user", UserID.self) {
+            guard fields.optional("chat") == nil, fields.optional("seq") == nil else {
+                throw .invalidField("user", "must not be given with chat or seq")
+            }
+            subject = .user(user)
+        } else {
+            subject = .message(try fields.identifier("chat"), try fields.sequence("seq"))
+        }
+        reason = try fields.require("reason", try fields.optionalText("reason", bytes: 1...64))
+        text = try fields.optionalText("text", bytes: 0...1_024)
+    }
+}
+
+extension ReportAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) { json.member("report", report) }
+
+    init(from fields: Fields) throws(ErrorReport) { report = try fields.identifier("report") }
+}
+
+extension Fields {
+    fileprivate func optionalText(
+        _ name: StaticString, bytes range: ClosedRange<Int>
+    ) throws(ErrorReport) -> String? {
+        guard let text = try optionalText(name) else { return nil }
+        guard range.contains(text.utf8.count) else {
+            throw .invalidField(
+                "\(name)", "must have \(range.lowerBound) to \(range.upperBound) bytes")
+        }
+        return text
+    }
+
+    /// The id of a user's picture. It cannot be mistaken for an address or a path.
+    func optionalPictureID(_ name: StaticString) throws(ErrorReport) -> String? {
+        guard let text = try optionalText(name, bytes: 0...64) else { return nil }
+        let isSafe = text.utf8.allSatisfy { byte in
+            switch byte {
+            case UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "a")...UInt8(ascii: "z"),
+                UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "-"):
+                true
+            default: false
+            }
+        }
+        guard isSafe else { throw .invalidField("\(name)", "must be an id of A-Z a-z 0-9 _ -") }
+        return text
+    }
+}

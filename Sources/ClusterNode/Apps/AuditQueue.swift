@@ -1,0 +1,64 @@
+import Base
+import Gateway
+import Membership
+
+/// The audit entries of this node that the membership group has not committed yet.
+///
+/// One batch is on its way at a time, and is repeated unchanged until it is committed.
+struct AuditQueue: Sendable {
+    private static let waitingMaximum = 8_192
+    private static let retryDelay: Duration = .seconds(1)
+
+    private var batch: AuditBatch
+    private var waiting: [AuditEntry] = []
+    /// Entries that found no room, and the time of the last one.
+    private var lost: (count: Int, time: WallTime)?
+    private var isProposing = false
+    private var retryAt = Instant(nanoseconds: .min)
+
+    init(node: NodeID, incarnation: Incarnation) {
+        batch = AuditBatch(node: node, incarnation: incarnation, serial: 0, entries: [])
+    }
+
+    var hasWork: Bool { !isProposing && !(waiting.isEmpty && batch.entries.isEmpty) }
+
+    mutating func add(_ entry: AuditEntry) {
+        // A flood of others' entries leaves room for those of operators.
+        let maximum = entry.actor == .operator ? 2 * Self.waitingMaximum : Self.waitingMaximum
+        guard waiting.count < maximum else {
+            lost = ((lost?.count ?? 0) + 1, entry.time)
+            return
+        }
+        waiting.append(entry)
+    }
+
+    /// The batch to propose now. Its end goes to `finished`.
+    mutating func takeBatch(at now: Instant) -> AuditBatch? {
+        guard hasWork, retryAt <= now else { return nil }
+        if batch.entries.isEmpty {
+            batch.serial += 1
+            batch.entries = Array(waiting.prefix(AuditBatch.entriesMaximum))
+            waiting.removeFirst(batch.entries.count)
+            noteLoss()
+        }
+        isProposing = true
+        return batch
+    }
+
+    mutating func finished(_ response: ClusterResponse, at now: Instant) {
+        isProposing = false
+        if response == .membership(.recorded) {
+            batch.entries = []
+        } else {
+            retryAt = now + Self.retryDelay
+        }
+    }
+
+    private mutating func noteLoss() {
+        guard let (count, time) = lost else { return }
+        lost = nil
+        let result = "failed: too many waited on \(batch.node)"
+        waiting.append(
+            AuditEntry(.operator, action: "record \(count) entries", result: result, at: time))
+    }
+}

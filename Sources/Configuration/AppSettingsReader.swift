@@ -1,0 +1,21 @@
+import Settings
+
+/// Reads those keys of the section `accounts` that are no numbers.
+enum AppSettingsReader {
+    private static let keysMaximum = 8
+
+    static func read(_ section: inout ObjectReader, into settings: inout NodeSettings) {
+        settings.gateway.isRegistrationOpen = section.flagIfAny("openRegistration") ?? true
+        guard let list = section.listIfAny("appKeys") else { return }
+        for case .text(let name) in list.elements.map(\.content)
+        where ObjectReader.isPlain(name) && !settings.appKeys.contains(name) {
+            settings.appKeys.append(name)
+        }
+        guard settings.appKeys.count < list.elements.count || list.elements.count > keysMaximum
+        else { return }
+        section.report(
+            list.line,
+            "\"appKeys\" in \"accounts\" must list up to \(keysMaximum) different names, each 1 to"
+                + " 64 of a-z, 0-9 and \"-\"")
+    }
+}

@@ -1,0 +1,85 @@
+public import Base
+
+/// What an app's server says about one of its users in a JSON Web Token (RFC 7519).
+public struct Assertion: Hashable, Sendable {
+    private static let subjectBytesMaximum = 128
+    private static let nameBytesMaximum = 256
+    private static let avatarBytesMaximum = 1_024
+    private static let lifetimeSecondsMaximum = 3_600.0
+    /// How far the clock of the app's server may be ahead.
+    private static let skewSeconds = 60.0
+
+    /// The app's id for the user.
+    public let subject: Bytes
+    public let name: String?
+    /// An `https` address, or empty to remove the picture.
+    public let avatar: String?
+
+    /// - Parameter claims: as `AssertionVerifier` returns them.
+    public init(claims: JSONObject, at now: WallTime) throws(AssertionFailure) {
+        try Self.checkTimes(of: claims, at: Double(now.milliseconds) / 1_000)
+        guard let subject = try Self.text("sub", in: claims, bytes: Self.subjectBytesMaximum),
+            !subject.isEmpty
+        else { throw .invalid("sub is missing") }
+        self.subject = Bytes(subject)
+        name = try Self.text("name", in: claims, bytes: Self.nameBytesMaximum)
+        avatar = try Self.text("avatar", in: claims, bytes: Self.avatarBytesMaximum)
+        if let avatar, !avatar.isEmpty, !Self.isAddress(avatar) {
+            throw .invalid("avatar must be an https address in ASCII, without a user name")
+        }
+    }
+
+    private static func checkTimes(
+        of claims: JSONObject, at seconds: Double
+    ) throws(AssertionFailure) {
+        guard let expires = claims["exp"]?.double else {
+            throw .invalid("exp must be a time in seconds since 1970")
+        }
+        guard seconds < expires else { throw .expired }
+        guard expires <= seconds + lifetimeSecondsMaximum + skewSeconds else {
+            throw .invalid("exp must be one hour ahead at most")
+        }
+        guard let value = claims["nbf"], !value.isNull else { return }
+        guard let begins = value.double, begins <= seconds + skewSeconds else {
+            throw .invalid("nbf must be a time that has passed")
+        }
+    }
+
+    private static func text(
+        _ claim: StaticString, in claims: JSONObject, bytes maximum: Int
+    ) throws(AssertionFailure) -> String? {
+        guard let value = claims[claim], !value.isNull else { return nil }
+        guard let text = value.string, text.utf8.count <= maximum else {
+            throw .invalid("\(claim) must be a string of up to \(maximum) bytes")
+        }
+        return text
+    }
+
+    /// Clients put the address into pages, so it has only the characters of RFC 3986 §2, and no
+    /// quote.
+    private static func isAddress(_ text: String) -> Bool {
+        let scheme = "https://".utf8
+        guard text.utf8.starts(with: scheme) else { return false }
+        let rest = text.utf8.dropFirst(scheme.count)
+        let host = rest.prefix { !"/?#".utf8.contains($0) }
+        return !host.isEmpty && !host.contains(UInt8(ascii: "@"))
+            && rest.allSatisfy { (0x21...0x7E).contains($0) && !"\"'<>\\^`{|}".utf8.contains($0) }
+    }
+}
+
+/// Why an assertion logs nobody in.
+public enum AssertionFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    /// Its form or a claim is wrong, for this reason.
+    case invalid(String)
+    /// No known key has signed it.
+    case forged
+    case expired
+
+    public var description: String {
+        switch self {
+        case .invalid(let reason): reason
+        case .forged: "is not signed with the key of accounts.appKeys that kid names"
+        case .expired: "has expired"
+        }
+    }
+}

@@ -1,0 +1,191 @@
+import Base
+import ChatWire
+import Credentials
+import Membership
+import Messages
+import Settings
+
+extension OperationTable {
+    static let appOperations: [any Operation.Type] = [FindExternalUser.self, CreateReport.self]
+}
+
+extension GatewayInstance {
+    /// The operation for a request. Log-in and registration each have a second one for apps.
+    func operation(
+        _ type: any Operation.Type, for request: OperationRequest
+    ) throws(ErrorReport) -> any RunningOperation {
+        let operation: any RunningOperation =
+            if let other = try appOperation(type, for: request) { other } else { try type.init(request) }
+        guard let entry = AuditEntry(type.endpoint, request, at: now.wall) else { return operation }
+        return AuditedOperation(operation, entry)
+    }
+
+    private func appOperation(
+        _ type: any Operation.Type, for request: OperationRequest
+    ) throws(ErrorReport) -> (any RunningOperation)? {
+        guard type.endpoint.access == .anyone else { return nil }
+        if type is OpenSession.Type {
+            let body = try request.body(AssertionRequest.self)
+            guard let text = body.assertion else { return nil }
+            return AssertedLogIn(try verify(assertion: text), body)
+        }
+        guard type is CreateUser.Type else { return nil }
+        guard settings.isRegistrationOpen || request.isKey(with: .users) else {
+            throw ErrorReport(.notAllowed, "registration is closed: accounts come from the app")
+        }
+        guard let external = try request.body(ExternalRequest.self).external else { return nil }
+        try request.require(.users)
+        return try CreateAppUser(external, try request.body(AppUserRequest.self))
+    }
+
+    private func verify(assertion text: String) throws(ErrorReport) -> Assertion {
+        do throws(AssertionFailure) {
+            return try Assertion(claims: try assertions.claims(of: text), at: now.wall)
+        } catch {
+            var report = ErrorReport.invalidField("assertion", error.description)
+            if error == .forged || error == .expired { report.code = .wrongCredentials }
+            throw report
+        }
+    }
+}
+
+/// Opens a device of the user whom the app has named, and creates the account if it is new.
+private struct AssertedLogIn: RunningOperation {
+    private let command: AppCommand
+    private let wantsCookie: Bool
+
+    init(_ assertion: Assertion, _ body: AssertionRequest) {
+        var user = AppUser(external: assertion.subject)
+        user.profile.displayName = assertion.name
+        user.avatar = assertion.avatar.map { Bytes($0) }
+        command = .logIn(user, body.device)
+        wantsCookie = body.wantsCookie
+    }
+
+    func start() -> Step { .ask(.decide(.app(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.app(.loggedIn(let user, let device, let generation, _))) = answer
+        else { return nil }
+        let identity = Identity(user: user, device: device, generation: generation)
+        return .openSession(name: "", NewLogIn(identity: identity, wantsCookie: wantsCookie))
+    }
+}
+
+/// Creates the account with the app's id, or returns the one that has it.
+private struct CreateAppUser: RunningOperation {
+    private let user: AppUser
+    private let name: String
+    private let password: Bytes?
+
+    init(_ external: Bytes, _ body: AppUserRequest) throws(ErrorReport) {
+        var user = AppUser(external: external)
+        user.profile = ProfileChange(displayName: body.displayName, email: body.email)
+        self.user = user
+        name = body.name ?? ""
+        do throws(PasswordRefusal) {
+            password = try body.password.map { typed throws(PasswordRefusal) in
+                try PasswordRules.accept(typed)
+            }
+        } catch {
+            throw .invalidField("password", error.description)
+        }
+    }
+
+    func start() -> Step { password.map { .work(.hash(password: $0)) } ?? create(hash: Bytes()) }
+
+    func next(_ result: GatewayWorkResult) -> Step? {
+        guard case .hashed(let hash) = result else { return nil }
+        return create(hash: hash)
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.app(.user(let user, let isNew))) = answer else { return nil }
+        return .end(.body(status: isNew ? 201 : 200, UserAnswer(user: user).encoded()))
+    }
+
+    private func create(hash: Bytes) -> Step {
+        .ask(.decide(.app(.createUser(user, name: name, hash: hash))))
+    }
+}
+
+struct FindExternalUser: Operation {
+    static let endpoint = Endpoint("GET /v1/users", .user, requiring: "external")
+    private let external: Bytes
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        guard request.seesExternalIDs else { throw .lacking(.read) }
+        external = try request.query.value(of: "external") ?? Bytes()
+    }
+
+    func start() -> Step { .ask(.lookUp(.app(.user(external: external)))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.account(let account)):
+            let users = UsersAnswer(users: [UserProfile(Profile(account), withExternal: true)])
+            return .end(.body(status: 200, users.encoded()))
+        case .found(.refused): return .end(.body(status: 200, UsersAnswer(users: []).encoded()))
+        default: return nil
+        }
+    }
+}
+
+/// Reads the message as the user sees it, and stores the report with a copy.
+struct CreateReport: Operation {
+    static let endpoint = Endpoint("POST /v1/reports", .user)
+    private let user: UserID
+    private let body: ReportRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        user = request.user
+        body = try request.body(ReportRequest.self)
+        guard body.subject != .user(user) else {
+            throw .invalidField("user", "must be another user")
+        }
+    }
+
+    func start() -> Step {
+        switch body.subject {
+        case .user(let other): report(other, nil)
+        case .message(let chat, let seq):
+            .ask(.query(.page(chat: chat, user: user, anchor: .at(seq), limit: 1), chat: chat))
+        }
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch (answer, body.subject) {
+        case (.page(.page(let entries, _)), .message(let chat, let seq)):
+            guard let entry = entries.first, entry.seq == seq, entry.kind == .message else {
+                return .end(.refused(.invalidField("seq", "must be a message that you can read")))
+            }
+            let copy = FoundEntry(chat: chat, entry: entry).shortDocument
+            return report(entry.from, ReportedMessage(chat: chat, seq: seq, entry: copy))
+        case (.membership(.app(.reported(let report, let isNew))), _):
+            return .end(.body(status: isNew ? 201 : 200, ReportAnswer(report: report).encoded()))
+        case (.membership(.refused(.limitReached)), _):
+            return .end(.refused(ErrorReport(.limitReached, "too many reports in 24 hours")))
+        default: return nil
+        }
+    }
+
+    private func report(_ other: UserID, _ message: ReportedMessage?) -> Step {
+        var report = Report(from: user, user: other, reason: body.reason, text: body.text ?? "")
+        report.message = message
+        return .ask(.decide(.app(.report(report))))
+    }
+}
+
+extension OperationRequest {
+    /// The creation of a chat, under the app's id if the body has one.
+    func addingExternalID(to command: MembershipCommand) throws(ErrorReport) -> MembershipCommand {
+        guard let external = try body(ExternalRequest.self).external else { return command }
+        try require(.members)
+        switch command {
+        case .createGroup(let group): return .app(.createGroup(group, external: external))
+        case .createDirect(let actor, let other):
+            return .app(.createDirect(actor: actor, other: other, external: external))
+        default: throw .invalidField("external", "cannot be given for this kind of chat")
+        }
+    }
+}

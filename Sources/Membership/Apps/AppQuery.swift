@@ -1,0 +1,95 @@
+public import Base
+
+/// A question about the accounts and keys of apps, or about moderation.
+public enum AppQuery: Hashable, Sendable {
+    /// Answered with `MembershipAnswer.account`.
+    case user(external: Bytes)
+    /// The valid key with this hash. Without a user, it acts as its bot.
+    case key(hash: Bytes, for: UserID?)
+    case keys
+    /// The newest first.
+    case reports(before: ReportID, limit: UInt16)
+    /// The oldest reports that the hook has not accepted.
+    case backlog(hook: String)
+    /// The newest first. Without an actor, those of all.
+    case audit(of: AuditActor?, before: UInt64, limit: UInt16)
+}
+
+/// Those answers to an `AppQuery` that no other query has.
+public enum AppAnswer: Hashable, Sendable {
+    case key(ServerKey, KeySubject)
+    case keys([ServerKey])
+    case reports([Report])
+    case audit([AuditEntry])
+}
+
+extension AppQuery: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .user(let external):
+            writer.write(UInt8(0))
+            writer.writeCounted(external)
+        case .key(let hash, let user):
+            writer.write(UInt8(1))
+            writer.writeCounted(hash)
+            writer.write(optional: user)
+        case .keys: writer.write(UInt8(2))
+        case .reports(let end, let limit):
+            writer.write(UInt8(3))
+            writer.write(end)
+            writer.write(limit)
+        case .backlog(let hook):
+            writer.write(UInt8(4))
+            writer.writeCounted(hook)
+        case .audit(let actor, let end, let limit):
+            writer.write(UInt8(5))
+            writer.write(optional: actor)
+            writer.write(end)
+            writer.write(limit)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .user(external: try reader.readCounted())
+        case 1: self = .key(hash: try reader.readCounted(), for: try reader.readOptional())
+        case 2: self = .keys
+        case 3: self = .reports(before: try reader.read(), limit: try reader.read())
+        case 4: self = .backlog(hook: try reader.readCountedText())
+        case 5:
+            self = .audit(
+                of: try reader.readOptional(), before: try reader.read(), limit: try reader.read())
+        case let tag: throw reader.unknown("query of apps", tag: tag)
+        }
+    }
+}
+
+extension AppAnswer: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .key(let key, let subject):
+            writer.write(UInt8(0))
+            writer.write(key)
+            writer.write(subject)
+        case .keys(let keys):
+            writer.write(UInt8(1))
+            writer.write(list: keys)
+        case .reports(let reports):
+            writer.write(UInt8(2))
+            writer.write(list: reports)
+        case .audit(let entries):
+            writer.write(UInt8(3))
+            writer.write(list: entries)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .key(try reader.read(), try reader.read())
+        case 1: self = .keys(try reader.readList())
+        case 2: self = .reports(try reader.readList())
+        case 3: self = .audit(try reader.readList())
+        case let tag: throw reader.unknown("answer to apps", tag: tag)
+        }
+    }
+}

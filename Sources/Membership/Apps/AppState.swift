@@ -1,0 +1,76 @@
+internal import Base
+
+/// What the membership group keeps for apps and for moderation. It follows the chats in a snapshot.
+struct AppState: Sendable {
+    struct Key: Sendable {
+        let hash: Bytes
+        let key: ServerKey
+    }
+
+    /// In the version byte of a snapshot that has this state.
+    static let snapshotFlag: UInt8 = 0x80
+
+    /// Whether an `AppCommand` was applied. Until then snapshots leave this state out.
+    var isUsed = false
+    var externalUsers = TextTable<UserID>.unique
+    var externalChats = TextTable<ChatID>.unique
+    var avatars = TextTable<UserID>()
+    /// Ascending. An account stays a bot when its keys are revoked.
+    var bots: [UserID] = []
+    /// The oldest first. The devices of some may have been removed.
+    var keys: [Key] = []
+    var reports = ReportLog()
+    var audit = AuditLog()
+
+    func isBot(_ user: UserID) -> Bool {
+        let place = bots.indices.lowerBound { bots[$0] < user }
+        return place < bots.count && bots[place] == user
+    }
+
+    func profile(of user: UserID) -> AppProfile {
+        var profile = AppProfile()
+        profile.external = externalUsers[user]
+        profile.avatar = avatars[user]
+        profile.isBot = isBot(user)
+        return profile
+    }
+
+    /// The account was deleted. Its external id is free for a new one.
+    mutating func forget(_ user: UserID) {
+        externalUsers.set(Bytes(), for: user)
+        avatars.set(Bytes(), for: user)
+    }
+
+    /// The name of an account that has none of its own. No `AccountName` begins like this.
+    static func name(of user: UserID) -> String { "~" + user.digits }
+
+    func encode(into writer: inout ByteWriter) {
+        guard isUsed else { return }
+        externalUsers.encode(into: &writer)
+        externalChats.encode(into: &writer)
+        avatars.encode(into: &writer)
+        writer.write(list: bots)
+        writer.writeList(keys) { writer, stored in
+            writer.writeCounted(stored.hash)
+            writer.write(stored.key)
+        }
+        writer.write(reports)
+        writer.write(audit)
+    }
+
+    mutating func restore(
+        from reader: inout ByteReader, usersCount: Int, chatsCount: Int
+    ) throws(DecodeFailure) {
+        guard isUsed else { return }
+        try externalUsers.restore(from: &reader, count: usersCount)
+        try externalChats.restore(from: &reader, count: chatsCount)
+        try avatars.restore(from: &reader, count: usersCount)
+        bots = try reader.readList()
+        try reader.expect(zip(bots, bots.dropFirst()).allSatisfy { $0 < $1 }, "bots")
+        keys = try reader.readList { (reader) throws(DecodeFailure) in
+            Key(hash: try reader.readCounted().detached(), key: try reader.read())
+        }
+        reports = try reader.read()
+        audit = try reader.read()
+    }
+}

@@ -1,0 +1,60 @@
+internal import Base
+
+/// The latest audit entries of each kind of actor.
+struct AuditLog: Sendable {
+    /// By the raw value of the actor, ascending by number.
+    private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
+    private var count: UInt64 = 0
+    /// The last batch of each node, without its entries.
+    private var batches: SortedMap<NodeID, AuditBatch> = SortedMap()
+
+    init() {}
+
+    /// A repeated batch adds nothing.
+    mutating func add(_ batch: AuditBatch) {
+        if let last = batches[batch.node], last.incarnation == batch.incarnation,
+            last.serial >= batch.serial
+        {
+            return
+        }
+        var last = batch
+        last.entries = []
+        batches[batch.node] = last
+        for var entry in batch.entries {
+            count &+= 1
+            entry.number = count
+            entries[Int(entry.actor.rawValue)].append(entry)
+        }
+        for kind in entries.indices {
+            entries[kind].removeFirst(max(0, entries[kind].count - AppBounds.auditEntriesMaximum))
+        }
+    }
+
+    /// The newest first.
+    func page(of actor: AuditActor?, before end: UInt64, limit: Int) -> [AuditEntry] {
+        let limit = min(limit, AppBounds.pageMaximum)
+        var found: [AuditEntry] = []
+        for kind in actor.map({ [$0] }) ?? AuditActor.allCases {
+            let own = entries[Int(kind.rawValue)]
+            found += own[..<own.indices.lowerBound { own[$0].number < end }].suffix(limit)
+        }
+        return Array(found.sorted { $0.number > $1.number }.prefix(limit))
+    }
+}
+
+extension AuditLog: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(count)
+        for own in entries { writer.write(list: own) }
+        writer.write(list: batches.values)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        count = try reader.read()
+        for kind in entries.indices { entries[kind] = try reader.readList() }
+        for batch in try reader.readList(of: AuditBatch.self) {
+            try reader.expect(batches.last.map { $0.key < batch.node } ?? true, "audit batches")
+            batches[batch.node] = batch
+        }
+    }
+}

@@ -1,0 +1,87 @@
+public import Base
+
+/// What a user tells the operator about another user, or about one of their messages.
+public struct Report: Hashable, Sendable {
+    /// The state machine sets it, and `time`.
+    public var id = ReportID(0)
+    public var time = WallTime(milliseconds: 0)
+    public var from: UserID
+    /// The reported user, or the author of the message.
+    public var user: UserID
+    public var reason: String
+    public var text: String
+    public var message: ReportedMessage?
+
+    public init(from: UserID, user: UserID, reason: String, text: String) {
+        self.from = from
+        self.user = user
+        self.reason = reason
+        self.text = text
+    }
+
+    /// About what it takes in memory.
+    var bytes: Int { 128 + reason.utf8.count + text.utf8.count + (message?.entry.count ?? 0) }
+
+    var refusedField: String? {
+        if !(1...AppBounds.reasonBytesMaximum).contains(reason.utf8.count) { return "reason" }
+        if text.utf8.count > AppBounds.reportTextBytesMaximum { return "text" }
+        if message?.entry.count ?? 0 > AppBounds.reportedEntryBytesMaximum { return "seq" }
+        return nil
+    }
+
+    /// Texts are compared as bytes, like everything that replicas must agree on.
+    func repeats(_ other: Report) -> Bool {
+        from == other.from && user == other.user && message?.chat == other.message?.chat
+            && message?.seq == other.message?.seq && reason.utf8.elementsEqual(other.reason.utf8)
+            && text.utf8.elementsEqual(other.text.utf8)
+    }
+}
+
+public struct ReportedMessage: Hashable, Sendable {
+    public var chat: ChatID
+    public var seq: SequenceNumber
+    /// A JSON object: the entry as it was when it was reported.
+    public var entry: Bytes
+
+    public init(chat: ChatID, seq: SequenceNumber, entry: Bytes) {
+        self.chat = chat
+        self.seq = seq
+        self.entry = entry
+    }
+}
+
+extension Report: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(id)
+        writer.write(time)
+        writer.write(from)
+        writer.write(user)
+        writer.writeCounted(reason)
+        writer.writeCounted(text)
+        writer.write(optional: message)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        id = try reader.read()
+        time = try reader.read()
+        from = try reader.read()
+        user = try reader.read()
+        reason = try reader.readCountedText()
+        text = try reader.readCountedText()
+        message = try reader.readOptional()
+    }
+}
+
+extension ReportedMessage: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(seq)
+        writer.writeCounted(entry)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            chat: try reader.read(), seq: try reader.read(),
+            entry: try reader.readCounted().detached())
+    }
+}

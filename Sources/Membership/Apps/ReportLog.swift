@@ -1,0 +1,105 @@
+internal import Base
+
+/// The latest reports, and how far each hook has accepted them.
+struct ReportLog: Sendable {
+    private struct Position: Sendable {
+        let hook: Bytes
+        let accepted: ReportID
+    }
+
+    /// Ascending. The newest one is never removed, so it has the highest id that was given.
+    private var reports: [Report] = []
+    private var bytes = 0
+    /// The one that moved last is the last.
+    private var positions: [Position] = []
+
+    init() {}
+
+    private var newest: ReportID { reports.last?.id ?? ReportID(0) }
+
+    /// A repeat within a day returns the first report.
+    mutating func add(_ report: Report, at now: WallTime) -> MembershipReply {
+        if let field = report.refusedField { return .refused(.invalidField(field)) }
+        var count = 0
+        for index in reports.indices where reports[index].from == report.from {
+            let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
+                reports[index].time.milliseconds)
+            guard !overflows, age < AppBounds.reportMilliseconds else { continue }
+            if report.repeats(reports[index]) {
+                return .app(.reported(reports[index].id, isNew: false))
+            }
+            count += 1
+        }
+        guard count < AppBounds.userReportsMaximum, newest.rawValue < .max else {
+            return .refused(.limitReached)
+        }
+        var stored = report
+        (stored.id, stored.time) = (ReportID(newest.rawValue + 1), now)
+        reports.append(stored)
+        bytes += stored.bytes
+        while reports.count > AppBounds.reportsMaximum || bytes > AppBounds.reportsBytesMaximum {
+            bytes -= reports.removeFirst().bytes
+        }
+        return .app(.reported(stored.id, isNew: true))
+    }
+
+    /// Positions only move forward.
+    mutating func move(_ hook: Bytes, through report: ReportID) -> MembershipReply {
+        guard hook.count <= AppBounds.hookNameBytesMaximum, report <= newest else {
+            return .refused(.invalidField("hook"))
+        }
+        let accepted = max(report, position(of: hook))
+        positions.removeAll { $0.hook == hook }
+        if positions.count == AppBounds.hooksMaximum { positions.removeFirst() }
+        positions.append(Position(hook: hook.detached(), accepted: accepted))
+        return .recorded
+    }
+
+    /// The oldest reports that a hook has not accepted.
+    func backlog(of hook: Bytes) -> [Report] {
+        let accepted = position(of: hook)
+        let start = reports.indices.lowerBound { reports[$0].id <= accepted }
+        return Self.page(of: reports[start...], limit: AppBounds.pageMaximum)
+    }
+
+    /// The newest first.
+    func page(before end: ReportID, limit: Int) -> [Report] {
+        let count = reports.indices.lowerBound { reports[$0].id < end }
+        return Self.page(of: reports[..<count].reversed(), limit: limit)
+    }
+
+    private func position(of hook: Bytes) -> ReportID {
+        positions.first { $0.hook == hook }?.accepted ?? ReportID(0)
+    }
+
+    private static func page(of reports: some Collection<Report>, limit: Int) -> [Report] {
+        var page: [Report] = []
+        var bytes = 0
+        for report in reports.prefix(min(limit, AppBounds.pageMaximum))
+        where bytes < AppBounds.reportPageBytes {
+            page.append(report)
+            bytes += report.bytes
+        }
+        return page
+    }
+}
+
+extension ReportLog: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(list: reports)
+        writer.writeList(positions) { writer, position in
+            writer.writeCounted(position.hook)
+            writer.write(position.accepted)
+        }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        reports = try reader.readList()
+        bytes = reports.reduce(0) { $0 + $1.bytes }
+        positions = try reader.readList { (reader) throws(DecodeFailure) in
+            Position(hook: try reader.readCounted().detached(), accepted: try reader.read())
+        }
+        try reader.expect(zip(reports, reports.dropFirst()).allSatisfy { $0.id < $1.id }, "reports")
+        try reader.expect(positions.count <= AppBounds.hooksMaximum, "hooks of reports")
+    }
+}

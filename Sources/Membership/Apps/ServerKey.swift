@@ -1,0 +1,46 @@
+public import Base
+
+/// A server key without its secret. It is a device of its bot, and valid as long as that is.
+public struct ServerKey: Hashable, Sendable {
+    public var id: DeviceID
+    public var bot: UserID
+    /// Of the bot.
+    public var name: String
+    /// Each one once, in the order of `KeyRight`.
+    public var rights: [KeyRight]
+    public var created: WallTime
+
+    public init(id: DeviceID, bot: UserID, name: String, rights: [KeyRight], created: WallTime) {
+        self.id = id
+        self.bot = bot
+        self.name = name
+        self.rights = rights
+        self.created = created
+    }
+}
+
+/// The state of the account on whose behalf a key wants to act.
+public enum KeySubject: UInt8, Hashable, Sendable, ByteCodable {
+    case active = 0
+    case disabled = 1
+    /// It was deleted, or has never existed.
+    case missing = 2
+    /// It belongs to other keys.
+    case otherBot = 3
+}
+
+extension ServerKey: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(id)
+        writer.write(bot)
+        writer.writeCounted(name)
+        writer.write(list: rights)
+        writer.write(created)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            id: try reader.read(), bot: try reader.read(), name: try reader.readCountedText(),
+            rights: try reader.readList(), created: try reader.read())
+    }
+}

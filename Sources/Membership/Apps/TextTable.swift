@@ -1,0 +1,75 @@
+internal import Base
+
+/// A short text for some of the users or chats. The others take no memory here.
+struct TextTable<ID: Identifier & ByteCodable>: Sendable {
+    private var rows = ChunkedArray<(id: ID, text: Bytes)>()
+    private var ids = LookupTable<ID>()
+    /// Nil unless texts are unique.
+    private var texts: LookupTable<Bytes>?
+
+    /// Each text belongs to one id at most, which `id(of:)` finds.
+    static var unique: TextTable {
+        var table = TextTable()
+        table.texts = LookupTable()
+        return table
+    }
+
+    /// Empty for none.
+    subscript(id: ID) -> Bytes { place(of: id).map { rows[$0].text } ?? Bytes() }
+
+    func id(of text: Bytes) -> ID? {
+        guard !text.isEmpty else { return nil }
+        return texts?.place(of: text) { rows[$0].text }.map { rows[$0].id }
+    }
+
+    /// An empty text removes the present one.
+    ///
+    /// - Precondition: no other id has the text, if texts are unique.
+    mutating func set(_ text: Bytes, for id: ID) {
+        if let place = place(of: id) {
+            rows[place].text = text.detached()
+            index(text, at: place)
+        } else if !text.isEmpty {
+            append(id, text)
+        }
+    }
+
+    private func place(of id: ID) -> Int? {
+        rows.isEmpty ? nil : ids.place(of: id) { rows[$0].id }
+    }
+
+    private mutating func append(_ id: ID, _ text: Bytes) {
+        _ = ids.insert(rows.count, for: id) { [rows] in rows[$0].id }
+        rows.append((id, text.detached()))
+        index(text, at: rows.count - 1)
+    }
+
+    /// A replaced text stays in the index, where it no longer matches its row.
+    private mutating func index(_ text: Bytes, at place: Int) {
+        guard !text.isEmpty else { return }
+        _ = texts?.insert(place, for: text) { [rows] in rows[$0].text }
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.write(UInt32(rows.count))
+        for place in 0..<rows.count {
+            writer.write(rows[place].id)
+            writer.writeCounted(rows[place].text)
+        }
+    }
+
+    /// - Parameter count: ids are 1 to this number.
+    mutating func restore(from reader: inout ByteReader, count: Int) throws(DecodeFailure) {
+        let rowsCount = try reader.read(UInt32.self)
+        ids.reserve(min(Int(rowsCount), reader.left / 12))
+        texts?.reserve(min(Int(rowsCount), reader.left / 12))
+        for _ in 0..<rowsCount {
+            let id: ID = try reader.read()
+            let text = try reader.readCounted()
+            try reader.expect(
+                id.rawValue > 0 && id.rawValue <= count && place(of: id) == nil
+                    && self.id(of: text) == nil, "text of \(id)")
+            append(id, text)
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import AdminWire
+import Base
+import Credentials
+import SystemIO
+
+/// `clusterctl key create`
+struct KeyCreateCommand: Command {
+    static let description = CommandDescription(
+        path: ["key", "create"], summary: "Creates a key for an app's server, and its bot.",
+        operands: [.init("NAME", help: "the name of the bot's account")],
+        options: [
+            .init(
+                "--may", "RIGHTS",
+                help: "some of read,write,members,users,import (default: none)")
+        ],
+        details: """
+            Prints only the key, which nobody can read again. It does not expire. With it, a server
+            acts as the bot, and within its rights on behalf of any user. To replace a key, create
+            another one under the same name, then revoke the first.
+            JSON: {key, name, user, may, created, token}.
+            """)
+
+    private let name: String
+    private var rights: [KeyRight] = []
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        name = arguments.operands[0]
+        for word in (arguments.options["--may"] ?? "").split(separator: ",") {
+            guard let right = KeyRight(jsonName: String(word)) else {
+                throw .usage("--may \(word): the rights are \(KeyRight.jsonNames)")
+            }
+            rights.append(right)
+        }
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
+        let creation = KeyCreation(name: name, hash: token.hash, rights: rights)
+        var key = try UserOperand.ask(.app(.createKey(creation)), for: KeyStatus.self, options)
+        key.token = token.text.text
+        console.write(options.printsJSON ? key.encoded().line : token.text.line)
+        return .good
+    }
+}
+
+/// `clusterctl key list`
+struct KeyListCommand: Command {
+    static let description = CommandDescription(
+        path: ["key", "list"], summary: "Lists the valid server keys.",
+        details: "JSON: {keys: [{key, name, user, may, created}]}.")
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let list = try UserOperand.ask(.app(.keys), for: KeyList.self, options)
+        var table = Table(
+            columns: [.init("KEY"), .init("NAME"), .init("BOT"), .init("MAY"), .init("CREATED")])
+        for key in list.keys {
+            let rights = key.rights.map(\.jsonName).joined(separator: ",")
+            table.append([
+                "\(key.key)", key.name, "\(key.user)", rights.isEmpty ? Table.nothing : rights,
+                key.created.iso8601,
+            ])
+        }
+        console.write(options.printsJSON ? list.encoded().line : table.text)
+        return .good
+    }
+}
+
+/// `clusterctl key revoke`
+struct KeyRevokeCommand: Command {
+    static let description = CommandDescription(
+        path: ["key", "revoke"], summary: "Revokes a key of a bot, or all.",
+        operands: [.init("NAME", help: "the name of the bot's account")],
+        options: [.init("--key", "ID", help: "one key, such as 4 or d4 (default: all)")],
+        details: """
+            When the command returns, no node accepts the key, and its connections are closed. The
+            bot stays in its chats. JSON: {name, key}.
+            """)
+
+    private let revocation: KeyRevocation
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        revocation = KeyRevocation(
+            name: arguments.operands[0], key: try arguments.id("--key", "a key's number"))
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let done = try UserOperand.ask(
+            .app(.revokeKeys(revocation)), for: KeyRevocation.self, options)
+        let what = done.key.map { "key \($0)" } ?? "all keys"
+        console.write(
+            options.printsJSON ? done.encoded().line : "revoked \(what) of \(done.name)\n")
+        return .good
+    }
+}

@@ -1,0 +1,117 @@
+import AdminWire
+import Base
+
+/// `clusterctl reports`
+struct ReportsCommand: Command {
+    static let description = CommandDescription(
+        path: ["reports"], summary: "Lists what users have reported, the newest first.",
+        options: AppRequest.Page.options,
+        details: """
+            The table shows the beginning of texts. A page of long reports ends before its limit.
+            JSON: {reports: [{report, time, from, user, reason, text, entry}]}; entry is the copy of
+            a reported message.
+            """)
+
+    private static let shownScalarsMaximum = 40
+
+    private let page: AppRequest.Page
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        page = try AppRequest.Page(arguments)
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let list = try UserOperand.ask(.app(.reports(page)), for: ReportList.self, options)
+        console.write(options.printsJSON ? list.encoded().line : Self.table(list).text)
+        return .good
+    }
+
+    private static func table(_ list: ReportList) -> Table {
+        let titles = ["NUMBER", "TIME", "FROM", "USER", "REASON", "TEXT", "ENTRY", "MESSAGE"]
+        var table = Table(columns: titles.map { Table.Column($0) })
+        for report in list.reports {
+            let place = report.entry.map { entry in
+                "c\(entry["chat"]?.string ?? ""):\(entry["seq"]?.integer ?? 0)"
+            }
+            table.append([
+                report.report.digits, report.time.iso8601, "\(report.from)", "\(report.user)",
+                short(report.reason), short(report.text), place ?? Table.nothing,
+                short(report.entry?["text"]?.string ?? ""),
+            ])
+        }
+        return table
+    }
+
+    private static func short(_ text: String) -> String {
+        guard text.unicodeScalars.count > shownScalarsMaximum else {
+            return text.isEmpty ? Table.nothing : text
+        }
+        return (Bytes(text).prefix(unicodeScalars: shownScalarsMaximum).text ?? "") + "..."
+    }
+}
+
+/// `clusterctl audit`
+struct AuditCommand: Command {
+    static let description = CommandDescription(
+        path: ["audit"], summary: "Lists what operators, keys and moderators did, newest first.",
+        options: [.init("--actor", "KIND", help: "only operator, key or moderator")]
+            + AppRequest.Page.options,
+        details: """
+            The cluster keeps the last 10,000 entries of each kind of actor.
+            JSON: {entries: [{number, time, actor, key, user, action, result}]}.
+            """)
+
+    private let page: AppRequest.Page
+    private let actor: AuditActor?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        page = try AppRequest.Page(arguments)
+        let name = arguments.options["--actor"]
+        actor = name.flatMap { AuditActor(jsonName: $0) }
+        if let name, actor == nil {
+            throw .usage("--actor \(name): it must be one of \(AuditActor.jsonNames)")
+        }
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let list = try UserOperand.ask(.app(.audit(page, actor)), for: AuditList.self, options)
+        let titles = ["NUMBER", "TIME", "ACTOR", "AS", "ACTION", "RESULT"]
+        var table = Table(columns: titles.map { Table.Column($0) })
+        for entry in list.entries {
+            table.append([
+                String(entry.number), entry.time.iso8601,
+                entry.key.map { "key \($0)" } ?? entry.actor.jsonName,
+                entry.user?.description ?? Table.nothing, entry.action, entry.result,
+            ])
+        }
+        console.write(options.printsJSON ? list.encoded().line : table.text)
+        return .good
+    }
+}
+
+extension AppRequest.Page {
+    fileprivate static let options: [CommandDescription.Option] = [
+        .init("--limit", "COUNT", help: "how many, up to 1000 (default: 50)"),
+        .init("--before", "NUMBER", help: "only those with a lower number"),
+    ]
+
+    fileprivate init(_ arguments: CommandArguments) throws(ControlFailure) {
+        self.init()
+        if let text = arguments.options["--limit"] {
+            guard let count = UInt16(text), Self.limitRange.contains(count) else {
+                throw .usage("--limit \(text): it must be a number from 1 to 1000")
+            }
+            limit = count
+        }
+        if let text = arguments.options["--before"] {
+            guard let number = UInt64(text) else {
+                throw .usage("--before \(text): it must be a number")
+            }
+            before = number
+        }
+    }
+}
