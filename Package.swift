@@ -132,6 +132,7 @@ let modules: [Module] = [
         uses: [
             "Backup", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
+            "Credentials",
         ]),
     Module(
         name: "chatbench", layer: .programs, kind: .io,

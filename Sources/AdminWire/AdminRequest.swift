@@ -8,6 +8,7 @@ public enum AdminRequest: Hashable, Sendable {
     case readiness
     case metrics
     case monitor(MonitorRequest)
+    case app(AppRequest)
     case status
     case nodes
     /// The replicas on this node. With `digests`, the node reads the whole state of each.
@@ -65,6 +66,7 @@ public enum AdminRequest: Hashable, Sendable {
     /// Whether the request needs no admin token. Probes have none, and learn only yes or no.
     public var isOpen: Bool {
         switch self {
+        case .app: false
         case .health, .readiness: true
         case .backup: false
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
@@ -78,6 +80,7 @@ public enum AdminRequest: Hashable, Sendable {
     public var method: Method {
         switch self {
         case .backup: .post
+        case .app(let request): request.body == nil ? .get : .post
         case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser,
             .scrub:
             .post
@@ -95,6 +98,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .readiness: "/readyz"
         case .metrics: "/metrics"
         case .monitor(let request): request.target
+        case .app(let request): request.target
         case .status: "/admin/v1/status"
         case .nodes: "/admin/v1/nodes"
         case .groups(let digests): "/admin/v1/groups" + (digests ? "?digests=true" : "")
@@ -126,6 +130,7 @@ public enum AdminRequest: Hashable, Sendable {
     public var body: Bytes {
         switch self {
         case .backup(let request): request.encoded()
+        case .app(let request): request.body ?? Bytes()
         case .importUser(let account): account.encoded()
         case .issueToken(let request): request.encoded()
         case .changeGroup(_, let change): change.encoded()
@@ -178,6 +183,9 @@ public enum AdminRequest: Hashable, Sendable {
             return .user(.name(try name(in: query)))
         default:
             if let request = try readMonitor(path, query: query) { return .monitor(request) }
+            if let request = try AppRequest.read(path, query: query, body: isPost ? body : nil) {
+                return .app(request)
+            }
             return try readIdentified(path, body)
         }
     }

@@ -76,6 +76,7 @@ extension NodeInstance {
             case .work(let request, let work):
                 startWork(WorkRequest(work), for: .gateway(request), into: &directives)
             case .notePresent(let user): hooks.notePresent(user)
+            case .audit(let entry): audit.add(entry)
             case .observe(let observation): observations.append(.gateway(observation))
             }
         }
@@ -195,6 +196,7 @@ extension MembershipCommand {
     func command(in format: ClusterFormat) -> MembershipCommand? {
         guard format < .rules else { return self }
         if case .group = self { return nil }
+        if case .app = self { return nil }
         if case .seen = self { return nil }
         guard case .account(let command) = self else { return self }
         guard case .logIn(let device, _) = command.change else { return nil }
@@ -204,6 +206,7 @@ extension MembershipCommand {
     /// Whether a second execution would change nothing.
     var repetition: Repetition {
         switch self {
+        case .app(let command): command.isRepeatable ? .harmless : .harmful
         case .createDirect, .delivered: .harmless
         case .createGroup(let creation): creation.key.isEmpty ? .harmful : .harmless
         case .group(let command):

@@ -2,6 +2,7 @@ public import Base
 
 /// The answer to a `MembershipQuery`.
 public enum MembershipAnswer: Hashable, Sendable {
+    case app(AppAnswer)
     case account(Account)
     case chats(position: UInt64, [ListedChat])
     /// `pending` says whether the message group still has to apply a change.
@@ -112,6 +113,7 @@ public struct Account: Hashable, Sendable {
     public var isDisabled = false
     public var isDeleted = false
     public var sharesReads = true
+    public var app = AppProfile()
 
     public init(
         user: UserID, name: String, displayName: String, email: String, hash: Bytes,
@@ -145,6 +147,7 @@ public struct ListedChat: Hashable, Sendable {
 extension MembershipAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let answer): writer.write(app: answer)
         case .account(let account):
             writer.write(UInt8(0))
             writer.write(account)
@@ -204,6 +207,7 @@ extension MembershipAnswer: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .account(try reader.read())
         case 1: self = .chats(position: try reader.read(), try reader.readList())
         case 2:
@@ -265,6 +269,7 @@ extension Account: ByteCodable {
         writer.write(isDisabled)
         writer.write(isDeleted)
         writer.write(sharesReads)
+        writer.write(app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -277,6 +282,7 @@ extension Account: ByteCodable {
         isDisabled = try reader.readBool()
         isDeleted = try reader.readBool()
         sharesReads = try reader.readBool()
+        app = try reader.read()
     }
 }
 
