@@ -14,17 +14,21 @@ extension Amendment {
         }
         let action: Action
         if operation.equals("react") {
-            let emoji = try fields.bytes("emoji")
-            guard Self.emojiBytes.contains(emoji.count) else {
-                throw .invalidField("emoji", "must have 1 to 64 bytes")
-            }
-            action = .react(emoji: emoji, isOn: try fields.flag("on"))
+            action = .react(emoji: try Self.emoji(in: fields), isOn: try fields.flag("on"))
         } else if operation.equals("pin") {
             action = .pin(isOn: try fields.flag("on"))
         } else {
             action = operation.equals("edit") ? .edit : .delete
         }
         self.init(action, of: try fields.sequence("seq"))
+    }
+
+    static func emoji(in fields: Fields) throws(ErrorReport) -> Bytes {
+        let emoji = try fields.bytes("emoji")
+        guard emojiBytes.contains(emoji.count) else {
+            throw .invalidField("emoji", "must have 1 to 64 bytes")
+        }
+        return emoji
     }
 
     func writeMembers(into json: inout JSONWriter) {

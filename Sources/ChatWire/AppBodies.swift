@@ -11,6 +11,8 @@ public struct AssertionRequest: Hashable, Sendable {
 /// The app's own id in the body of `POST /v1/users` or `POST /v1/chats`.
 public struct ExternalRequest: Hashable, Sendable {
     public var external: Bytes?
+    /// When an imported chat began. Only read beside `external`.
+    public var time: WallTime?
 }
 
 /// The body of `POST /v1/users` beside `external`.
@@ -57,10 +59,14 @@ extension AssertionRequest: JSONBody {
 }
 
 extension ExternalRequest: JSONBody {
-    func writeMembers(into json: inout JSONWriter) { json.member("external", ifAny: external) }
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("external", ifAny: external)
+        if let time { json.member("time", time) }
+    }
 
     init(from fields: Fields) throws(ErrorReport) {
         external = try fields.optionalText("external", bytes: 1...128).map { Bytes($0) }
+        if external != nil { time = try fields.optionalTime("time") }
     }
 }
 

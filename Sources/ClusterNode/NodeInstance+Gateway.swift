@@ -183,10 +183,10 @@ extension WorkRequest {
 
 extension MessageCommand {
     fileprivate var isOfFirstFormat: Bool {
-        if case .post(let post) = self {
-            post.follows == nil && !post.body.mentionsAll && post.extras == nil
-        } else {
-            true
+        switch self {
+        case .post(let post): post.follows == nil && !post.body.mentionsAll && post.extras == nil
+        case .importEntries: false
+        case .change, .mark, .moveHook: true
         }
     }
 }

@@ -3,7 +3,8 @@ internal import Base
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.
     mutating func createDirect(
-        by actor: UserID, with other: UserID, into effects: inout [MembershipEffect]
+        by actor: UserID, with other: UserID, at time: WallTime? = nil,
+        into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard index(of: actor) != nil else { return .refused(.notFound) }
         guard other != actor else { return .refused(.invalidField("user")) }
@@ -21,13 +22,13 @@ extension MembershipMachine {
         guard haveRoom([actor, other]) else { return .refused(.limitReached) }
         let isNew = reserve(pair)
         invariant(isNew, "a second direct chat of \(pair.smaller) and \(pair.larger)")
-        let index = open(chat, by: actor, into: &effects)
+        let index = open(chat, by: actor, at: time, into: &effects)
         return chats[index].reply(version: 1, isNew: true)
     }
 
     /// Creates a group, or returns the one that an earlier call created or that `reuses` finds.
     mutating func createGroup(
-        _ group: CreateGroup, into effects: inout [MembershipEffect]
+        _ group: CreateGroup, at time: WallTime? = nil, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let actor = index(of: group.actor) else { return .refused(.notFound) }
         if let refusal = refusal(of: group) { return .refused(refusal) }
@@ -54,7 +55,7 @@ extension MembershipMachine {
         guard !isBlocked(group.actor, byAnyOf: members) else { return .refused(.notAllowed) }
         guard haveRoom(members) else { return .refused(.limitReached) }
         let existing = group.reuses ? self.group(of: members, listedBy: actor) : nil
-        let index = existing ?? self.open(group, members: members, into: &effects)
+        let index = existing ?? self.open(group, members: members, at: time, into: &effects)
         let version = chats[index].version
         if !group.key.isEmpty {
             users[actor].remember(
@@ -110,22 +111,25 @@ extension MembershipMachine {
     }
 
     private mutating func open(
-        _ group: CreateGroup, members: [UserID], into effects: inout [MembershipEffect]
+        _ group: CreateGroup, members: [UserID], at time: WallTime?,
+        into effects: inout [MembershipEffect]
     ) -> Int {
         var chat = ChatRecord(
             chat: nextChat, kind: .group, history: group.history, title: group.title)
         for user in members { chat.addMember(user, role: user == group.actor ? .owner : .member) }
-        return open(chat, by: group.actor, into: &effects)
+        return open(chat, by: group.actor, at: time, into: &effects)
     }
 
     /// Adds a chat with its first members to the state. Returns its index.
     private mutating func open(
-        _ chat: ChatRecord, by actor: UserID, into effects: inout [MembershipEffect]
+        _ chat: ChatRecord, by actor: UserID, at time: WallTime?,
+        into effects: inout [MembershipEffect]
     ) -> Int {
         let index = chats.count
         chats.append(chat)
         let action = MembershipChange.Action.create(
-            kind: chat.kind, history: chat.history, title: chat.title, members: chat.chatMembers)
+            kind: chat.kind, history: chat.history, title: chat.title, members: chat.chatMembers,
+            time: time)
         _ = decide(action, by: actor, in: index, into: &effects)
         for member in chat.members { list(chat.chat, for: member.user, into: &effects) }
         return index

@@ -15,7 +15,7 @@ extension ByteWriter {
     }
 
     mutating func writeStored(_ action: MembershipChange.Action) {
-        guard case .create(let kind, let history, let title, let members) = action else {
+        guard case .create(let kind, let history, let title, let members, nil) = action else {
             return write(action)
         }
         write(MembershipChange.Action.Tag.create)

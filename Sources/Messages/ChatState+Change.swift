@@ -17,9 +17,11 @@ extension ChatState {
             return .refused(.outOfOrder(expected: membersVersion + 1))
         }
         switch change.action {
-        case .create(_, _, _, let members):
+        case .create(_, _, _, let members, let time):
             guard change.version == 1 else { return .refused(.invalidField("action")) }
-            return join(members, by: change.actor, at: position, into: &effects)
+            let start = AppliedPosition(
+                index: position.index, time: min(time ?? position.time, position.time))
+            return join(members, by: change.actor, at: start, into: &effects)
         case .join(let members):
             return join(members, by: change.actor, at: position, into: &effects)
         case .leave(let user):

@@ -36,9 +36,11 @@ extension ChatState {
             return .refused(.previousMissing)
         }
         if let amendment,
-            let reply = objection(to: amendment, by: member, under: rules, knowing: findings)
+            let reply = objection(
+                to: amendment, by: member, isAdmin: kind == .group && members[member].role != .member,
+                rules, sealed: findings.target)
         {
-            return reply
+            return MessageOutcome(reply)
         }
         // `seen` counts as read before the sender's own message is added above it.
         let seen = post.seen.flatMap {
@@ -87,7 +89,7 @@ extension ChatState {
                     recipients: [])))
     }
 
-    private func refusal(
+    func refusal(
         of body: MessageBody, by member: Int, under rules: MessageRules
     ) -> MessageRefusal? {
         if body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) { return .tooLong }

@@ -10,6 +10,7 @@ public enum MessageCommand: Hashable, Sendable {
     case mark([Mark])
     /// A reader of a hook is done with these entries. The first such command adds the reader.
     case moveHook(reader: Bytes, past: [ChatSpan])
+    case importEntries(EntryImport)
 }
 
 extension MessageCommand {
@@ -19,6 +20,7 @@ extension MessageCommand {
         case .post(let post): post.chat
         case .change(let change): change.chat
         case .mark(let marks): marks.first?.chat
+        case .importEntries(let batch): batch.chat
         case .moveHook: nil
         }
     }
@@ -47,6 +49,7 @@ extension MessageCommand: ByteCodable {
             writer.write(UInt8(4))
             writer.writeCounted(name)
             writer.write(list: spans)
+        case .importEntries(let batch): writer.write(tag: 8, then: batch)
         }
     }
 
@@ -65,6 +68,7 @@ extension MessageCommand: ByteCodable {
             post.follows = try reader.readOptional()
             post.extras = try MessageExtras(from: &reader)
             self = .post(post)
+        case 8: self = .importEntries(try reader.read())
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

@@ -189,6 +189,9 @@ public struct MessageMachine: ReplicatedMachine {
             }
             if hasMember { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
+        case .importEntries(let batch):
+            guard isHere(batch.chat) else { return .refused(.notHere) }
+            return MessageOutcome(carryOut(batch, knowing: findings))
         case .moveHook(let reader, let spans):
             let known = spans.compactMap { span in
                 chats.withChat(span.chat) { state, _ in (span, state.head) }
@@ -213,6 +216,28 @@ public struct MessageMachine: ReplicatedMachine {
             newestID = max(newestID, post.clientID.time)
         }
         return outcome
+    }
+
+    private mutating func carryOut(_ batch: EntryImport, knowing findings: Findings) -> MessageReply {
+        let partition = ChatTable.partition(of: batch.chat)
+        guard let slot = chats.openSlot(of: batch.chat, in: partition) else {
+            return .refused(.notFound)
+        }
+        guard !batch.isDryRun else {
+            var copy = chats.open[partition].chats[slot]
+            return copy.add(batch, at: applied, under: rules, knowing: findings)
+        }
+        let (start, bytes) = chats.open[partition].withChat(at: slot) {
+            ($0.entries.end, $0.entries.memoryBytes)
+        }
+        let reply = chats.open[partition].chats[slot].add(
+            batch, at: applied, under: rules, knowing: findings)
+        let end = chats.open[partition].chats[slot].entries.end
+        totals.openBytes += chats.open[partition].chats[slot].entries.memoryBytes - bytes
+        totals.entries &+= Int(end.head.rawValue - start.head.rawValue)
+        totals.openMessages += Int(end.ord - start.ord)
+        if end.head > start.head { newestID = max(newestID, end.time) }
+        return reply
     }
 
     /// Returns whether the chat has one more entry.
@@ -270,7 +295,7 @@ public struct MessageMachine: ReplicatedMachine {
         _ change: MembershipChange, in partition: Int, into effects: inout [AppliedChange]
     ) -> MessageReply {
         guard change.version == 1 else { return .refused(.outOfOrder(expected: 1)) }
-        guard case .create(let kind, let history, let title, _) = change.action else {
+        guard case .create(let kind, let history, let title, _, _) = change.action else {
             return .refused(.invalidField("action"))
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
@@ -311,7 +336,7 @@ extension MembershipChange.Action {
     /// The users who may come or go by it.
     fileprivate var users: [UserID] {
         switch self {
-        case .create(_, _, _, let members), .join(let members): members.map(\.user)
+        case .create(_, _, _, let members, _), .join(let members): members.map(\.user)
         case .leave(let user), .ban(let user): [user]
         case .role, .mayWrite, .title, .settings, .silence: []
         }

@@ -7,6 +7,8 @@ public enum MessageReply: Hashable, Sendable {
     case changed(seq: SequenceNumber, membersVersion: UInt64)
     case marked
     case refused(MessageRefusal)
+    /// In the order of the import. The last ones may be missing.
+    case imported([ImportResult], head: SequenceNumber)
 }
 
 public struct Posted: Hashable, Sendable {
@@ -79,6 +81,10 @@ extension MessageReply: ByteCodable {
         case .refused(let refusal):
             writer.write(UInt8(3))
             writer.write(refusal)
+        case .imported(let results, let head):
+            writer.write(UInt8(4))
+            writer.write(list: results)
+            writer.write(head)
         }
     }
 
@@ -88,6 +94,7 @@ extension MessageReply: ByteCodable {
         case 1: self = .changed(seq: try reader.read(), membersVersion: try reader.read())
         case 2: self = .marked
         case 3: self = .refused(try reader.read())
+        case 4: self = .imported(try reader.readList(), head: try reader.read())
         case let tag: throw reader.unknown("message reply", tag: tag)
         }
     }

@@ -3,8 +3,15 @@ import Configuration
 import HTTPWire
 import SystemIO
 
-/// Reads from the client API with the token of a user.
+/// Calls the client API with the token of a user, or with a server key.
 struct UserCalls {
+    private struct Call {
+        let method: HTTPMethod
+        let target: String
+        var body = Bytes()
+        var user: String?
+    }
+
     /// How long a call is repeated while nodes are down or say "later".
     private static let retryMaximum = Duration.seconds(15)
 
@@ -27,20 +34,32 @@ struct UserCalls {
 
     /// The JSON of the answer; nil for 404.
     mutating func get(_ target: String) throws(ControlFailure) -> JSONValue? {
+        try call(Call(method: .get, target: target))
+    }
+
+    /// Only for calls that may be repeated.
+    mutating func post(
+        _ target: String, _ body: Bytes, onBehalfOf user: String?
+    ) throws(ControlFailure) -> JSONValue {
+        try call(Call(method: .post, target: target, body: body, user: user)) ?? .null
+    }
+
+    private mutating func call(_ call: Call) throws(ControlFailure) -> JSONValue? {
+        let name = "\(call.method == .get ? "GET" : "POST") \(call.target)"
         let deadline = SystemClock.instant() + Self.retryMaximum
         while true {
             let failure: ControlFailure
-            switch try exchange(target, with: nodes[current]) {
-            case .success(let response) where response.status == 200:
+            switch try exchange(call, with: nodes[current]) {
+            case .success(let response) where response.status == 200 || response.status == 201:
                 do throws(JSONFailure) {
                     return try JSONValue.parse(response.body)
-                } catch { throw .bad("GET \(target): the answer is no JSON: \(error)") }
+                } catch { throw .bad("\(name): the answer is no JSON: \(error)") }
             case .success(let response):
-                guard response.status != 404 else { return nil }
+                guard response.status != 404 || call.method != .get else { return nil }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
-                failure = .bad("GET \(target): status \(response.status): \(text)")
+                failure = .bad("\(name): status \(response.status): \(text)")
                 guard response.status == 429 || response.status >= 500 else { throw failure }
-            case .failure(let reason): failure = reason.asControlFailure("GET \(target): ")
+            case .failure(let reason): failure = reason.asControlFailure("\(name): ")
             }
             guard SystemClock.instant() < deadline else { throw failure }
             current = (current + 1) % nodes.count
@@ -49,14 +68,18 @@ struct UserCalls {
     }
 
     private func exchange(
-        _ target: String, with node: NodeConfiguration
+        _ call: Call, with node: NodeConfiguration
     ) throws(ControlFailure) -> Result<HTTPResponse, AdminCallFailure> {
         let exchange: AdminExchange
         do {
             let address = try SocketAddress(resolving: node.host, port: node.clientPort)
+            var headers: HTTPHeaders = [
+                "Authorization": "Bearer \(client.token)", "Connection": "close",
+            ]
+            if let user = call.user { headers.append("On-Behalf-Of", user) }
             let request = HTTPRequest(
-                method: .get, target: try HTTPTarget(target), host: "\(address)",
-                headers: ["Authorization": "Bearer \(client.token)", "Connection": "close"])
+                method: call.method, target: try HTTPTarget(call.target), host: "\(address)",
+                headers: headers, body: call.body)
             let tls = try client.trust.map { try TLSSession(to: node.host, trusting: $0) }
             exchange = try AdminExchange(node, at: address, request, tls: tls)
         } catch { return .failure(.notReached("\(error)")) }

@@ -60,17 +60,22 @@ struct ReferenceTests {
         let terms = #"{"uses":20,"expires":1798000000000}"#
         let created = try call("POST /v1/chats/17/invites \(terms)", by: anna, in: &prepared)
         let invite = try InviteAnswer(decoding: created.body).code
-        let key = try prepared.createKey("shop", may: [.users])
+        let key = try prepared.createKey("shop", may: [.users, .members, .import])
         try call(#"POST /v1/users {"external":"4712"}"#, by: key, in: &prepared)
+        let old = #"{"kind":"group","external":"C042","time":1712000000000,"members":["1","2"]}"#
+        try call("POST /v1/chats \(old)", by: key, in: &prepared)
+        let reacting = try #require(JSONValue.parse(prepared.draft(98, ""))["client_id"]?.string)
         for (example, answer) in calls {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
             let request = example.replacing("gQEA...aEzQ", with: refresh)
                 .replacing("kX3v...mQ17", with: invite)
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
+                .replacing("01a284ec-6170-7e05-9708-4293aebfc0d1", with: reacting)
+                .replacing(#""seq":3049"#, with: #""seq":2"#)
                 .replacing("after=3048", with: "after=1").replacing(
                     "9357181344700275454", with: session)
-            let caller = example.contains("?external=") ? key : anna
+            let caller = example.contains("?external=") || example.contains("/import") ? key : anna
             let response = try call(String(request.dropFirst(2)), by: caller, in: &cluster)
             #expect(answer.hasPrefix("< \(response.status)"), "\(example)")
             guard answer.contains("{") else { continue }

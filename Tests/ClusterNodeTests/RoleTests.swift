@@ -129,6 +129,7 @@ struct RoleTests {
             case "POST /v1/poll/{id}": #"{"frames":[]}"#
             case "POST /v1/friends": Bytes(#"{"user":"\#(rita.user.digits)"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(rita.user.digits)"]}"#)
+            case "POST /v1/chats/{id}/import": #"{"entries":[]}"#
             case "PATCH /v1/chats/{id}": #"{"title":"Rooks"}"#
             case silence: silenceBody
             case promotion: #"{"role":"admin"}"#
@@ -216,7 +217,7 @@ struct RoleTests {
             let hidden = try scene.call(endpoint, by: .outsider)
             let missing = try scene.call(endpoint, by: .outsider, in: ChatID(9_999))
             #expect(hidden == missing, "\(endpoint)")
-            #expect(hidden.status == 404)
+            #expect(hidden.status == (endpoint.hasSuffix("/import") ? 403 : 404))
         }
     }
 }

@@ -4,8 +4,11 @@
 /// The versions of one chat are 1, 2, 3, ...; the message group applies each once and in order.
 public struct MembershipChange: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
-        /// Creates the chat with its first members.
-        case create(kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember])
+        /// Creates the chat with its first members. Since format 2, an import can give it an
+        /// earlier `time`.
+        case create(
+            kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember],
+            time: WallTime? = nil)
         case join([ChatMember])
         case leave(UserID)
         case role(UserID, ChatRole)
@@ -66,6 +69,7 @@ extension MembershipChange.Action: ByteCodable {
         static let leave: UInt8 = 2
         static let role: UInt8 = 3
         static let mayWrite: UInt8 = 4
+        static let createEarlier: UInt8 = 5
         static let title: UInt8 = 64
         static let settings: UInt8 = 65
         static let silence: UInt8 = 66
@@ -74,12 +78,13 @@ extension MembershipChange.Action: ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .create(let kind, let history, let title, let members):
-            writer.write(Tag.create)
+        case .create(let kind, let history, let title, let members, let time):
+            writer.write(time == nil ? Tag.create : Tag.createEarlier)
             writer.write(kind)
             writer.write(history)
             writer.writeCounted(title)
             writer.write(list: members)
+            if let time { writer.write(time) }
         case .join(let members):
             writer.write(Tag.join)
             writer.write(list: members)
@@ -107,10 +112,11 @@ extension MembershipChange.Action: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case Tag.create:
+        case let tag where tag == Tag.create || tag == Tag.createEarlier:
             self = .create(
                 kind: try reader.read(), history: try reader.read(),
-                title: try reader.readCountedText(), members: try reader.readList())
+                title: try reader.readCountedText(), members: try reader.readList(),
+                time: tag == Tag.create ? nil : try WallTime(from: &reader))
         case Tag.join: self = .join(try reader.readList())
         case Tag.leave: self = .leave(try reader.read())
         case Tag.role: self = .role(try reader.read(), try reader.read())

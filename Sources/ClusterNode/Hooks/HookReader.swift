@@ -162,7 +162,8 @@ struct HookReader: Sendable {
         spans.removeSubrange((end + 1)...)
         spans[end].through = last.entry.seq
         lastChat = last.chat
-        return post(found.filter { hook.events.contains($0.kindName) }.map(HookEvent.init), at: now)
+        let wanted = found.filter { hook.events.contains($0.kindName) && !$0.entry.isImported }
+        return post(wanted.map(HookEvent.init), at: now)
     }
 
     private mutating func continueNotifications(_ event: Event, at now: Moment) -> Step {

@@ -6,7 +6,7 @@ import Messages
 import Settings
 
 extension OperationTable {
-    static let appOperations: [any Operation.Type] = [FindExternalUser.self, CreateReport.self]
+    static let appOperations: [any Operation.Type] = [FindExternalUser.self, CreateReport.self, ImportEntries.self]
 }
 
 extension GatewayInstance {
@@ -179,12 +179,14 @@ struct CreateReport: Operation {
 extension OperationRequest {
     /// The creation of a chat, under the app's id if the body has one.
     func addingExternalID(to command: MembershipCommand) throws(ErrorReport) -> MembershipCommand {
-        guard let external = try body(ExternalRequest.self).external else { return command }
+        let request = try body(ExternalRequest.self)
+        guard let external = request.external else { return command }
         try require(.members)
+        if request.time != nil { try require(.import) }
         switch command {
-        case .createGroup(let group): return .app(.createGroup(group, external: external))
+        case .createGroup(let group): return .app(.createGroup(group, external: external, time: request.time))
         case .createDirect(let actor, let other):
-            return .app(.createDirect(actor: actor, other: other, external: external))
+            return .app(.createDirect(actor: actor, other: other, external: external, time: request.time))
         default: throw .invalidField("external", "cannot be given for this kind of chat")
         }
     }

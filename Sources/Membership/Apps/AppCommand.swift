@@ -7,9 +7,10 @@ public enum AppCommand: Hashable, Sendable {
     /// Returns an existing account unchanged. `name` and `hash` are both empty for an account
     /// without a password.
     case createUser(AppUser, name: String, hash: Bytes)
-    /// Returns the chat with this external id if there is one, and so does the next one.
-    case createGroup(CreateGroup, external: Bytes)
-    case createDirect(actor: UserID, other: UserID, external: Bytes)
+    /// Returns the chat with this external id if there is one, and so does the next one. `time`
+    /// is when an imported chat began.
+    case createGroup(CreateGroup, external: Bytes, time: WallTime? = nil)
+    case createDirect(actor: UserID, other: UserID, external: Bytes, time: WallTime? = nil)
     case editProfile(UserID, ProfileChange, avatar: Bytes)
     /// Creates the bot as well, unless it exists. A repeat returns the same key.
     case createKey(name: String, hash: Bytes, rights: [KeyRight])
@@ -52,13 +53,15 @@ extension AppCommand: ByteCodable {
             writer.write(user, tag: 1)
             writer.writeCounted(name)
             writer.writeCounted(hash)
-        case .createGroup(let group, let external):
+        case .createGroup(let group, let external, let time):
             writer.write(group, tag: 2)
             writer.writeCounted(external)
-        case .createDirect(let actor, let other, let external):
+            writer.write(optional: time)
+        case .createDirect(let actor, let other, let external, let time):
             writer.write(actor, tag: 3)
             writer.write(other)
             writer.writeCounted(external)
+            writer.write(optional: time)
         case .editProfile(let user, let change, let avatar):
             writer.write(user, tag: 4)
             writer.write(change)
@@ -87,11 +90,11 @@ extension AppCommand: ByteCodable {
             self = .createUser(
                 try reader.read(), name: try reader.readCountedText(),
                 hash: try reader.readCounted())
-        case 2: self = .createGroup(try reader.read(), external: try reader.readCounted())
+        case 2: self = .createGroup(try reader.read(), external: try reader.readCounted(), time: try reader.readOptional(WallTime.self))
         case 3:
             self = .createDirect(
                 actor: try reader.read(), other: try reader.read(),
-                external: try reader.readCounted())
+                external: try reader.readCounted(), time: try reader.readOptional(WallTime.self))
         case 4:
             self = .editProfile(
                 try reader.read(), try reader.read(), avatar: try reader.readCounted())

@@ -9,12 +9,12 @@ extension MembershipMachine {
         switch command {
         case .logIn(let user, let device): return logIn(user, on: device, into: &effects)
         case .createUser(let user, let name, let hash): return create(user, name: name, hash: hash)
-        case .createGroup(let group, let external):
+        case .createGroup(let group, let external, let time):
             return reply(toKnownChat: external)
-                ?? name(createGroup(group, into: &effects), external)
-        case .createDirect(let actor, let other, let external):
+                ?? name(createGroup(group, at: time, into: &effects), external)
+        case .createDirect(let actor, let other, let external, let time):
             return reply(toKnownChat: external)
-                ?? name(createDirect(by: actor, with: other, into: &effects), external)
+                ?? name(createDirect(by: actor, with: other, at: time, into: &effects), external)
         case .editProfile(let user, let change, let avatar):
             return edit(user, change, avatar: avatar, into: &effects)
         case .createKey(let name, let hash, let rights):

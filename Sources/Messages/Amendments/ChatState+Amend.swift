@@ -2,19 +2,20 @@ internal import Base
 
 extension ChatState {
     /// The reply to an amendment that adds no entry: a refusal, or that it changes nothing.
+    ///
+    /// - Parameter sealed: the target as the leader has looked it up.
     func objection(
-        to amendment: Amendment, by member: Int, under rules: MessageRules,
-        knowing findings: Findings
-    ) -> MessageOutcome? {
+        to amendment: Amendment, by member: Int, isAdmin: Bool, _ rules: MessageRules,
+        sealed: TargetState?
+    ) -> MessageReply? {
         guard amendment.target >= lowestReadable(by: member), amendment.target <= head else {
             return .refused(.targetMissing)
         }
         let user = members[member].user
-        guard let target = state(of: amendment.target, for: user, findings) else {
+        guard let target = state(of: amendment.target, for: user, sealed) else {
             return .refused(.unreadable)
         }
         guard let author = target.author else { return .refused(.targetMissing) }
-        let isAdmin = kind == .group && members[member].role != .member
         let isAllowed =
             switch amendment.action {
             case .edit: author == user || rules.letsAnybodyEdit
@@ -38,20 +39,19 @@ extension ChatState {
         }
     }
 
-    private var unchanged: MessageOutcome {
-        MessageOutcome(
-            .posted(
-                Posted(
-                    seq: head, ord: entries.ord, time: entries.end.time, isDuplicate: true,
-                    recipients: [])))
+    private var unchanged: MessageReply {
+        .posted(
+            Posted(
+                seq: head, ord: entries.ord, time: entries.end.time, isDuplicate: true,
+                recipients: []))
     }
 
     /// Nil only if the leader has failed to look it up.
     private func state(
-        of target: SequenceNumber, for user: UserID, _ findings: Findings
+        of target: SequenceNumber, for user: UserID, _ sealed: TargetState?
     ) -> TargetState? {
         let known = entries.contains(target) ? TargetState(entries.entry(at: target)) : nil
-        guard var state = known ?? findings.target else { return nil }
+        guard var state = known ?? sealed else { return nil }
         let count = entries.amendments.count
         let first = (0..<count).lowerBound { entries.amendments[$0].seq <= target }
         for index in first..<count where entries.amendments[index].amendment.target == target {

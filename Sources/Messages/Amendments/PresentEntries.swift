@@ -27,7 +27,12 @@ struct PresentEntries {
         var shown = entry
         if records.contains(where: { $0.amendment.action == .delete }) {
             shown.body = nil
-            shown.details = entry.amendment.map { [.amendment($0)] } ?? []
+            shown.details.removeAll {
+                switch $0 {
+                case .type, .data: true
+                default: false
+                }
+            }
             shown.details += [.deleted, .bodyHash(EntryDigest.bodyHash(of: entry))]
             return shown
         }

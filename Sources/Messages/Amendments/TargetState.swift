@@ -35,3 +35,22 @@ extension TargetState: ByteCodable {
         emojis = try reader.readList { (reader) throws(DecodeFailure) in try reader.readCounted() }
     }
 }
+
+/// A sealed entry that a user wants to amend.
+struct SealedTarget: Sendable {
+    let seq: SequenceNumber
+    let user: UserID
+    let history: ChatHistory
+    /// Of the sealed entries.
+    let end: ChatPosition
+
+    func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
+        var entries = EntryCursor(history)
+        var amendments = AmendmentCursor(history, for: seq...seq, asOf: end)
+        var state = TargetState(try entries.entry(at: seq, load))
+        for record in try amendments.records(of: seq, after: seq, load).reversed() {
+            state.follow(record, for: user)
+        }
+        return state
+    }
+}

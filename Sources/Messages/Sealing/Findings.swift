@@ -26,6 +26,8 @@ struct Findings: Sendable {
     var hasPrevious = false
     /// The message of an amendment, if it is sealed.
     @Indirect var target: TargetState?
+    /// For each entry of an import, or none.
+    var imported: [Imported] = []
     /// Ascending.
     var ordinals: [Ordinal] = []
 
@@ -40,7 +42,7 @@ struct Findings: Sendable {
 
     /// The command as it goes into the log.
     func prepended(to command: Bytes) -> Bytes {
-        guard original != nil || hasPrevious || target != nil || !ordinals.isEmpty else {
+        guard original != nil || hasPrevious || target != nil || !ordinals.isEmpty || !imported.isEmpty else {
             return command
         }
         var writer = ByteWriter(reserving: command.count + 64)
@@ -71,6 +73,7 @@ extension Findings: ByteCodable {
         }
         writer.write(hasPrevious)
         writer.write(optional: target)
+        writer.write(list: imported)
         writer.writeList(ordinals) { writer, ordinal in
             writer.write(ordinal.chat)
             writer.write(ordinal.seq)
@@ -86,6 +89,7 @@ extension Findings: ByteCodable {
         }
         hasPrevious = try reader.readBool()
         target = try reader.readOptional(TargetState.self)
+        imported = try reader.readList()
         ordinals = try reader.readList { (reader) throws(DecodeFailure) in
             Ordinal(chat: try reader.read(), seq: try reader.read(), ord: try reader.read())
         }

@@ -7,7 +7,11 @@ import Settings
 /// open ones itself.
 extension MessageMachine {
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
-        if case .post(let post)? = Self.decode(command) { post.chat } else { nil }
+        switch Self.decode(command) {
+        case .post(let post): post.chat
+        case .importEntries(let batch): batch.chat
+        case .mark, .change, .moveHook, nil: nil
+        }
     }
 
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
@@ -29,10 +33,11 @@ extension MessageMachine {
                     plan(read: read, of: mark.chat, by: mark.user, in: &lookup)
                 }
             }
+        case .importEntries(let batch): plan(batch, in: &lookup)
         case .change, .moveHook, nil: break
         }
         guard lookup.isNeeded else { return nil }
-        guard lookup.searches.isEmpty else { return .reading(lookup) }
+        guard lookup.searches.isEmpty, lookup.imported == nil else { return .reading(lookup) }
         do throws(SealedPlace) {
             return .now(try lookup.run(loading: ChatHistory.loadNothing))
         } catch {
@@ -80,6 +85,16 @@ extension MessageMachine {
         if search.start.time >= search.since { lookup.searches.append(search) }
     }
 
+    private func plan(_ batch: EntryImport, in lookup: inout Lookup) {
+        lookup.imported = chats.withChat(batch.chat) { state, isOpen in
+            let search = ImportLookup(
+                entries: batch.entries, history: chats.history(of: state),
+                sealed: isOpen ? state.entries.base : state.entries.end)
+            return search.isNeeded ? search : nil
+        }
+        lookup.isNeeded = lookup.imported != nil
+    }
+
     private func plan(target: SequenceNumber, of post: Post, in lookup: inout Lookup) {
         lookup.target = chats.withChat(post.chat) { state, isOpen in
             let sealed = isOpen ? state.entries.base : state.entries.end
@@ -90,8 +105,8 @@ extension MessageMachine {
             #else
                 let end = sealed
             #endif
-            return Lookup.Target(
-                seq: target, user: post.sender, history: chats.history(of: state), sealed: end)
+            return SealedTarget(
+                seq: target, user: post.sender, history: chats.history(of: state), end: end)
         }
         if lookup.target != nil { lookup.isNeeded = true }
     }
@@ -130,29 +145,12 @@ private struct Lookup: HistoryReading {
         }
     }
 
-    /// A sealed entry that a user wants to amend.
-    struct Target: Sendable {
-        let seq: SequenceNumber
-        let user: UserID
-        let history: ChatHistory
-        let sealed: ChatPosition
-
-        func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
-            var entries = EntryCursor(history)
-            var amendments = AmendmentCursor(history, for: seq...seq, asOf: sealed)
-            var state = TargetState(try entries.entry(at: seq, load))
-            for record in try amendments.records(of: seq, after: seq, load).reversed() {
-                state.follow(record, for: user)
-            }
-            return state
-        }
-    }
-
     let command: Bytes
     var isNeeded = false
     var findings = Findings()
     var searches: [IDSearch] = []
-    var target: Target?
+    var target: SealedTarget?
+    var imported: ImportLookup?
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
@@ -172,6 +170,7 @@ private struct Lookup: HistoryReading {
             }
         }
         findings.target = try target?.state(load)
+        findings.imported = try imported?.run(load) ?? []
         for (history, seq) in positions {
             var cursor = EntryCursor(history)
             let ord = try cursor.entry(at: seq, load).ord

@@ -30,7 +30,7 @@ enum CommandTable {
         UpgradeCommand.self, UpgradeFinishCommand.self,
         ZnodeListCommand.self, ZnodeGetCommand.self, ZnodeStatCommand.self,
         ZnodeWatchCommand.self, SessionsCommand.self,
-        BackupCommand.self, RestoreCommand.self,
+        BackupCommand.self, RestoreCommand.self, ImportCommand.self,
         ConfigCheckCommand.self, ConfigShowCommand.self, SecretsCreateCommand.self,
         SecretsRotateCommand.self,
         ClusterCreateCommand.self, PlanCommand.self, CompletionsCommand.self, VersionCommand.self,

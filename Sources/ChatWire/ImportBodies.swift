@@ -1,0 +1,136 @@
+public import Base
+
+/// The body of `POST /v1/chats/{id}/import`.
+public struct ImportRequest: Hashable, Sendable {
+    public struct Entry: Hashable, Sendable {
+        public var time: WallTime
+        public var from: UserID
+        public var text = Bytes()
+        public var replyTo: SequenceNumber?
+        public var mentions: [UserID] = []
+        public var extras = MessageExtras()
+    }
+
+    public struct Item: Hashable, Sendable {
+        /// Empty if it is not valid.
+        public var source: Bytes
+        public var entry: Result<Entry, ErrorReport>
+    }
+
+    public static let entriesMaximum = 1_000
+    public static let sourceBytesMaximum = 128
+
+    public var isDryRun: Bool
+    public var items: [Item]
+    /// As they came, so that a request is written as it was read.
+    private var objects: JSONValue
+}
+
+extension ImportRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("dry_run", ifTrue: isDryRun)
+        json.key("entries")
+        json.value(objects)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        isDryRun = try fields.optionalFlag("dry_run") ?? false
+        objects = fields.optional("entries") ?? .null
+        guard objects.array?.count ?? 0 <= Self.entriesMaximum else {
+            throw .invalidField("entries", "must have \(Self.entriesMaximum) elements at most")
+        }
+        items = try fields.list("entries") { Item($0) }
+    }
+}
+
+extension ImportRequest.Item {
+    fileprivate init(_ fields: Fields) {
+        var source = Bytes()
+        do throws(ErrorReport) {
+            let (given, maximum) = (try fields.bytes("source"), ImportRequest.sourceBytesMaximum)
+            guard (1...maximum).contains(given.count) else {
+                throw .invalidField("source", "must have 1 to \(maximum) bytes")
+            }
+            source = given
+            self.init(source: source, entry: .success(try ImportRequest.Entry(fields)))
+        } catch {
+            self.init(source: source, entry: .failure(error))
+        }
+    }
+}
+
+extension ImportRequest.Entry {
+    private enum Kind: String, CaseIterable { case message, react, pin }
+
+    fileprivate init(_ fields: Fields) throws(ErrorReport) {
+        self.init(time: try fields.time("time"), from: try fields.identifier("from"))
+        let action: Amendment.Action
+        switch try fields.choice("kind", Kind.self) {
+        case .message:
+            text = try fields.bytes("text")
+            replyTo = try fields.optionalSequence("reply_to")
+            mentions = try fields.identifiers("mentions", maximum: MessageDraft.mentionsMaximum)
+            extras.type = try MessageDraft.type(in: fields)
+            extras.data = try MessageDraft.data(in: fields)
+            return
+        case .react:
+            action = .react(
+                emoji: try Amendment.emoji(in: fields), isOn: try fields.optionalFlag("on") ?? true)
+        case .pin: action = .pin(isOn: try fields.optionalFlag("on") ?? true)
+        }
+        extras.amendment = Amendment(action, of: try fields.sequence("target"))
+    }
+}
+
+/// The answer to `POST /v1/chats/{id}/import`.
+public struct ImportAnswer: Hashable, Sendable {
+    public struct Item: Hashable, Sendable {
+        public var source: Bytes
+        public var seq: Result<SequenceNumber, ErrorReport>
+
+        public init(source: Bytes, seq: Result<SequenceNumber, ErrorReport>) {
+            self.source = source
+            self.seq = seq
+        }
+    }
+
+    public var items: [Item]
+    public var head: SequenceNumber
+
+    public init(items: [Item], head: SequenceNumber) {
+        self.items = items
+        self.head = head
+    }
+}
+
+extension ImportAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.members("entries", items)
+        json.member("head", head)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        self.init(
+            items: try fields.list("entries") { item throws(ErrorReport) in try Item(from: item) },
+            head: try fields.sequence("head"))
+    }
+}
+
+extension ImportAnswer.Item: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("source", source)
+        switch seq {
+        case .success(let seq): json.member("seq", seq)
+        case .failure(let report): json.member("error", document: report.encoded())
+        }
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        source = try fields.bytes("source")
+        if let error = try fields.optionalFields("error") {
+            seq = .failure(try ErrorReport(from: error))
+        } else {
+            seq = .success(try fields.sequence("seq"))
+        }
+    }
+}

@@ -1,0 +1,62 @@
+internal import Base
+
+extension ChatState {
+    /// Adds entries up to the first one that is refused. All members have read them, and there are
+    /// no effects, so nobody is told.
+    mutating func add(
+        _ batch: EntryImport, at position: AppliedPosition, under rules: MessageRules,
+        knowing findings: Findings
+    ) -> MessageReply {
+        let before = head
+        var results: [ImportResult] = []
+        for (place, entry) in batch.entries.enumerated() {
+            let found = place < findings.imported.count ? findings.imported[place] : .init()
+            results.append(add(entry, at: position.time, under: rules, knowing: found))
+            if case .refused = results[place], !batch.isDryRun { break }
+        }
+        if head > before {
+            changedAt = position.index
+            for member in members.indices {
+                _ = raise(member, delivered: nil, read: head, at: position.index, knowing: findings)
+            }
+        }
+        return .imported(results, head: head)
+    }
+
+    private mutating func add(
+        _ imported: ImportedEntry, at now: WallTime, under rules: MessageRules,
+        knowing found: Findings.Imported
+    ) -> ImportResult {
+        guard imported.time >= .zero else { return .refused(.invalidField("time")) }
+        let key = imported.key
+        if let seq = found.seq ?? index.position(of: key, in: entries) { return .stored(seq) }
+        guard imported.time >= entries.end.time, imported.time <= now else {
+            return .refused(.invalidField("time"))
+        }
+        guard let member = memberIndex(of: imported.from) else {
+            return .refused(.invalidField("from"))
+        }
+        if let refusal = refusal(of: imported.body, by: member, under: rules) {
+            return .refused(refusal)
+        }
+        if let amendment = imported.extras.amendment {
+            guard amendment.action != .edit, amendment.action != .delete else {
+                return .refused(.invalidField("kind"))
+            }
+            // The other system has decided who may pin.
+            switch objection(to: amendment, by: member, isAdmin: true, rules, sealed: found.target) {
+            case nil: break
+            case .refused(let refusal)?: return .refused(refusal)
+            default: return .refused(.invalidField("on"))
+            }
+        }
+        var post = Post(chat: chat, sender: key.sender, clientID: key.id, body: imported.body)
+        post.extras = imported.extras
+        var entry = post.entry(at: imported.time)
+        entry.details.append(.source(imported.source))
+        append(entry)
+        followGroupRules(in: entry)
+        members[member].newestID = max(members[member].newestID, imported.time)
+        return .stored(head)
+    }
+}

@@ -1,0 +1,98 @@
+public import Base
+
+/// Entries from another system, with their own times and authors. Since format 2.
+public struct EntryImport: Hashable, Sendable {
+    public var chat: ChatID
+    /// Gives the same reply, goes on after refusals, and changes nothing.
+    public var isDryRun: Bool
+    /// The oldest first.
+    public var entries: [ImportedEntry]
+
+    public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {
+        self.chat = chat
+        self.isDryRun = isDryRun
+        self.entries = entries
+    }
+}
+
+/// A message, a reaction or a pin.
+public struct ImportedEntry: Hashable, Sendable {
+    /// Its id in the other system.
+    public var source: Bytes
+    public var time: WallTime
+    public var from: UserID
+    public var body: MessageBody
+    public var extras: MessageExtras
+
+    public init(
+        source: Bytes, time: WallTime, from: UserID, body: MessageBody,
+        extras: MessageExtras = MessageExtras()
+    ) {
+        self.source = source
+        self.time = time
+        self.from = from
+        self.body = body
+        self.extras = extras
+    }
+
+    /// Follows from the source and the time, so that a repeat is found like that of a message.
+    var key: MessageKey {
+        let random = (XXH64.hash(source), XXH64.hash(source, seed: 1))
+        return MessageKey(sender: from, id: ClientMessageID(time: time, random: random))
+    }
+}
+
+/// What became of one entry.
+public enum ImportResult: Hashable, Sendable {
+    /// It is there, by this import or an earlier one.
+    case stored(SequenceNumber)
+    case refused(MessageRefusal)
+}
+
+extension ChatEntry {
+    public var isImported: Bool {
+        details.contains { if case .source = $0 { true } else { false } }
+    }
+}
+
+extension EntryImport: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(isDryRun)
+        writer.write(list: entries)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            chat: try reader.read(), isDryRun: try reader.readBool(), entries: try reader.readList())
+    }
+}
+
+extension ImportedEntry: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.writeCounted(source)
+        writer.write(time)
+        writer.write(from)
+        writer.write(body)
+        writer.write(extras)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            source: try reader.readCounted(), time: try reader.read(), from: try reader.read(),
+            body: try reader.read(), extras: try reader.read())
+    }
+}
+
+extension ImportResult: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .stored(let seq): writer.write(tag: 0, then: seq)
+        case .refused(let refusal): writer.write(tag: 1, then: refusal)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self = try reader.readBool() ? .refused(try reader.read()) : .stored(try reader.read())
+    }
+}
