@@ -21,6 +21,7 @@ struct AuditedOperation: RunningOperation {
     }
 
     mutating func next(_ result: GatewayWorkResult) -> Step? { operation.next(result).map(noting) }
+    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
 
     private func noting(_ step: Step) -> Step {
