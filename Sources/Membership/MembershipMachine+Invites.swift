@@ -52,7 +52,8 @@ extension MembershipMachine {
         if let refusal = chats[index].extras.refusal(of: user, at: applied.time) {
             return .refused(refusal)
         }
-        let reply = admit(ChatMember(user: user, role: .member), to: index, by: user, into: &effects)
+        let reply = admit(
+            ChatMember(user: user, role: .member), to: index, by: user, into: &effects)
         if case .refused = reply { return reply }
         chats[index].extras.invites[invite].terms.uses? -= 1
         return reply

@@ -37,7 +37,8 @@ extension ChatState {
         }
         if let amendment,
             let reply = objection(
-                to: amendment, by: member, isAdmin: kind == .group && members[member].role != .member,
+                to: amendment, by: member,
+                isAdmin: kind == .group && members[member].role != .member,
                 rules, sealed: findings.target)
         {
             return MessageOutcome(reply)

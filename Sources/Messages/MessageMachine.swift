@@ -218,7 +218,8 @@ public struct MessageMachine: ReplicatedMachine {
         return outcome
     }
 
-    private mutating func carryOut(_ batch: EntryImport, knowing findings: Findings) -> MessageReply {
+    private mutating func carryOut(_ batch: EntryImport, knowing findings: Findings) -> MessageReply
+    {
         let partition = ChatTable.partition(of: batch.chat)
         guard let slot = chats.openSlot(of: batch.chat, in: partition) else {
             return .refused(.notFound)

@@ -50,7 +50,8 @@ enum LargestSamples {
                 actor: user, title: title, members: members.map(\.user), key: bytes(64))),
         .setMember(actor: user, chat: chat, user: user, role: .owner),
         .removeMember(actor: user, chat: chat, user: user),
-        .group(GroupCommand(.edit(GroupEdit(title: title, settings: settings)), in: chat, by: user)),
+        .group(
+            GroupCommand(.edit(GroupEdit(title: title, settings: settings)), in: chat, by: user)),
         .delivered(chat: chat, version: .max, seq: seq),
         .account(
             AccountCommand(

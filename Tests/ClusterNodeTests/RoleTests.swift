@@ -167,7 +167,9 @@ struct RoleTests {
     func table() throws {
         let scene = try Scene()
         var found: [String] = []
-        for endpoint in (OperationTable.endpoints + [Self.ban, Self.silence, Self.promotion]).sorted() {
+        for endpoint in (OperationTable.endpoints + [Self.ban, Self.silence, Self.promotion])
+            .sorted()
+        {
             let cells = try Role.allCases.map { role in
                 let status = try scene.call(endpoint, by: role).status
                 return (200..<300).contains(status) ? "yes" : String(status)

@@ -75,7 +75,9 @@ struct GroupTests {
             .edit(GroupEdit(title: "t")), .ban(UserID(2)), .createInvite(invite, key: ""),
             .silence(UserID(2), until: WallTime(milliseconds: .max), role: nil),
         ]
-        for change in changes { #expect(try registry.group(change, by: 1) == .refused(.notAllowed)) }
+        for change in changes {
+            #expect(try registry.group(change, by: 1) == .refused(.notAllowed))
+        }
         #expect(try registry.group(.join(invite.secret), by: 1) == .refused(.notFound))
     }
 

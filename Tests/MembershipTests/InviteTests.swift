@@ -8,7 +8,8 @@ extension Registry {
         key: Bytes = Bytes(), by actor: UInt64 = 2
     ) throws -> MembershipReply {
         let expires = milliseconds.map { WallTime(milliseconds: now + $0) }
-        let invite = Invite(secret: secret(number), terms: InviteTerms(uses: uses, expires: expires))
+        let invite = Invite(
+            secret: secret(number), terms: InviteTerms(uses: uses, expires: expires))
         return try group(.createInvite(invite, key: key), by: actor)
     }
 

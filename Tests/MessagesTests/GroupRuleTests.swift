@@ -49,7 +49,8 @@ struct GroupRuleTests {
         #expect(try group.page(of: 3) == nil)
         let list = MessageQuery.list(user: UserID(2), since: .zero, before: nil, limit: 9)
         guard case .list(_, let rows, _, _) = try group.ask(list),
-            case .list(_, let one, _, _) = try group.ask(.row(chat: TestGroup.chat, user: UserID(2)))
+            case .list(_, let one, _, _) = try group.ask(
+                .row(chat: TestGroup.chat, user: UserID(2)))
         else {
             Issue.record("no rows")
             return

@@ -17,7 +17,8 @@ struct ImportTests {
 
     /// Three entries share each time.
     private func entry(
-        _ number: Int64, from user: UInt64 = 1, _ action: Amendment.Action? = nil, of seq: UInt64 = 2
+        _ number: Int64, from user: UInt64 = 1, _ action: Amendment.Action? = nil,
+        of seq: UInt64 = 2
     ) -> ImportedEntry {
         ImportedEntry(
             source: Bytes("s\(number)"), time: WallTime(milliseconds: Self.began + number / 3),
@@ -45,7 +46,8 @@ struct ImportTests {
         #expect(group.effects.isEmpty)
         let page = try #require(try group.restored().page(of: 1))
         #expect(page.map { $0.time.milliseconds - Self.began } == [0, 0, 3])
-        #expect(page.map(\.from.rawValue) == [1, 1, 2] && page.map(\.isImported) == [false, true, true])
+        #expect(
+            page.map(\.from.rawValue) == [1, 1, 2] && page.map(\.isImported) == [false, true, true])
         #expect(try group.head(of: 1)?.unread == 0 && group.head(of: 2)?.unread == 0)
     }
 

@@ -6,7 +6,9 @@ import Messages
 import Settings
 
 extension OperationTable {
-    static let appOperations: [any Operation.Type] = [FindExternalUser.self, CreateReport.self, ImportEntries.self]
+    static let appOperations: [any Operation.Type] = [
+        FindExternalUser.self, CreateReport.self, ImportEntries.self,
+    ]
 }
 
 extension GatewayInstance {
@@ -15,7 +17,9 @@ extension GatewayInstance {
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
         let operation: any RunningOperation =
-            if let other = try appOperation(type, for: request) { other } else { try type.init(request) }
+            if let other = try appOperation(type, for: request) { other } else {
+                try type.init(request)
+            }
         guard let entry = AuditEntry(type.endpoint, request, at: now.wall) else { return operation }
         return AuditedOperation(operation, entry)
     }
@@ -184,9 +188,11 @@ extension OperationRequest {
         try require(.members)
         if request.time != nil { try require(.import) }
         switch command {
-        case .createGroup(let group): return .app(.createGroup(group, external: external, time: request.time))
+        case .createGroup(let group):
+            return .app(.createGroup(group, external: external, time: request.time))
         case .createDirect(let actor, let other):
-            return .app(.createDirect(actor: actor, other: other, external: external, time: request.time))
+            return .app(
+                .createDirect(actor: actor, other: other, external: external, time: request.time))
         default: throw .invalidField("external", "cannot be given for this kind of chat")
         }
     }

@@ -31,7 +31,8 @@ extension GatewayInstance {
         }
         let text = ServerFrame.signal(signal, from: identity.user, device: identity.device)
             .encoded()
-        let query = MessageQuery.recipients(chat: signal.chat, user: identity.user, among: users, at: self.now.wall)
+        let query = MessageQuery.recipients(
+            chat: signal.chat, user: identity.user, among: users, at: self.now.wall)
         ask(
             .query(query, chat: signal.chat),
             .signal(PendingSignal(text: text, connection: connection)))

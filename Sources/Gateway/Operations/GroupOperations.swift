@@ -45,7 +45,8 @@ struct CreateInvite: Operation {
     func start() -> Step { .makeInviteSecret }
 
     func next(_ secret: InviteSecret) -> Step? {
-        let change = GroupCommand.Change.createInvite(Invite(secret: secret, terms: terms), key: key)
+        let change = GroupCommand.Change.createInvite(
+            Invite(secret: secret, terms: terms), key: key)
         return .ask(.decide(.group(GroupCommand(change, in: chat, by: user))))
     }
 

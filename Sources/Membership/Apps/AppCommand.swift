@@ -90,7 +90,10 @@ extension AppCommand: ByteCodable {
             self = .createUser(
                 try reader.read(), name: try reader.readCountedText(),
                 hash: try reader.readCounted())
-        case 2: self = .createGroup(try reader.read(), external: try reader.readCounted(), time: try reader.readOptional(WallTime.self))
+        case 2:
+            self = .createGroup(
+                try reader.read(), external: try reader.readCounted(),
+                time: try reader.readOptional(WallTime.self))
         case 3:
             self = .createDirect(
                 actor: try reader.read(), other: try reader.read(),

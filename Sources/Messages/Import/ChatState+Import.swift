@@ -44,7 +44,8 @@ extension ChatState {
                 return .refused(.invalidField("kind"))
             }
             // The other system has decided who may pin.
-            switch objection(to: amendment, by: member, isAdmin: true, rules, sealed: found.target) {
+            switch objection(to: amendment, by: member, isAdmin: true, rules, sealed: found.target)
+            {
             case nil: break
             case .refused(let refusal)?: return .refused(refusal)
             default: return .refused(.invalidField("on"))

@@ -64,7 +64,8 @@ extension EntryImport: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
-            chat: try reader.read(), isDryRun: try reader.readBool(), entries: try reader.readList())
+            chat: try reader.read(), isDryRun: try reader.readBool(), entries: try reader.readList()
+        )
     }
 }
 

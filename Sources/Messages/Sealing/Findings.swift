@@ -42,7 +42,10 @@ struct Findings: Sendable {
 
     /// The command as it goes into the log.
     func prepended(to command: Bytes) -> Bytes {
-        guard original != nil || hasPrevious || target != nil || !ordinals.isEmpty || !imported.isEmpty else {
+        guard
+            original != nil || hasPrevious || target != nil || !ordinals.isEmpty
+                || !imported.isEmpty
+        else {
             return command
         }
         var writer = ByteWriter(reserving: command.count + 64)

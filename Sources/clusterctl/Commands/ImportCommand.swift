@@ -44,7 +44,8 @@ struct ImportCommand: Command {
         ]
         let text = "\(users) users, \(chats) chats and \(entries) entries are "
         console.write(
-            options.printsJSON ? counts.encoded().line : text + (isDryRun ? "valid\n" : "imported\n"))
+            options.printsJSON
+                ? counts.encoded().line : text + (isDryRun ? "valid\n" : "imported\n"))
         return .good
     }
 

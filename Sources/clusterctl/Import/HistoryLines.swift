@@ -67,7 +67,9 @@ struct HistoryLines {
 
     private mutating func chat(_ object: JSONObject) throws(Problem) -> Chat {
         var listed: [Bytes] = []
-        for member in object["members"]?.array ?? [] { listed.append(try Self.id(member, "members")) }
+        for member in object["members"]?.array ?? [] {
+            listed.append(try Self.id(member, "members"))
+        }
         guard !listed.isEmpty, listed.allSatisfy(users.contains) else {
             throw Problem("members", "must list users of earlier lines")
         }
@@ -82,7 +84,9 @@ struct HistoryLines {
     }
 
     private mutating func entry(_ object: JSONObject) throws(Problem) -> Entry {
-        guard time != nil else { throw Problem("kind", "an entry must follow the line of its chat") }
+        guard time != nil else {
+            throw Problem("kind", "an entry must follow the line of its chat")
+        }
         _ = try advance(to: object["time"])
         let (source, from) = (
             try Self.id(object["source"], "source"), try Self.id(object["from"], "from")

@@ -19,7 +19,8 @@ struct HistoryUpload {
     mutating func take(_ line: HistoryLines.Line, number: Int) throws(ControlFailure) {
         switch line {
         case .user(let external, let object):
-            users[external] = try post("/v1/users", JSONValue.object(object).encoded(), number)["user"]
+            users[external] = try post("/v1/users", JSONValue.object(object).encoded(), number)[
+                "user"]
         case .chat(let new):
             try flush()
             try create(new, line: number)
