@@ -62,7 +62,9 @@ extension MembershipMachine {
     public mutating func resume(after index: LogIndex, at now: WallTime) -> LogIndex {
         // Clients need numbers below 2^53.
         let milliseconds = min(UInt64(clamping: now.milliseconds), 1 << 43)
-        func jump(from id: UInt64) -> UInt64 { max(id + 1_000_000, milliseconds) }
+        // From 2020 on, so that the ids of chats stay below 2^40 and leave room for threads.
+        let recent = milliseconds - min(milliseconds, 1_577_836_800_000)
+        func jump(from id: UInt64) -> UInt64 { max(id + 1_000_000, recent) }
         restores.users.jump(to: jump(from: restores.users.id(at: users.count)), at: users.count)
         restores.chats.jump(to: jump(from: restores.chats.id(at: chats.count)), at: chats.count)
         devicesCreated = jump(from: min(devicesCreated, 1 << 62))

@@ -32,7 +32,7 @@ extension Registry {
 @Suite("The membership group after a restore")
 struct RestoreTests {
     private static let first: Int64 = 1_800_000_000_000
-    private static let id = UInt64(first)
+    private static let id = UInt64(first) - 1_577_836_800_000
 
     @Test("ids jump, the skipped ones name nobody, and all others survive further restores")
     func ids() throws {
