@@ -62,7 +62,7 @@ struct ReferenceTests {
         let invite = try InviteAnswer(decoding: created.body).code
         let key = try prepared.createKey("shop", may: [.users, .members, .import])
         try call(#"POST /v1/users {"external":"4712"}"#, by: key, in: &prepared)
-        let old = #"{"kind":"group","external":"C042","time":1712000000000,"members":["1","2"]}"#
+        let old = #"{"kind":"group","external":"C042","time":1612000000000,"members":["1","2"]}"#
         try call("POST /v1/chats \(old)", by: key, in: &prepared)
         let reacting = try #require(JSONValue.parse(prepared.draft(98, ""))["client_id"]?.string)
         for (example, answer) in calls {
