@@ -28,7 +28,8 @@ extension Cluster {
     /// The oldest first.
     fileprivate mutating func audited(at node: Int = 0) throws -> [String] {
         pass(.seconds(3))
-        let list = try AuditList.decode(try ask(.app(.audit(AppRequest.Page(), nil)), at: node).body)
+        let list = try AuditList.decode(
+            try ask(.app(.audit(AppRequest.Page(), nil)), at: node).body)
         return list.entries.reversed().map { entry in
             "\(entry.key ?? entry.actor.jsonName) \(entry.user?.description ?? "-"):"
                 + " \(entry.action): \(entry.result)"
@@ -87,7 +88,9 @@ struct AppTests {
         let post = "POST /v1/chats/\(try cluster.createGroup(anna, [], at: 0).digits)/messages"
         let draft = try #require(cluster.draft(1, "hello").text)
         for (caller, status) in [(anna, 403), (key, 400), (forAnna, 204)] {
-            #expect(try cluster.status("PATCH /v1/users/me", #"{"disabled":true}"#, by: caller) == status)
+            #expect(
+                try cluster.status("PATCH /v1/users/me", #"{"disabled":true}"#, by: caller)
+                    == status)
         }
         #expect(try cluster.status("GET /v1/chats", by: anna) == 401)
         #expect(try cluster.status(post, draft, by: forAnna) == 403)
@@ -107,7 +110,8 @@ struct AppTests {
             #expect(statuses == [403, 403, 201, 200])
         }
         for (caller, external) in [(anna, nil), (weak, nil), (key, "a")] as [(Person, String?)] {
-            #expect(try cluster.perform("GET /v1/users/4", by: caller)["external"]?.string == external)
+            #expect(
+                try cluster.perform("GET /v1/users/4", by: caller)["external"]?.string == external)
         }
         let guess = #"{"name":"~4","password":""}"#
         #expect(try cluster.status("POST /v1/sessions", guess, by: nil) == 401)
@@ -141,7 +145,9 @@ struct AppTests {
         _ = try cluster.post(1, "before", to: ChatID(1), by: people[0], at: 0)
         try cluster.perform("PUT /v1/chats/1/members/2", "{}", by: people[0])
         _ = try cluster.post(2, "after", to: ChatID(1), by: people[0], at: 0)
-        for (person, seq, status) in [(1, 2, 400), (1, 3, 400), (1, 9, 400), (2, 4, 404), (1, 4, 201)] {
+        for (person, seq, status) in [
+            (1, 2, 400), (1, 3, 400), (1, 9, 400), (2, 4, 404), (1, 4, 201),
+        ] {
             let body = #"{"chat":"1","seq":\#(seq),"reason":"spam"}"#
             #expect(try cluster.status("POST /v1/reports", body, by: people[person]) == status)
         }
@@ -158,7 +164,8 @@ struct AppTests {
         }
         let (anna, _) = (try cluster.register("anna"), try cluster.register("ben"))
         func report(_ reason: String) throws {
-            try cluster.perform("POST /v1/reports", #"{"user":"2","reason":"\#(reason)"}"#, by: anna)
+            try cluster.perform(
+                "POST /v1/reports", #"{"user":"2","reason":"\#(reason)"}"#, by: anna)
             cluster.pass(.seconds(3))
         }
         try report("a")

@@ -12,7 +12,8 @@ extension Registry {
     }
 
     fileprivate mutating func key(_ name: String, _ secret: UInt8) throws -> MembershipReply {
-        try app(.createKey(name: name, hash: SHA256.hash([secret]), rights: [.write, .read, .read]))
+        try app(
+            .createKey(name: name, hash: SHA256.hash([secret]), rights: [.write, .read, .read]))
     }
 
     /// Nil if the key is not valid.
@@ -105,7 +106,8 @@ struct AppTests {
             let reply = try registry.app(.createUser(Self.user("a"), name: "anna", hash: "h"))
             #expect(reply == .app(.user(UserID(3), isNew: isNew)))
             let group = CreateGroup(actor: UserID(1), title: "", members: [])
-            #expect(try registry.app(.createGroup(group, external: "a")) == pending(1, 1, isNew: isNew))
+            #expect(
+                try registry.app(.createGroup(group, external: "a")) == pending(1, 1, isNew: isNew))
             registry = try registry.restored()
         }
         let direct = { AppCommand.createDirect(actor: UserID(1), other: UserID(2), external: $0) }

@@ -81,7 +81,8 @@ extension AuditedChange.Request {
         switch request {
         case .createKey(let key):
             let rights = key.rights.map(\.jsonName).joined(separator: ",")
-            self = .key(name: key.name, action: rights.isEmpty ? "create" : "create --may \(rights)")
+            self = .key(
+                name: key.name, action: rights.isEmpty ? "create" : "create --may \(rights)")
         case .revokeKeys(let keys):
             self = .key(name: keys.name, action: keys.key.map { "revoke --key \($0)" } ?? "revoke")
         case .keys, .reports, .audit: return nil

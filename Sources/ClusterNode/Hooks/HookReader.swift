@@ -94,7 +94,8 @@ struct HookReader: Sendable {
     var isResting: Bool { if case .resting = phase { true } else { false } }
 
     var problems: [HookObservation] {
-        [(reports?.parkedBy ?? retries.parkedBy).map { .parked($0) }, lastSkipped].compactMap(\.self)
+        [(reports?.parkedBy ?? retries.parkedBy).map { .parked($0) }, lastSkipped].compactMap(
+            \.self)
     }
 
     /// Its positions are stored under this.

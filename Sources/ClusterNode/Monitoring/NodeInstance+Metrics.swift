@@ -74,7 +74,8 @@ extension NodeInstance {
     /// In the groups that this node leads, for the slower of the hook's readers.
     private func entriesWaiting(for hook: HookSettings) -> Int {
         var counts = SortedMap<ReplicaGroupID, Int>()
-        for reader in hooks.readers where reader.hook == hook && reader.group != plan.membershipGroup?.id {
+        for reader in hooks.readers
+        where reader.hook == hook && reader.group != plan.membershipGroup?.id {
             let query = MessageQuery.backlog(reader: reader.name, after: ChatID(0), except: [])
             guard let bytes = replicas.answer(query.encoded(), of: reader.group),
                 case .page(.backlog(let spans)) = ClusterResponse(.done(bytes), .messageAnswer)

@@ -15,7 +15,9 @@ extension GatewayInstance {
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
         let operation: any RunningOperation =
-            if let other = try appOperation(type, for: request) { other } else { try type.init(request) }
+            if let other = try appOperation(type, for: request) { other } else {
+                try type.init(request)
+            }
         guard let entry = AuditEntry(type.endpoint, request, at: now.wall) else { return operation }
         return AuditedOperation(operation, entry)
     }

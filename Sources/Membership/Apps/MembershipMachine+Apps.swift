@@ -74,7 +74,9 @@ extension MembershipMachine {
     }
 
     private mutating func create(_ new: AppUser, name: String, hash: Bytes) -> MembershipReply {
-        guard Self.isValid(external: new.external) else { return .refused(.invalidField("external")) }
+        guard Self.isValid(external: new.external) else {
+            return .refused(.invalidField("external"))
+        }
         guard new.avatar?.count ?? 0 <= AppBounds.avatarBytesMaximum else {
             return .refused(.invalidField("avatar"))
         }
@@ -129,7 +131,9 @@ extension MembershipMachine {
     private mutating func name(_ reply: MembershipReply, _ external: Bytes) -> MembershipReply {
         switch reply {
         case .pending(let chat, _, _), .settled(let chat, _, _, _):
-            guard apps.externalChats[chat].isEmpty else { return .refused(.invalidField("external")) }
+            guard apps.externalChats[chat].isEmpty else {
+                return .refused(.invalidField("external"))
+            }
             apps.externalChats.set(external, for: chat)
             return reply
         default: return reply
