@@ -38,7 +38,9 @@ function messageAfter(change, message, user) {
   if (change.kind === "react") {
     return { ...message, reactions: reactionsAfter(change, message.reactions ?? [], user) };
   }
-  const { text, data = message.data, more } = change;
+  // A preview comes without its data, and an edit without data keeps the earlier one.
+  const { text, data = change.more ? undefined : message.data } = change;
+  const more = change.more ?? (message.type && data === undefined ? message.more : undefined);
   return { ...message, text, data, more, edited: change.seq };
 }
 

@@ -63,8 +63,7 @@ export class Composer {
   setLimit({ text, isBlocked = false }) {
     fillIfChanged(this.#limit, text, () => text);
     this.#isBlocked = isBlocked;
-    setAttributes(this.#input, { readonly: isBlocked });
-    for (const control of this.#buttons) setAttributes(control, { disabled: isBlocked });
+    this.#drawLock();
   }
 
   focus() {
@@ -89,7 +88,6 @@ export class Composer {
 
   /** Puts the text of an own message into the field. */
   async edit(entry) {
-    if (this.#isBlocked) return showToast(this.#limit.textContent, 4000);
     const text = entry.more ? await this.#log.wholeText(entry) : (entry.text ?? "");
     this.#beginEdit({ ...entry, text }, text);
   }
@@ -97,6 +95,13 @@ export class Composer {
   close() {
     this.#stopListening();
     this.#client.typing.stop(this.#chat);
+  }
+
+  /** Members edit their messages also where only admins write. */
+  #drawLock() {
+    const isLocked = this.#isBlocked && !this.#editedEntry;
+    setAttributes(this.#input, { readonly: isLocked });
+    for (const control of this.#buttons) setAttributes(control, { disabled: isLocked });
   }
 
   #beginEdit(entry, text) {
@@ -108,6 +113,7 @@ export class Composer {
     fill(this.#refusedEdit);
     this.#input.value = text;
     this.#showDraft();
+    this.#drawLock();
   }
 
   #endEdit() {
@@ -115,6 +121,7 @@ export class Composer {
     fill(this.#reply);
     fill(this.#problem);
     this.#showDraft();
+    this.#drawLock();
     this.focus();
   }
 
@@ -171,7 +178,7 @@ export class Composer {
 
   async #send() {
     const text = this.#input.value.trim();
-    if (!text || this.#isBlocked) return;
+    if (!text || this.#input.readOnly) return;
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
     const fields = {

@@ -131,13 +131,14 @@ export class Members {
     const isOwner = this.#ownRole === "owner";
     const mayRemove = isOwner || (this.isAdmin && role === "member");
     const mayModerate = mayRemove && this.#client.supports("groups");
+    const maySilence = role === "member" && !isSilenced;
     const otherRole = role === "admin" ? "member" : "admin";
     const buttons = element(
       "div.buttons",
       messageButton(this.#client, user),
       isOwner && actionButton(`Make ${otherRole}`, assign(otherRole)),
       isOwner && dangerButton("Make owner", "You become an admin.", assign("owner")),
-      mayModerate && !isSilenced && button("Silence", () => this.#openSilence(user)),
+      mayModerate && maySilence && button("Silence", () => this.#openSilence(user)),
       mayModerate && isSilenced && actionButton("End silence", endSilence),
       mayRemove && actionButton("Remove from group", remove, "plain.danger"),
       mayModerate && dangerButton("Ban", "This person leaves, and no link lets them back.", ban),

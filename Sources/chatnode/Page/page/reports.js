@@ -19,7 +19,7 @@ export function openReport(client, name, subject) {
   }
   const receiver = "The report goes to the operator of this server";
   const content = form(
-    { submit, words: { limit_reached: "Too many reports are open. Try again later." } },
+    { submit, words: { limit_reached: "You have sent many reports. Try again tomorrow." } },
     element("small", subject.seq ? `${receiver}, with a copy of the message.` : `${receiver}.`),
     choiceField("Reason", { name: "reason", autofocus: true }, REPORT_REASONS),
     field("Details", { name: "text", autocomplete: "off", hint: "Optional." }),
