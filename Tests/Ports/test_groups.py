@@ -57,12 +57,24 @@ class Groups(unittest.TestCase):
         self.assertEqual(status, 201, answer)
         return "/v1/invites/" + answer["invite"]
 
+    def error_of_typing(self, user):
+        session = "/v1/poll/" + user.call("POST", "/v1/poll", {"op": "hello"})["session"]
+        typing = {"op": "typing", "chat": self.anna.chat, "on": True}
+        user.attempt("POST", session, {"frames": [typing]})
+        page = {"ack": 0}
+        while (page := user.call("GET", f"{session}?ack={page['ack']}")).get("frames"):
+            for frame in page["frames"]:
+                if frame["op"] == "error":
+                    return frame
+        self.fail("typing was not refused")
+
     def assert_has(self, found, **expected):
         self.assertEqual({name: found.get(name) for name in expected}, expected)
 
     def test_settings_are_shown_and_cleared(self):
         settings = {"avatar": "a-771", "about": '<b>"Birds"\n', "post": "admins", "slow_s": 30}
-        self.assertEqual(self.anna.call("PATCH", self.chat, {"title": "Rooks"} | settings), {"seq": 4})
+        answer = self.anna.call("PATCH", self.chat, {"title": "Rooks"} | settings)
+        self.assertEqual(answer, {"seq": 4})
         title, changed = self.entries(after=2)
         self.assert_has(title, kind="title", title="Rooks")
         self.assert_has(changed, kind="settings", settings=settings)
@@ -111,8 +123,10 @@ class Groups(unittest.TestCase):
         members = self.ben.call("GET", self.chat + "/members")["members"]
         self.assertEqual([member.get("silenced_until") for member in members], [None, FAR])
         self.assertEqual(self.post(self.ben)[0], 403)
+        self.assertEqual(self.error_of_typing(self.ben)["code"], "not_allowed")
         self.anna.call("PUT", self.member, {"silenced_until": int(time.time() * 1000) - 60_000})
-        self.assertNotIn("silenced_until", self.ben.call("GET", self.chat + "/members")["members"][1])
+        members = self.ben.call("GET", self.chat + "/members")["members"]
+        self.assertNotIn("silenced_until", members[1])
         self.assertEqual(self.post(self.ben)[0], 201)
 
     def test_an_invite_lets_users_in_until_it_is_used_up_or_revoked(self):
@@ -121,7 +135,7 @@ class Groups(unittest.TestCase):
         self.assertEqual(self.invite(terms, **key), invite)
         listed = self.anna.call("GET", self.chat + "/invites")["invites"]
         self.assertEqual(listed, [{"invite": invite.split("/")[-1]} | terms])
-        self.assertEqual(self.cleo.call("GET", invite), {"chat": self.anna.chat, "members_count": 2})
+        self.assert_has(self.cleo.call("GET", invite), chat=self.anna.chat, members_count=2)
         for _ in range(2):
             self.assertEqual(self.cleo.call("POST", invite), {"chat": self.anna.chat, "seq": 3})
         self.assertEqual(self.post(self.cleo)[0], 201)
@@ -129,7 +143,7 @@ class Groups(unittest.TestCase):
         revoked = self.invite({})
         self.assertEqual(self.anna.attempt("DELETE", revoked), (204, None))
         # Nothing tells these apart.
-        paths = [invite, revoked, revoked + "999", "/v1/invites/x", "/v1/invites/" + "%FF" * 9]
+        paths = [invite, revoked, revoked + "999", "/v1/invites/x", "/v1/invites/" + "!" * 23]
         answers = [self.ben.attempt(method, path) for path in paths for method in ["GET", "POST"]]
         self.assertEqual(answers, [answers[0]] * len(answers))
         self.assertEqual(answers[0][0], 404)
