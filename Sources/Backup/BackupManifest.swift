@@ -28,7 +28,8 @@ public struct BackupManifest: Hashable, Sendable {
 
         /// Named by its content, so a later backup never replaces it with other bytes.
         public var stateFile: FileName {
-            FileName(made: "\(BackupManifest.statePrefix)\(id.digits)-\(HexDigits.encode(stateHash))")
+            FileName(
+                made: "\(BackupManifest.statePrefix)\(id.digits)-\(HexDigits.encode(stateHash))")
         }
 
         /// - Parameter bytes: those of `stateFile`.

@@ -118,7 +118,9 @@ struct CutCheckTests {
         changed[40] ^= 1
         for bytes in [Bytes(changed), state.slice(0..<state.count - 1), Bytes()] {
             var check = CutCheck(shardsCount: 1)
-            let failure = #expect(throws: BackupFailure.self) { try check.open(group, state: bytes) }
+            let failure = #expect(throws: BackupFailure.self) {
+                try check.open(group, state: bytes)
+            }
             #expect(failure?.description.hasPrefix("\(group.stateFile) is damaged") == true)
         }
     }
@@ -180,7 +182,8 @@ struct RestorePlanTests {
             cluster: "harbor",
             groups: [
                 GroupPlan(id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: [one]),
-                GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: [one, two]),
+                GroupPlan(
+                    id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: [one, two]),
                 GroupPlan(id: ReplicaGroupID(100), kind: .messages, shard: nil, voters: [two]),
             ], at: Groups.now, random: SeededRandom(seed: 1))
         var snapshots: [SnapshotFile] = []

@@ -54,7 +54,8 @@ struct RestoreTests {
             #expect(!twice.knows(user))
         }
         #expect(
-            try twice.direct(Self.id, 1) == .pending(chat: ChatID(Self.id), version: 1, isNew: false)
+            try twice.direct(Self.id, 1)
+                == .pending(chat: ChatID(Self.id), version: 1, isNew: false)
         )
     }
 

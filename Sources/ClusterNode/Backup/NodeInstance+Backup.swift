@@ -106,8 +106,9 @@ extension NodeInstance {
         }
     }
 
-    mutating func backupReadEnded(_ number: UInt64, _ group: ReplicaGroupID, _ result: RequestResult)
-    {
+    mutating func backupReadEnded(
+        _ number: UInt64, _ group: ReplicaGroupID, _ result: RequestResult
+    ) {
         var state: CapturedState?
         if case .done = result, replicas.isLeader(of: group) {
             state =

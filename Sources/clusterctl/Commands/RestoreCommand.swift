@@ -32,7 +32,9 @@ struct RestoreCommand: Command {
         into = arguments.options["--into"]
         onlyChecks = arguments.has("--check")
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
-        guard into == nil || !onlyChecks else { throw .usage("--check writes nothing: omit --into") }
+        guard into == nil || !onlyChecks else {
+            throw .usage("--check writes nothing: omit --into")
+        }
         guard !arguments.has("--node") else {
             throw .usage("--node does not fit: one call makes the directories of all nodes")
         }
