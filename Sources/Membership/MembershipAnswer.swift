@@ -2,10 +2,14 @@ public import Base
 
 /// The answer to a `MembershipQuery`.
 public enum MembershipAnswer: Hashable, Sendable {
+    case app(AppAnswer)
     case account(Account)
     case chats(position: UInt64, [ListedChat])
     /// `pending` says whether the message group still has to apply a change.
     case chat(kind: ChatKind, title: String, version: UInt64, pending: Bool, [ChatMember])
+    /// Those that work, the oldest first.
+    case invites([Invite])
+    case preview(GroupPreview)
     case outbox([MembershipChange])
     case counts(users: UInt64, chats: UInt64, outbox: UInt64)
     case refused(MembershipRefusal)
@@ -109,6 +113,7 @@ public struct Account: Hashable, Sendable {
     public var isDisabled = false
     public var isDeleted = false
     public var sharesReads = true
+    public var app = AppProfile()
 
     public init(
         user: UserID, name: String, displayName: String, email: String, hash: Bytes,
@@ -142,6 +147,7 @@ public struct ListedChat: Hashable, Sendable {
 extension MembershipAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let answer): writer.write(app: answer)
         case .account(let account):
             writer.write(UInt8(0))
             writer.write(account)
@@ -156,6 +162,8 @@ extension MembershipAnswer: ByteCodable {
             writer.write(version)
             writer.write(pending)
             writer.write(list: members)
+        case .invites(let invites): writer.write(invites, tag: 64)
+        case .preview(let group): writer.write(tag: 65, then: group)
         case .outbox(let changes):
             writer.write(UInt8(3))
             writer.writeList(changes) { $0.writeStored($1) }
@@ -199,6 +207,7 @@ extension MembershipAnswer: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .account(try reader.read())
         case 1: self = .chats(position: try reader.read(), try reader.readList())
         case 2:
@@ -206,6 +215,8 @@ extension MembershipAnswer: ByteCodable {
                 kind: try reader.readKindFlag(), title: try reader.readCountedText(),
                 version: try reader.read(), pending: try reader.readBool(),
                 try reader.readList())
+        case 64: self = .invites(try reader.readList())
+        case 65: self = .preview(try reader.read())
         case 3:
             var changes: [MembershipChange] = []
             let count = try reader.read(UInt32.self)
@@ -258,6 +269,7 @@ extension Account: ByteCodable {
         writer.write(isDisabled)
         writer.write(isDeleted)
         writer.write(sharesReads)
+        writer.write(app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -270,6 +282,7 @@ extension Account: ByteCodable {
         isDisabled = try reader.readBool()
         isDeleted = try reader.readBool()
         sharesReads = try reader.readBool()
+        app = try reader.read()
     }
 }
 

@@ -2,11 +2,13 @@ public import Base
 
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
+    case app(AppQuery)
     case account(name: String)
     case user(UserID)
     /// The newest chats of `user`, as programs of format 1 ask for all of them.
     case chats(user: UserID)
     case chat(ChatID)
+    case invites(InviteQuery)
     /// The announced change of each chat after `after`, in order of chats. A new leader starts with
     /// these.
     case outbox(after: ChatID, limit: UInt16)
@@ -36,6 +38,7 @@ public enum MembershipQuery: Hashable, Sendable {
 extension MembershipQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let query): writer.write(app: query)
         case .account(let name):
             writer.write(UInt8(0))
             writer.writeCounted(name)
@@ -45,9 +48,8 @@ extension MembershipQuery: ByteCodable {
         case .chats(let user):
             writer.write(UInt8(2))
             writer.write(user)
-        case .chat(let chat):
-            writer.write(UInt8(3))
-            writer.write(chat)
+        case .chat(let chat): writer.write(tag: 3, then: chat)
+        case .invites(let query): writer.write(tag: 64, then: query)
         case .outbox(let chat, let limit):
             writer.write(UInt8(4))
             writer.write(chat)
@@ -106,10 +108,12 @@ extension MembershipQuery: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .account(name: try reader.readCountedText())
         case 1: self = .user(try reader.read())
         case 2: self = .chats(user: try reader.read())
         case 3: self = .chat(try reader.read())
+        case 64: self = .invites(try reader.read())
         case 4: self = .outbox(after: try reader.read(), limit: try reader.read())
         case 5: self = .counts
         case 6: self = .chatList(user: try reader.read(), since: try reader.read())

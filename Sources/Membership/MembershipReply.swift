@@ -2,6 +2,7 @@ public import Base
 
 /// The reply of `apply` to a `MembershipCommand`.
 public enum MembershipReply: Hashable, Sendable {
+    case app(AppReply)
     case registered(UserID)
     case deviceOpened(DeviceID)
     /// The chat exists, and its message group must apply the change `version` before the caller is
@@ -9,6 +10,8 @@ public enum MembershipReply: Hashable, Sendable {
     case pending(chat: ChatID, version: UInt64, isNew: Bool)
     /// The chat exists, and its message group has applied the change `version` at `seq`.
     case settled(chat: ChatID, version: UInt64, seq: SequenceNumber, isNew: Bool)
+    /// An invite was created, now or by an earlier call with the same key.
+    case invited(InviteSecret)
     case recorded
     case refused(MembershipRefusal)
     /// A log-in. `revokedAt` names the revocation if another device had to make room.
@@ -25,8 +28,10 @@ public enum MembershipReply: Hashable, Sendable {
     /// The revocation of which all nodes must know before the caller is answered.
     public var revocation: LogIndex? {
         switch self {
+        case .app(let reply): reply.revocation
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
+        case .invited: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
             nil
@@ -43,6 +48,10 @@ public enum MembershipRefusal: Hashable, Sendable {
     case notAllowed
     case alreadyMember
     case notMember
+    /// The user cannot join through an invite.
+    case banned
+    /// The user has left during a silence, and cannot join through an invite before its end.
+    case silenced
     case limitReached
     case undecodable
     /// An operator has disabled the account.
@@ -62,6 +71,7 @@ public enum MembershipRefusal: Hashable, Sendable {
 extension MembershipReply: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
+        case .app(let reply): writer.write(app: reply)
         case .registered(let user):
             writer.write(UInt8(0))
             writer.write(user)
@@ -79,6 +89,7 @@ extension MembershipReply: ByteCodable {
             writer.write(version)
             writer.write(seq)
             writer.write(isNew)
+        case .invited(let secret): writer.write(tag: 64, then: secret)
         case .recorded: writer.write(UInt8(4))
         case .refused(let refusal):
             writer.write(UInt8(5))
@@ -103,6 +114,7 @@ extension MembershipReply: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
+        case 80: self = .app(try reader.read())
         case 0: self = .registered(try reader.read())
         case 1: self = .deviceOpened(try reader.read())
         case 2:
@@ -112,6 +124,7 @@ extension MembershipReply: ByteCodable {
             self = .settled(
                 chat: try reader.read(), version: try reader.read(), seq: try reader.read(),
                 isNew: try reader.readBool())
+        case 64: self = .invited(try reader.read())
         case 4: self = .recorded
         case 5: self = .refused(try reader.read())
         case 6:
@@ -138,6 +151,8 @@ extension MembershipRefusal: ByteCodable {
         case .notAllowed: writer.write(UInt8(3))
         case .alreadyMember: writer.write(UInt8(4))
         case .notMember: writer.write(UInt8(5))
+        case .banned: writer.write(UInt8(64))
+        case .silenced: writer.write(UInt8(65))
         case .limitReached: writer.write(UInt8(6))
         case .undecodable: writer.write(UInt8(7))
         case .disabled: writer.write(UInt8(8))
@@ -160,6 +175,8 @@ extension MembershipRefusal: ByteCodable {
         case 3: self = .notAllowed
         case 4: self = .alreadyMember
         case 5: self = .notMember
+        case 64: self = .banned
+        case 65: self = .silenced
         case 6: self = .limitReached
         case 7: self = .undecodable
         case 8: self = .disabled

@@ -22,8 +22,10 @@ extension ChatState {
         if let idRefusal { return .refused(idRefusal) }
         let amendment = post.extras?.amendment
         // Users who may not write can still take back what they wrote.
-        if amendment?.action != .delete {
-            guard members[member].mayWrite else { return .refused(.notAllowed) }
+        if amendment?.action != .delete,
+            let refusal = refusalToWrite(by: member, at: position.time, isMessage: amendment == nil)
+        {
+            return .refused(refusal)
         }
         if let refusal = refusal(of: post.body, by: member, under: rules) {
             return .refused(refusal)
@@ -34,9 +36,12 @@ extension ChatState {
             return .refused(.previousMissing)
         }
         if let amendment,
-            let reply = objection(to: amendment, by: member, under: rules, knowing: findings)
+            let reply = objection(
+                to: amendment, by: member,
+                isAdmin: kind == .group && members[member].role != .member,
+                rules, sealed: findings.target)
         {
-            return reply
+            return MessageOutcome(reply)
         }
         // `seen` counts as read before the sender's own message is added above it.
         let seen = post.seen.flatMap {
@@ -44,6 +49,7 @@ extension ChatState {
         }
         let time = entryTime(at: position.time)
         append(post.entry(at: time))
+        if amendment == nil { noteMessage(by: post.sender) }
         changedAt = position.index
         if post.body.hasMentions, amendment == nil, !rules.ignoresMentions(in: post.body) {
             noteMentions(in: post.body, by: post.sender, at: head)
@@ -84,7 +90,7 @@ extension ChatState {
                     recipients: [])))
     }
 
-    private func refusal(
+    func refusal(
         of body: MessageBody, by member: Int, under rules: MessageRules
     ) -> MessageRefusal? {
         if body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) { return .tooLong }

@@ -7,6 +7,8 @@ public enum MessageReply: Hashable, Sendable {
     case changed(seq: SequenceNumber, membersVersion: UInt64)
     case marked
     case refused(MessageRefusal)
+    /// In the order of the import. The last ones may be missing.
+    case imported([ImportResult], head: SequenceNumber)
 }
 
 public struct Posted: Hashable, Sendable {
@@ -56,6 +58,11 @@ public enum MessageRefusal: Hashable, Sendable {
     case targetMissing
     case tooManyReactions
     case tooManyPins
+    case silenced(until: WallTime)
+    /// Only admins and the owner may add messages.
+    case adminsOnly
+    /// The group is in slow mode.
+    case tooSoon(afterMilliseconds: UInt32)
 }
 
 extension MessageReply: ByteCodable {
@@ -74,6 +81,10 @@ extension MessageReply: ByteCodable {
         case .refused(let refusal):
             writer.write(UInt8(3))
             writer.write(refusal)
+        case .imported(let results, let head):
+            writer.write(UInt8(4))
+            writer.write(list: results)
+            writer.write(head)
         }
     }
 
@@ -83,6 +94,7 @@ extension MessageReply: ByteCodable {
         case 1: self = .changed(seq: try reader.read(), membersVersion: try reader.read())
         case 2: self = .marked
         case 3: self = .refused(try reader.read())
+        case 4: self = .imported(try reader.readList(), head: try reader.read())
         case let tag: throw reader.unknown("message reply", tag: tag)
         }
     }
@@ -151,6 +163,11 @@ extension MessageRefusal: ByteCodable {
         case .targetMissing: writer.write(UInt8(12))
         case .tooManyReactions: writer.write(UInt8(13))
         case .tooManyPins: writer.write(UInt8(14))
+        case .silenced(let time): writer.write(tag: 64, then: time)
+        case .adminsOnly: writer.write(UInt8(65))
+        case .tooSoon(let milliseconds):
+            writer.write(UInt8(66))
+            writer.write(milliseconds)
         }
     }
 
@@ -171,6 +188,9 @@ extension MessageRefusal: ByteCodable {
         case 12: self = .targetMissing
         case 13: self = .tooManyReactions
         case 14: self = .tooManyPins
+        case 64: self = .silenced(until: try reader.read())
+        case 65: self = .adminsOnly
+        case 66: self = .tooSoon(afterMilliseconds: try reader.read())
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

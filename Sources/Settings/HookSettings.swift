@@ -1,11 +1,13 @@
 /// An address of the operator's to which the cluster posts events.
 public struct HookSettings: Hashable, Sendable {
     public static let countMaximum = 8
+    /// Reports of users.
+    public static let report = "report"
     /// Push notifications. All other kinds of events are kinds of entries.
     public static let notify = "notify"
     public static let kinds = [
         "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
-        notify,
+        notify, report,
     ]
 
     /// The hook's positions and its secret are kept under it, so the address may change.

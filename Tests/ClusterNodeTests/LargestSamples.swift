@@ -24,10 +24,23 @@ enum LargestSamples {
     /// The most that `chats.membersMaximum` can be set to.
     static let members = (1...10_000).map { ChatMember(user: UserID($0), role: .member) }
     private static let title = text(1_024)
+    private static let settings = GroupSettings(
+        avatar: text(64), about: text(1_024), posting: .admins, slowSeconds: .max)
+    private static let invite = Invite(
+        secret: InviteSecret(high: .max, low: .max),
+        terms: InviteTerms(uses: .max, expires: WallTime(milliseconds: .max)))
+    private static let silences = members.reduce(into: UserTimes()) {
+        $0[$1.user] = WallTime(milliseconds: .max)
+    }
 
     // MARK: Accounts and chats
 
     static let accounts: [MembershipCommand] = [
+        .app(
+            .audit(
+                AuditBatch(
+                    node: NodeID(.max), incarnation: Incarnation(.max), serial: .max,
+                    entries: Array(audited.prefix(AuditBatch.entriesMaximum))))),
         .register(
             name: text(64), displayName: text(256), email: text(254), hash: bytes(512)),
         .openDevice(user: user, device: DeviceID(.max), label: text(256)),
@@ -37,6 +50,8 @@ enum LargestSamples {
                 actor: user, title: title, members: members.map(\.user), key: bytes(64))),
         .setMember(actor: user, chat: chat, user: user, role: .owner),
         .removeMember(actor: user, chat: chat, user: user),
+        .group(
+            GroupCommand(.edit(GroupEdit(title: title, settings: settings)), in: chat, by: user)),
         .delivered(chat: chat, version: .max, seq: seq),
         .account(
             AccountCommand(
@@ -44,6 +59,10 @@ enum LargestSamples {
         .seen(seen),
     ]
 
+    private static let audited = [AuditEntry](
+        repeating: AuditEntry(
+            .key, action: text(512), result: text(512), at: WallTime(milliseconds: .max)),
+        count: 1_000)
     private static let seen = [LastSeen](
         repeating: LastSeen(user, at: WallTime(milliseconds: .max)), count: LastSeen.usersMaximum)
     private static let recipients = [UserID](repeating: user, count: Signal.recipientsMaximum)
@@ -51,6 +70,7 @@ enum LargestSamples {
     private static let profile: Profile = {
         var profile = Profile(user: user, name: text(64))
         profile.displayName = text(256)
+        (profile.app.external, profile.app.avatar) = (bytes(128), bytes(1_024))
         profile.status = UserStatus(
             emoji: text(64), text: text(256), until: WallTime(milliseconds: .max))
         return profile
@@ -68,9 +88,11 @@ enum LargestSamples {
         count: 32)
 
     static let accountQueries: [MembershipQuery] = [
+        .app(.user(external: bytes(8 << 10))),
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
         .chat(chat), .outbox(after: chat, limit: .max), .counts,
+        .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
@@ -81,6 +103,7 @@ enum LargestSamples {
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
+        .app(.audit(audited)),
         .account(
             Account(
                 user: user, name: text(64), displayName: text(256), email: text(254),
@@ -91,6 +114,8 @@ enum LargestSamples {
                 repeating: ListedChat(chat: chat, kind: .group, title: title, peer: user),
                 count: 8_192)),
         .chat(kind: .group, title: title, version: .max, pending: true, members),
+        .invites([Invite](repeating: invite, count: 100)),
+        .preview(GroupPreview(title: title, avatar: text(64), membersCount: .max)),
         // A page is only read on the node itself.
         .outbox([change(.create(kind: .group, history: .all, title: title, members: members))]),
         .counts(users: .max, chats: .max, outbox: .max),
@@ -133,8 +158,9 @@ enum LargestSamples {
     ]
 
     static let accountReplies: [MembershipReply] = [
+        .app(.loggedIn(user, DeviceID(.max), generation: .max, revokedAt: LogIndex(.max))),
         .registered(user), .deviceOpened(DeviceID(.max)),
-        .pending(chat: chat, version: .max, isNew: true),
+        .pending(chat: chat, version: .max, isNew: true), .invited(invite.secret),
         .settled(chat: chat, version: .max, seq: seq, isNew: true), .recorded,
         .loggedIn(DeviceID(.max), generation: .max, revokedAt: LogIndex(.max)),
         .refreshed(serial: .max), .revoked(at: LogIndex(.max)), .stored(version: .max),
@@ -208,6 +234,7 @@ enum LargestSamples {
         .page(entries: [entry, entry], head: seq),
         .heads(index: LogIndex(.max), [ChatHead](repeating: head, count: 32)),
         .members(version: .max, members),
+        .silencedMembers(SilencedMembers(version: .max, members: members, silences: silences)),
         .description(
             ChatDescription(
                 chat: chat, kind: .group, title: title, head: seq, ord: .max, digest: .max,

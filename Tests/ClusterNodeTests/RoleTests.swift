@@ -12,8 +12,14 @@ import Testing
 @Suite("Operations and roles")
 struct RoleTests {
     private enum Role: String, CaseIterable {
-        case nobody, outsider, blocked, removed, member, admin, owner, disabled
+        case nobody, outsider, blocked, removed, banned, silenced, member, admin, owner, disabled
     }
+
+    /// Calls whose rights depend on more than the endpoint.
+    private static let ban = "DELETE /v1/chats/{id}/members/{id}?ban=true"
+    private static let silence = "PUT /v1/chats/{id}/members/{id} {silenced_until}"
+    private static let promotion = "PUT /v1/chats/{id}/members/{id} {role}"
+    private static let silenceBody: Bytes = #"{"silenced_until":4000000000000}"#
 
     /// A group with all roles. Rita is in no chat of theirs, has asked all for a friendship, and
     /// has blocked one.
@@ -23,6 +29,7 @@ struct RoleTests {
         let rita: Person
         let other: Person
         let group: ChatID
+        let invite: String
         /// Between Rita and the one whom she has blocked.
         let direct: ChatID
 
@@ -37,10 +44,14 @@ struct RoleTests {
             persons = registered
             let person = { (role: Role) throws -> Person in try #require(registered[role]) }
             let owner = try person(.owner)
-            let roles: [Role] = [.removed, .member, .admin, .disabled]
+            let roles: [Role] = [.removed, .banned, .silenced, .member, .admin, .disabled]
             group = try cluster.createGroup(owner, try roles.map(person) + [other], at: 0)
             direct = try cluster.createDirect(rita, try person(.blocked), at: 0)
+            let invites = APIRoute("POST", Bytes("/v1/chats/\(group.digits)/invites"))
+            invite = try cluster.get(invites, "{}", by: owner, at: 0, as: InviteAnswer.self).code
             let members = "/v1/chats/\(group.digits)/members/"
+            try change("DELETE", members + person(.banned).user.digits + "?ban=true", "", owner)
+            try change("PUT", members + person(.silenced).user.digits, silenceBody, owner)
             try change("PUT", members + person(.admin).user.digits, #"{"role":"admin"}"#, owner)
             try change("DELETE", members + person(.removed).user.digits, "", owner)
             for role in Role.allCases where role != .nobody && role != .blocked {
@@ -85,12 +96,13 @@ struct RoleTests {
                 } else {
                     rita.user.digits
                 }
-            let second = endpoint.hasPrefix("PUT") ? rita.user.digits : other.user.digits
+            let isAddition = endpoint.hasPrefix("PUT") && parts.count == 2
+            let second = isAddition ? rita.user.digits : other.user.digits
             for id in [first, second] {
                 guard let place = path.firstRange(of: "{id}") else { break }
                 path.replaceSubrange(place, with: id)
             }
-            path = path.replacing("{key}", with: "k")
+            path = path.replacing("{key}", with: path.contains("/invites/") ? invite : "k")
             if path.hasSuffix("?name=") { path += "rita" }
             if path.hasSuffix("?ids=") { path += rita.user.digits }
             if path.hasSuffix("/search") { path += "?q=hello&chat=" + known.digits }
@@ -113,9 +125,14 @@ struct RoleTests {
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
             case "PUT /v1/users/me/data/{key}": #"{"value":1}"#
             case "POST /v1/poll": #"{"op":"hello"}"#
+            case "POST /v1/reports": Bytes(#"{"user":"\#(rita.user.digits)","reason":"spam"}"#)
             case "POST /v1/poll/{id}": #"{"frames":[]}"#
             case "POST /v1/friends": Bytes(#"{"user":"\#(rita.user.digits)"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(rita.user.digits)"]}"#)
+            case "POST /v1/chats/{id}/import": #"{"entries":[]}"#
+            case "PATCH /v1/chats/{id}": #"{"title":"Rooks"}"#
+            case silence: silenceBody
+            case promotion: #"{"role":"admin"}"#
             case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
             case "POST /v1/chats/{id}/messages": cluster.draft(7, "hello")
             case let other where !other.hasPrefix("GET"): "{}"
@@ -139,18 +156,20 @@ struct RoleTests {
     }
 
     /// The rows of the table in the reference.
-    private static func rows() throws -> [String] {
+    private static func rows(after prefix: String = "| `") throws -> [String] {
         let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
         let file = root.appending(path: "Sources/chatnode/Manual/roles.md")
         return try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
-            .filter { $0.hasPrefix("| `") }.map(String.init)
+            .filter { $0.hasPrefix(prefix) }.map(String.init)
     }
 
     @Test("each call has the result that the reference names for each role")
     func table() throws {
         let scene = try Scene()
         var found: [String] = []
-        for endpoint in OperationTable.endpoints.sorted() {
+        for endpoint in (OperationTable.endpoints + [Self.ban, Self.silence, Self.promotion])
+            .sorted()
+        {
             let cells = try Role.allCases.map { role in
                 let status = try scene.call(endpoint, by: role).status
                 return (200..<300).contains(status) ? "yes" : String(status)
@@ -162,6 +181,36 @@ struct RoleTests {
         #expect(rows.count == found.count)
     }
 
+    @Test("a server key makes each call for the owner with one right, and not with all others")
+    func serverKeys() throws {
+        var scene = try Scene()
+        let owner = try #require(scene.persons[.owner]).user
+        let all = KeyRight.allCases
+        let keys = try all.map { right in
+            (
+                with: try scene.cluster.createKey("shop", may: [right]),
+                without: try scene.cluster.createKey("shop", may: all.filter { $0 != right })
+            )
+        }
+        func status(_ endpoint: String, by key: Person) throws -> Int {
+            scene.persons[.owner] = key.acting(for: owner)
+            return try scene.call(endpoint, by: .owner).status
+        }
+        let rows = try Self.rows(after: "| on behalf: `")
+        for endpoint in OperationTable.endpoints.sorted() {
+            var cells = ["none", "403", "403"]
+            for (right, key) in zip(all, keys) {
+                let with = try status(endpoint, by: key.with)
+                guard with != 403 else { continue }
+                let without = try status(endpoint, by: key.without)
+                cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
+            }
+            let row = "| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |"
+            if !rows.contains(row) { Issue.record("\(row)") }
+        }
+        #expect(rows.count == OperationTable.endpoints.count)
+    }
+
     @Test("a chat of others cannot be told from one that does not exist")
     func hiddenChats() throws {
         let scene = try Scene()
@@ -170,7 +219,7 @@ struct RoleTests {
             let hidden = try scene.call(endpoint, by: .outsider)
             let missing = try scene.call(endpoint, by: .outsider, in: ChatID(9_999))
             #expect(hidden == missing, "\(endpoint)")
-            #expect(hidden.status == 404)
+            #expect(hidden.status == (endpoint.hasSuffix("/import") ? 403 : 404))
         }
     }
 }

@@ -14,17 +14,19 @@ struct RandomHistoryTests {
             #expect(record.version == version + 1)
             version = record.version
             switch record.action {
-            case .create(_, _, _, let created), .join(let created):
+            case .create(_, _, _, let created, _), .join(let created):
                 for member in created {
                     #expect(members[member.user] == nil)
                     members[member.user] = member.role
                 }
-            case .leave(let user):
+            case .leave(let user), .ban(let user):
                 #expect(members.removeValue(forKey: user) != nil)
             case .role(let user, let role):
                 #expect(members[user] != nil)
                 members[user] = role
             case .mayWrite(let user, _): #expect(members[user] != nil)
+            case .silence(let user, _): #expect(members[user] == .member)
+            case .title, .settings: break
             }
         }
     }
