@@ -30,7 +30,8 @@ class Cluster(monitored.Cluster):
             client = http.client.HTTPConnection(*address, timeout=30)
             try:
                 headers = {"Authorization": f"Bearer {session['token']}"} if session else {}
-                client.request(method, path, body and json.dumps(body), headers)
+                text = None if method in ("GET", "DELETE") else json.dumps(body or {})
+                client.request(method, path, text, headers)
                 response = client.getresponse()
                 answer = json.loads(response.read() or "{}")
             finally:
@@ -40,7 +41,7 @@ class Cluster(monitored.Cluster):
 
     def do(self, *request):
         status, answer = self.call(*request)
-        assert status < 300, (request, answer)
+        assert status < 300, (request[1:3], answer)
         return answer
 
     def log_in(self, name):
@@ -54,8 +55,8 @@ class Cluster(monitored.Cluster):
         body = {"kind": "group", "members": [member["user"] for member in members]}
         return self.do(owner, "POST", "/v1/chats", body)["chat"]
 
-    def post(self, session, chat):
-        body = nodes.message(random.randbytes(400).hex())
+    def post(self, session, chat, size=800):
+        body = nodes.message(random.randbytes(size // 2).hex())
         return self.do(session, "POST", f"/v1/chats/{chat}/messages", body)["seq"]
 
     def entries(self, session, chat):
@@ -327,8 +328,8 @@ class Backup(unittest.TestCase):
         self.assert_refused(self.old, ["backup", folder], "state-notes", folder)
 
     def test_parts_need_the_token_and_an_open_backup(self):
-        def step(name, token=None, **members):
-            body = {"backup": "00000000000000ab", "step": name} | members
+        def step(what, token=None, **members):
+            body = {"backup": "00000000000000ab", "step": what} | members
             return self.old.ask("/admin/v1/backup", token, body)[0]
 
         self.assertEqual((step("begin", "wrong"), step("state", group=1, offset=0)), (401, 404))
@@ -365,3 +366,49 @@ class Backup(unittest.TestCase):
         self.assertEqual(found["end"], [{"chats": 2, "entries": len(own)}])
         self.assertEqual(old.control("user", "dora")["devices"], [dora["device"]])
         self.assertIn("no such user", old.run("clusterctl", "user", "export", "nobody").stderr)
+
+
+class Faults(unittest.TestCase):
+    def test_large_files_come_from_a_cluster_with_a_damaged_run_and_a_dead_node(self):
+        # The run and the state each take several parts.
+        sections = {"shards": 1, "history": {"sealBytes": 2 << 20}}
+        old = self.enterContext(Cluster(3, **sections))
+        old.start()
+        anna = old.register("anna")
+        chat = old.create(anna)
+        for _ in range(38):
+            old.post(anna, chat, 95_000)
+        entries = old.entries(anna, chat)
+        for _ in attempts("the run on all nodes"):
+            copies = sorted(run for run in old.folder.glob("state/n*/history-*") if not run.suffix)
+            if len(copies) == 3:
+                break
+        for _ in attempts("n1 lead g100"):
+            if old.run("clusterctl", "group", "transfer", "g100", "n1").returncode == 0:
+                break
+        old.kill(2)
+        flip_byte(copies[0])
+        folder = old.folder / "backup"
+        result = old.run("clusterctl", "backup", folder)
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        for file in [*folder.glob("history-*"), *folder.glob("state-100-*")]:
+            self.assertGreater(file.stat().st_size, 1 << 20, file)
+
+        flip_byte(copies[1])
+        result = old.run("clusterctl", "backup", old.folder / "second")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn(f"cannot copy {copies[0].name}", result.stderr)
+        self.assertFalse((old.folder / "second/manifest").exists())
+        old.stop()
+
+        # n2 only serves clients, so it gets no files.
+        new = self.enterContext(Cluster(2, replicas=1, **sections))
+        new.nodes[1]["roles"] = ["gateway"]
+        new.save()
+        new.run("clusterctl", "restore", folder).check_returncode()
+        (log,) = new.folder.glob("state/n*/wal-*")
+        aside = log.rename(new.folder / "aside")
+        self.assertEqual(new.run("chatnode", "--node", "1").returncode, 78)
+        aside.rename(log)
+        new.start()
+        self.assertEqual(new.entries(new.log_in("anna"), chat), entries)
