@@ -7,7 +7,8 @@ public enum ChatEvent: Hashable, Sendable {
     case disconnected
     /// The next entry of a chat, if it is a message. The user's own ones come as well.
     case message(ChatMessage)
-    /// The next entry of a chat, if it is no message: a change of members or roles.
+    /// The next entry of a chat, if it is no message: an amendment, or a change of the group. Also
+    /// a message that is deleted already.
     case entry(EntryFrame)
     /// The user was added to a chat or removed, has read it, or has changed its settings.
     case chat(ConversationChange)

@@ -80,8 +80,31 @@ public actor RookeryClient {
         var draft = MessageDraft(clientID: id, text: Bytes(text))
         draft.replyTo = replyTo
         draft.mentions = mentions
+        return try await send(draft, to: chat)
+    }
+
+    /// Edits, deletes, reacts to or pins the message at `seq`. It returns like `send`.
+    ///
+    /// - Parameter text: of an edit.
+    @discardableResult
+    public func amend(
+        _ seq: SequenceNumber, in chat: ChatID, _ action: Amendment.Action, text: String = ""
+    ) async throws(ChatClientFailure) -> SendReceipt {
+        try require(
+            text.unicodeScalars.count, "Unicode scalars", atMost: ClientLimits().textScalars)
+        if case .react(let emoji, _) = action {
+            try require(emoji.count, "bytes of an emoji", atMost: Amendment.emojiBytes.upperBound)
+        }
+        let id = instance.makeClientID(at: SystemClock.now())
+        return try await send(
+            MessageDraft(clientID: id, Amendment(action, of: seq), text: Bytes(text)), to: chat)
+    }
+
+    private func send(
+        _ draft: MessageDraft, to chat: ChatID
+    ) async throws(ChatClientFailure) -> SendReceipt {
         guard step({ $0.send(draft, to: chat, at: $1, into: &$2) }) else { throw .overflow }
-        return try await result { sends[id] = $0 }
+        return try await result { sends[draft.clientID] = $0 }
     }
 
     /// Asks for the `presence` events of these users, in place of those named before.

@@ -108,12 +108,13 @@ extension JSONWriter {
         endObject()
     }
 
-    /// The entry as it is pushed: a large one as its preview.
+    /// The entry as a list has it: a large one as its preview.
     mutating func shortened(_ entry: EntryFrame) {
+        // Two bytes can be a value, and a parser accepts only so many.
+        guard entry.data?.count ?? 0 <= 512 else { return value(entry.preview()) }
         // Escapes make a text six times as long at most.
         let isSmall =
             entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
-            && entry.data == nil
         value(
             isSmall || entry.encodedTail().count < EntryFrame.wholeBytesMaximum
                 ? entry : entry.preview())

@@ -37,6 +37,7 @@ struct AmendmentFrameTests {
             "emoji"
         ),
         (#""op":"send","text":"","type":"""#, "type"),
+        (#""op":"send","text":"","data":[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]"#, "data"),
         (#""op":"send","text":"","data":"\#(String(repeating: "x", count: 16_383))""#, "data"),
     ])
     func `that do not fit are refused with the field`(members: String, field: String) {

@@ -13,6 +13,7 @@ extension Cluster {
     mutating func createKey(_ name: String, may rights: [KeyRight]) throws -> Person {
         let token = ServerKeyToken(secret: SHA256.hash(Bytes("\(name) \(rights)")))
         let creation = KeyCreation(name: name, hash: token.hash, rights: rights)
+        _ = run { $0.serves(0) }
         let key = try KeyStatus.decode(try ask(.app(.createKey(creation)), at: 0).body)
         return Person(user: key.user, token: token.text, home: 0)
     }

@@ -59,7 +59,7 @@ struct LargestSampleTests {
         try Self.check(LargestSamples.messages, atMost: Limits.commandBytesMaximum)
         try Self.check(LargestSamples.messageQueries, atMost: Self.section)
         try Self.check(LargestSamples.messageAnswers, atMost: Self.section)
-        try Self.check(LargestSamples.messageReplies, atMost: 1_024)
+        try Self.check(LargestSamples.messageReplies, atMost: 16 << 10)
         try Self.check(LargestSamples.events, atMost: Self.section)
         try Self.check(LargestSamples.znodes, after: [1], atMost: 4 << 20)
         try Self.check(LargestSamples.outcomes, atMost: 4 << 20)

@@ -192,15 +192,27 @@ enum LargestSamples {
         repeating: ChatSpan(chat: chat, after: seq, through: seq), count: 2_048)
     private static let found = FoundEntry(chat: chat, entry: entry)
 
-    private static func post(after previous: ClientMessageID?) -> MessageCommand {
+    private static func post(after previous: ClientMessageID?, extras: MessageExtras? = nil)
+        -> MessageCommand
+    {
         var post = Post(
             chat: chat, sender: user, clientID: ClientMessageID(high: 0x7000, low: 1 << 63),
             body: body, seen: seq)
         post.follows = previous
+        post.extras = extras
         return .post(post)
     }
 
+    private static let extras = MessageExtras(
+        amendment: Amendment(.react(emoji: bytes(64), isOn: true), of: seq), type: bytes(64),
+        data: bytes(MessageExtras.dataBytesMaximum))
+    private static let imported = ImportedEntry(
+        source: bytes(128), time: WallTime(milliseconds: .max), from: user, body: body,
+        extras: extras)
+
     static let messages: [MessageCommand] = [
+        post(after: entry.clientID, extras: extras),
+        .importEntries(EntryImport(chat: chat, isDryRun: true, entries: [imported])),
         post(after: nil), post(after: entry.clientID),
         .change(change(.create(kind: .group, history: .all, title: title, members: members))),
         .mark(
@@ -261,6 +273,7 @@ enum LargestSamples {
                 seq: seq, ord: .max, time: WallTime(milliseconds: .max), isDuplicate: true,
                 recipients: [UserID](repeating: user, count: 100))),
         .changed(seq: seq, membersVersion: .max), .marked, .refused(.invalidField("reply_to")),
+        .imported(Array(repeating: .refused(.invalidField("reply_to")), count: 1_000), head: seq),
     ]
 
     static let events: [DeliveryEvent] = [

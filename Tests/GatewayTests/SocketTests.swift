@@ -199,7 +199,7 @@ import Testing
 
     @Test(arguments: [
         Refused(text: #"{"op":"dance","id":"a"}"#, code: .unknownOperation),
-        Refused(text: #"{"op":"edit","id":"a","chat":"4","seq":1}"#, code: .unknownOperation),
+        Refused(text: #"{"op":"forward","id":"a","chat":"4","seq":1}"#, code: .unknownOperation),
         Refused(text: #"{"op":"get","id":"a"}"#, code: .invalidField),
         Refused(text: #"{"op":"get","id":"a","chat":"4","limit":0}"#, code: .invalidField),
         Refused(text: #"{"op":"send","id":"a","chat":"4","text":"x"}"#, code: .invalidField),

@@ -183,6 +183,14 @@ struct AmendmentTests {
         #expect(try group.page(of: 1, .after(SequenceNumber(seqs[0] - 1)))?.count == 5)
     }
 
+    @Test func `a page of dense data has no more values than a parser accepts`() throws {
+        var group = try group()
+        let data = Bytes("[" + String(repeating: "0,", count: 8_000) + "0]")
+        for _ in 0..<40 { _ = try group.amend(2, .edit, by: 2, data: data) }
+        let count = try #require(try group.page(of: 1)).count
+        #expect(count > 1 && count * 8_002 < JSONValue.valuesMaximum)
+    }
+
     @Test func `an old message finds its amendment behind many others`() throws {
         var group = try group()
         _ = try group.post(by: 1)

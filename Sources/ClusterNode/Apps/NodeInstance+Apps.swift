@@ -119,25 +119,14 @@ extension ReportStatus {
         } catch {
             entry = Self.place(of: message)
         }
-        // Lists of reports add levels, and a reader accepts only so many.
-        if entry?.isDeeper(than: JSONValue.depthMaximum - 3) == true {
-            entry = Self.place(of: message, text: entry?["text"])
-        }
     }
 
     /// Stands for a copy that cannot be shown whole.
-    private static func place(of message: ReportedMessage, text: JSONValue? = nil) -> JSONValue {
+    private static func place(of message: ReportedMessage) -> JSONValue {
         [
             "chat": .text(message.chat.digits),
-            "seq": .integer(Int64(clamping: message.seq.rawValue)), "text": text ?? "",
+            "seq": .integer(Int64(clamping: message.seq.rawValue)), "text": "",
             "more": true,
         ]
-    }
-}
-
-extension JSONValue {
-    fileprivate func isDeeper(than levels: Int) -> Bool {
-        guard let inner = array ?? object?.members.map(\.value) else { return false }
-        return levels == 0 || inner.contains { $0.isDeeper(than: levels - 1) }
     }
 }

@@ -31,7 +31,7 @@ struct PageReading: EntryReading {
             history, near: SequenceNumber(start), within: Self.pageEntriesMaximum, to: user)
         var lower = [try present.show(try down.entry(at: SequenceNumber(start), load), load)]
         var (up, upper) = (down, [ChatEntry]())
-        var bytesLeft = Self.pageBytesMaximum - lower[0].encodedBytesEstimate
+        var bytesLeft = Self.pageBytesMaximum - Self.weight(of: lower[0])
         var (isDownOpen, isUpOpen) = (start > range.lowerBound, start < range.upperBound)
         let limit = min(Int(limit), Self.pageEntriesMaximum)
         // The shorter side grows first, so that the anchor stays in the middle if possible.
@@ -43,8 +43,8 @@ struct PageReading: EntryReading {
                 ? try down.entry(at: SequenceNumber(seq), load)
                 : try up.entry(at: SequenceNumber(seq), load)
             let entry = try present.show(stored, load)
-            let fits = entry.encodedBytesEstimate <= bytesLeft
-            if fits { bytesLeft -= entry.encodedBytesEstimate }
+            let fits = Self.weight(of: entry) <= bytesLeft
+            if fits { bytesLeft -= Self.weight(of: entry) }
             if goesDown {
                 if fits { lower.append(entry) }
                 isDownOpen = fits && seq > range.lowerBound
@@ -56,6 +56,11 @@ struct PageReading: EntryReading {
         lower.reverse()
         lower += upper
         return .page(entries: lower, head: history.head)
+    }
+
+    /// `data` counts four times: two of its bytes can be a value, and a parser accepts only so many.
+    private static func weight(of entry: ChatEntry) -> Int {
+        entry.encodedBytesEstimate + 3 * (entry.data?.count ?? 0)
     }
 
     /// The entry at which the page begins, and how far it may grow; nil if it is empty.
