@@ -1,10 +1,12 @@
 """What happens to a message after it is sent: edits, deletion, reactions, pins and reports."""
 
+import json
+
 from playwright.sync_api import expect
 
 from harness.check import PHONE, Check
 from harness.frames import FrameFilter
-from harness.users import PASSWORD, User
+from harness.users import PASSWORD, Bot
 from harness.waiting import wait_for
 
 MARKUP = "<img src=x onerror='ran=1'>"
@@ -55,7 +57,7 @@ class Messages(Check):
         frames = FrameFilter(device)
         frames.incoming = hold_reactions
         seq = self.mara.send(self.chat, "Hello")
-        tab = self.log_in(self.anna)
+        tab = self.log_in(self.anna, device=device)
         expect(tab.row(self.chat)).to_be_visible()
         self.mara.change(self.chat, "react", seq, emoji=MARKUP, on=True)
         wait_for(lambda: (tab.texts(), len(held)), ([], 1))
@@ -127,49 +129,38 @@ class Messages(Check):
         tab.button("Edit again").click()
         expect(tab.field).to_have_value("Too late")
 
-    def test_a_bot_sends_its_own_types_and_is_reported_on_a_phone(self):
-        def mark_bot(frame):
-            for profile in [*frame.get("people", []), *frame.get("body", {}).get("users", [])]:
-                profile["bot"] = profile["user"] == shop.id
-            return frame
-
-        def record_reports(frame):
-            if frame.get("path") == "/v1/reports":
-                reports.append(frame["body"])
-            return frame
-
+    def test_application_types_are_shown_and_a_bot_is_reported_on_a_phone(self):
         script = """async ([name, password, chat]) => {
             const { connect } = await import("./client.js");
-            const shop = await connect({ name, password, storage: null });
-            await shop.send(chat, "Shipped", { type: "shop/order", data: { order: "A-1042" } });
-            await shop.send(chat, "", { type: "shop/map", data: [54.18, 7.89] });
+            const mara = await connect({ name, password, storage: null });
+            await mara.send(chat, "", { type: "shop/map", data: [54.18, 7.89] });
         }"""
-        shop, reports, device = User("Shop " + "W" * 100), [], self.new_device(**PHONE)
-        chat = shop.group("Orders", self.anna)
-        frames = FrameFilter(device)
-        frames.incoming, frames.outgoing = mark_bot, record_reports
-        tab = self.log_in(self.anna, chat, device)
-        tab.page.evaluate(script, [shop.name, PASSWORD, chat])
+        shop = Bot("shop" + "w" * 40)
+        chat = shop.group("Orders", self.anna, self.mara)
+        order = shop.send(chat, "Shipped", type="shop/order", data={"order": "A-1042"})
+        tab = self.log_in(self.anna, chat, self.new_device(**PHONE))
+        tab.page.evaluate(script, [self.mara.name, PASSWORD, chat])
         wait_for(tab.texts, ["Shipped", "A message that this app cannot show"])
-        order = self.anna.messages(chat)[0]
-        self.assertEqual((order["type"], order["data"]), ("shop/order", {"order": "A-1042"}))
-        expect(tab.messages.first.locator(".bot")).to_be_in_viewport(ratio=0.99)
+        place = self.anna.messages(chat)[1]
+        self.assertEqual((place["type"], place["data"]), ("shop/map", [54.18, 7.89]))
+        expect(tab.page.locator(".bot")).to_be_in_viewport(ratio=0.99)
         tab.messages.first.locator(".text").tap()
         tab.button("More actions").tap()
-        expect(tab.dialog.locator(".lines")).to_have_text(
-            ["React", "Reply", "Copy text", "Copy link", "Report"]
-        )
+        labels = ["React", "Reply", "Copy text", "Copy link", "Report"]
+        expect(tab.dialog.locator(".lines")).to_have_text(labels)
         self.examine(tab, "phone-actions")
         tab.button("Report").tap()
         tab.input("Details").fill("Third time today")
         tab.button("Send report").tap()
         expect(tab.dialog).to_have_count(0)
         tab.button("About this chat").tap()
-        tab.page.locator(".details").get_by_role("button", name="Shop").tap()
+        tab.page.locator(".details").get_by_role("button", name="shop").tap()
         tab.button("Report").tap()
         tab.input("Reason").select_option("Harassment")
         tab.button("Send report").tap()
         expect(tab.page.get_by_role("dialog")).to_have_count(1)
-        of_message = {"chat": chat, "seq": order["seq"], "text": "Third time today"}
-        self.assertEqual(reports[0], {**of_message, "reason": "spam"})
-        self.assertEqual(reports[-1], {"user": shop.id, "reason": "harassment"})
+        listed = json.loads(self.cluster.control("reports", "--json").stdout)["reports"]
+        reports = {report["reason"]: report for report in listed}
+        self.assertEqual(reports["harassment"]["user"], shop.id)
+        self.assertEqual(reports["spam"]["text"], "Third time today")
+        self.assertEqual(reports["spam"]["entry"]["seq"], order)

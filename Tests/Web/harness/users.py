@@ -98,6 +98,15 @@ class User:
         return [message["text"] for message in self.messages(chat)]
 
 
+class Bot(User):
+    """The account of a server key."""
+
+    def __init__(self, name):
+        self.cluster = shared_cluster()
+        self.token = self.cluster.control("key", "create", unused_name(name)).stdout.strip()
+        self.id = self.call("GET", "/v1/users/me")["user"]
+
+
 @functools.cache
 def busy_user():
     """A user with 500 direct chats and 300 groups, and the group with 3,000 messages."""
