@@ -27,11 +27,11 @@ public enum ReferenceText {
     ]
 
     private static let apps = [
-        "    // Whether anybody may register. If not, accounts come from assertions, server keys and",
-        "    // imports. Default: true.",
+        "    // Whether anybody may register. If not, accounts come from assertions, server keys",
+        "    // and imports. Default: true.",
         "    openRegistration: true,",
-        "    // Names of up to 8 keys with which apps sign assertions. Each is the secret \"app-\" and",
-        "    // its name, which \"clusterctl secrets create\" makes. Default: [].",
+        "    // Names of up to 8 keys with which apps sign assertions. Each is the secret",
+        "    // \"app-\" and its name, which \"clusterctl secrets create\" makes. Default: [].",
         "    appKeys: [],",
     ]
 

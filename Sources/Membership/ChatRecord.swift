@@ -106,8 +106,8 @@ struct ChatRecord: Sendable {
         members.count == users.count && zip(members, users).allSatisfy { $0.user == $1 }
     }
 
-    /// Adds a user who is no member, which ends a ban and a silence. The next change must be the one
-    /// that does this.
+    /// Adds a user who is no member, which ends a ban and a silence. The next change must be the
+    /// one that does this.
     mutating func addMember(_ user: UserID, role: ChatRole) {
         if !storedExtras.isEmpty {
             extras.bans[user] = nil

@@ -49,6 +49,12 @@ try await ben.send("Yes", to: group, replyTo: history[0].seq, mentions: [anna.us
 let reply = try await anna.history(of: group, limit: 1)[0]
 expect(reply.replyTo, history[0].seq)
 expect(reply.mentions, [anna.user])
+try await ben.amend(reply.seq, in: group, .edit, text: "No")
+try await anna.amend(reply.seq, in: group, .react(emoji: "👍", isOn: true))
+let amended = try await anna.history(of: group, limit: 1)[0]
+expect(amended.text, "No")
+expect(amended.reactions.map(\.users), [[anna.user]])
+expect(await failure { try await anna.amend(reply.seq, in: group, .edit) }?.code, .notAllowed)
 
 let direct = try await anna.openChat(with: ben.user)
 let presence = await ben.events()

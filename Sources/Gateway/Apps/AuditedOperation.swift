@@ -78,7 +78,7 @@ extension AuditEntry {
         return endpoint.segments.count > 1 && !isLeave
     }
 
-    /// The route with its ids. Other variable parts may be secrets, and keep their placeholder.
+    /// The route with its ids. Other variable parts may be secrets, so they stay `{key}`.
     private static func path(of endpoint: Endpoint, _ request: OperationRequest) -> String {
         var ids = request.ids[...]
         return endpoint.route.split(separator: "/").map { part in

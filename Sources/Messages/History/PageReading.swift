@@ -58,7 +58,7 @@ struct PageReading: EntryReading {
         return .page(entries: lower, head: history.head)
     }
 
-    /// `data` counts four times: two of its bytes can be a value, and a parser accepts only so many.
+    /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.
     private static func weight(of entry: ChatEntry) -> Int {
         entry.encodedBytesEstimate + 3 * (entry.data?.count ?? 0)
     }
