@@ -7,8 +7,8 @@ struct RunSet: Sendable {
     private(set) var intact: [Run] = []
     /// Their other blocks are still read, until intact runs cover them.
     private(set) var damaged: [Run] = []
-    /// Runs that reach beyond `seal`. They may be of a history that has branched off, so nothing
-    /// reads them.
+    /// Runs that reach beyond `seal`, and surplus ones beyond `keptCount`. They may be of a history
+    /// that has branched off, so nothing reads them.
     private(set) var ahead: [Run] = []
     /// Those of `ahead` that a replica of the awaited history has named.
     private var confirmed: [RunName] = []
@@ -81,7 +81,10 @@ struct RunSet: Sendable {
         let name = run.name
         ahead.removeAll { $0.name == name }
         confirmed.removeAll { $0 == name }
-        guard isConfirmed, name.last.number <= seal.number else {
+        // A merged run displaces those in it, which a start with an older snapshot would need. So
+        // one that fills no hole waits for the snapshot.
+        let isSurplus = name.first < name.last.number && !holes.contains { $0.overlaps(name.seals) }
+        guard isConfirmed, name.last.number <= (isSurplus ? keptCount : seal.number) else {
             if intact.contains(run) { return }
             ahead.append(run)
             if isConfirmed { confirmed.append(name) }
