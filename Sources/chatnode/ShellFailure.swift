@@ -60,6 +60,9 @@ public enum ShellFailure: Error, CustomStringConvertible {
         case .runsMissing(let group, let seals):
             "\(folder.path) has no run of \(group) with the seals \(seals.lowerBound) to"
                 + " \(seals.upperBound), and no other node has a replica: restore the files"
+        case .noSpace(let free, let needed):
+            "a new log needs \(needed) bytes with its reserve, and the disk of \(folder.path) has"
+                + " \(free): make space, or lower log.segmentBytes"
         case .settings(let what): what
         }
     }

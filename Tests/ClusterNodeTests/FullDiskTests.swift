@@ -3,6 +3,7 @@ import Base
 import ChatWire
 import ClusterNode
 import HTTPWire
+import LogStorage
 import Placement
 import Settings
 import Testing
@@ -35,6 +36,20 @@ struct FullDiskTests {
         }
         Issue.record("a full disk took \(taken.count) messages")
         return taken
+    }
+
+    @Test("begins no log without space for its reserve")
+    func newLog() throws {
+        let cluster = try Cluster(1, shards: 1)
+        let plan = cluster.nodes[0].plan
+        let needed = (plan.settings.log.spareSegments + 2) * plan.settings.log.segmentBytes
+        var directives: [NodeDirective] = []
+        #expect(throws: NodeStartFailure.noSpace(freeBytes: needed - 1, neededBytes: needed)) {
+            try NodeInstance.start(
+                plan, files: StoredFiles(SortedMap(), freeBytes: needed - 1),
+                incarnation: Incarnation(1), seed: 1, at: cluster.moment(0), into: &directives)
+        }
+        #expect(directives.isEmpty)
     }
 
     @Test("rejects writes, serves reads, starts again, and goes on when there is space")

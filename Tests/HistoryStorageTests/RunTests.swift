@@ -98,6 +98,19 @@ struct RunTests {
         }
     }
 
+    @Test func `stay beside a fetched one until the snapshot covers it`() {
+        var store = merged(3)
+        store.write(4...8)
+        store.peer = [merged(8)]
+        store.files[RunName(group: TestStore.group, first: 5, last: TestStore.seal(5)).file] = nil
+        #expect(store.entry(5, of: 1, at: 8) == "1:5")
+        store.pass(.seconds(1))
+        #expect(store.seals == [1...8])
+        #expect(TestStore(files: store.files, seals: 3).seals == [1...1, 2...2, 3...3])
+        store.keep(8)
+        #expect(store.files.count == 1)
+    }
+
     @Test func `of another cluster, or under another name, are not read`() throws {
         let files = merged(2).files
         var other = TestStore(files: files, seals: 2, cluster: 2)

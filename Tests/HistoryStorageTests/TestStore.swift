@@ -31,6 +31,9 @@ struct TestStore: RunFiles {
     private(set) var worker: HistoryWorker
     var now = Instant(nanoseconds: 0)
     var observations: [HistoryObservation] = []
+    /// Another replica, which answers this one's questions.
+    var peer: [TestStore] = []
+    private var answers: [HistoryMessage] = []
     private var answer: Bytes?
 
     init(
@@ -105,13 +108,24 @@ struct TestStore: RunFiles {
                 case .work(let job, let work):
                     let files = self
                     store.completed(job, with: worker.run(work, on: files), at: now)
-                case .ask(_, let message, _): store.unanswered(message.job, at: now)
+                case .ask(_, let message, _): ask(message)
+                case .answer(_, let message, _): answers.append(message)
                 case .read(_, let bytes, _): answer = bytes
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)
-                case .answer, .sealed, .arrived, .outdated, .logChecked: break
+                case .sealed, .arrived, .outdated, .logChecked: break
                 }
             }
+        }
+    }
+
+    private mutating func ask(_ question: HistoryMessage) {
+        guard !peer.isEmpty else { return store.unanswered(question.job, at: now) }
+        let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
+        peer[0].store.receive(question, of: Self.group, from: other, at: now)
+        peer[0].settle()
+        while let answer = peer[0].answers.popLast() {
+            store.receive(answer, of: Self.group, from: other, at: now)
         }
     }
 

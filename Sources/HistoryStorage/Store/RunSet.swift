@@ -7,8 +7,10 @@ struct RunSet: Sendable {
     private(set) var intact: [Run] = []
     /// Their other blocks are still read, until intact runs cover them.
     private(set) var damaged: [Run] = []
-    /// Runs that reach beyond `seal`, and surplus ones beyond `keptCount`. They may be of a history
-    /// that has branched off, so nothing reads them.
+    /// Runs within a larger one that ends at `until`. A start with an older snapshot needs them.
+    private var displaced: [(run: Run, until: UInt64)] = []
+    /// Runs that reach beyond `seal`. They may be of a history that has branched off, so nothing
+    /// reads them.
     private(set) var ahead: [Run] = []
     /// Those of `ahead` that a replica of the awaited history has named.
     private var confirmed: [RunName] = []
@@ -21,7 +23,7 @@ struct RunSet: Sendable {
     private(set) var awaited: Seal?
 
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
-    var all: [Run] { intact + damaged + ahead }
+    var all: [Run] { intact + damaged + displaced.map(\.run) + ahead }
 
     /// The seal up to which runs are wanted.
     var wanted: Seal { awaited.flatMap { $0.number > seal.number ? $0 : nil } ?? seal }
@@ -81,10 +83,8 @@ struct RunSet: Sendable {
         let name = run.name
         ahead.removeAll { $0.name == name }
         confirmed.removeAll { $0 == name }
-        // A merged run displaces those in it, which a start with an older snapshot would need. So
-        // one that fills no hole waits for the snapshot.
-        let isSurplus = name.first < name.last.number && !holes.contains { $0.overlaps(name.seals) }
-        guard isConfirmed, name.last.number <= (isSurplus ? keptCount : seal.number) else {
+        displaced.removeAll { $0.run.name == name }
+        guard isConfirmed, name.last.number <= seal.number else {
             if intact.contains(run) { return }
             ahead.append(run)
             if isConfirmed { confirmed.append(name) }
@@ -113,8 +113,8 @@ struct RunSet: Sendable {
         return repaired
     }
 
-    /// Takes the runs that a larger one contains, and unconfirmed ones that a start with a snapshot
-    /// at `end` would trust or refuse.
+    /// Takes the runs within a larger one that the durable snapshot covers, and unconfirmed ones
+    /// that a start with a snapshot at `end` would trust or refuse.
     mutating func takeUseless(at end: Seal) -> [Run] {
         var useless = ahead.filter { run in
             end.number > 0 && !confirmed.contains(run.name)
@@ -123,16 +123,19 @@ struct RunSet: Sendable {
         ahead.removeAll(where: useless.contains)
         var kept: [Run] = []
         for run in intact {
-            if kept.last?.name.contains(run.name) == true {
-                useless.append(run)
+            if let last = kept.last, last.name.contains(run.name) {
+                displaced.append((run, until: last.name.last.number))
                 continue
             }
             while let last = kept.last, run.name.contains(last.name) {
-                useless.append(kept.removeLast())
+                displaced.append((kept.removeLast(), until: run.name.last.number))
             }
             kept.append(run)
         }
         intact = kept
+        let keptCount = keptCount
+        useless += displaced.filter { $0.until <= keptCount }.map(\.run)
+        displaced.removeAll { $0.until <= keptCount }
         return useless
     }
 

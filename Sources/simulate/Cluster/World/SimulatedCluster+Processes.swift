@@ -67,6 +67,9 @@ extension SimulatedCluster {
 
     private mutating func refused(_ node: Int, _ failure: NodeStartFailure) {
         transcript.note(now, "n\(node + 1) does not start: \(failure)")
+        if case .noSpace = failure, nodes[node].capacityBytes != nil {
+            return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
+        }
         if correctPlan(of: node) {
             return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
         }
