@@ -10,6 +10,8 @@ public struct AccountChange: AdminShape {
         case resetPassword = "reset-password"
         /// Remove a device, or all.
         case revoke
+        /// Delete the account, its name, its texts and its attachments.
+        case erase
     }
 
     public var action: Action

@@ -36,6 +36,8 @@ public enum AdminRequest: Hashable, Sendable {
     case storage
     /// Begins a scrub of all files of this node now.
     case scrub
+    /// Orders all message groups to take deleted texts out of their runs now.
+    case purge
     case backup(BackupRequest)
     case userDevices(UserReference)
     case changeUser(UserReference, AccountChange)
@@ -72,7 +74,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .metrics, .status, .nodes, .groups, .shards, .chat, .user, .znode, .sessions,
             .ring, .ringOwner, .placement, .importUser, .issueToken, .changeGroup, .upgrade,
             .finishUpgrade, .settings, .changeSetting, .userDevices, .changeUser, .monitor,
-            .storage, .scrub:
+            .storage, .scrub, .purge:
             false
         }
     }
@@ -82,7 +84,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .backup: .post
         case .app(let request): request.body == nil ? .get : .post
         case .importUser, .issueToken, .changeGroup, .finishUpgrade, .changeSetting, .changeUser,
-            .scrub:
+            .scrub, .purge:
             .post
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
             .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .settings, .userDevices,
@@ -117,6 +119,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .settings, .changeSetting: "/admin/v1/settings"
         case .storage: "/admin/v1/storage"
         case .scrub: "/admin/v1/storage/scrub"
+        case .purge: "/admin/v1/storage/purge"
         case .backup: "/admin/v1/backup"
         case .userDevices(let user): "/admin/v1/users/\(user.text)/devices"
         case .changeUser(let user, _): "/admin/v1/users/\(user.text)/change"
@@ -138,7 +141,7 @@ public enum AdminRequest: Hashable, Sendable {
         case .changeUser(_, let change): change.encoded()
         case .health, .readiness, .metrics, .status, .nodes, .groups, .shards, .chat, .user,
             .znode, .sessions, .ring, .ringOwner, .placement, .upgrade, .finishUpgrade, .settings,
-            .userDevices, .monitor, .storage, .scrub:
+            .userDevices, .monitor, .storage, .scrub, .purge:
             Bytes()
         }
     }
@@ -175,6 +178,7 @@ public enum AdminRequest: Hashable, Sendable {
             return isPost ? .changeSetting(try shape(of: body)) : .settings
         case "/admin/v1/storage": return .storage
         case "/admin/v1/storage/scrub": return .scrub
+        case "/admin/v1/storage/purge": return .purge
         case "/admin/v1/backup": return .backup(try shape(of: body))
         case "/admin/v1/znodes": return .znode(try question(query))
         case "/admin/v1/tokens": return .issueToken(try shape(of: body))

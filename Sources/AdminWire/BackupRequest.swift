@@ -13,7 +13,7 @@ public struct BackupRequest: AdminShape {
         case state(ReplicaGroupID, offset: Int)
         /// The runs that a captured state needs.
         case runs(ReplicaGroupID)
-        /// A part of a run, by the name of its file.
+        /// A part of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)
         /// Says that all is captured and the backup goes on.
         case keep

@@ -19,6 +19,12 @@ public struct StorageStatus: AdminShape {
         public var chats: UInt64 = 0
         /// The size of the runs that are due to be merged.
         public var mergeDebtBytes: UInt64 = 0
+        /// Runs that still have texts which the last purge covers.
+        public var unpurgedRuns: UInt64 = 0
+        public var attachments: UInt64 = 0
+        public var attachmentBytes: UInt64 = 0
+        /// Files of attachments that are missing or damaged.
+        public var missingParts: UInt64 = 0
 
         public init(group: ReplicaGroupID) {
             self.group = group
@@ -36,6 +42,10 @@ public struct StorageStatus: AdminShape {
             json.member("row_bytes", rowBytes)
             json.member("chats", chats)
             json.member("merge_debt_bytes", mergeDebtBytes)
+            json.member("unpurged_runs", unpurgedRuns)
+            json.member("attachments", attachments)
+            json.member("attachment_bytes", attachmentBytes)
+            json.member("missing_parts", missingParts)
             json.endObject()
         }
 
@@ -51,6 +61,10 @@ public struct StorageStatus: AdminShape {
             rowBytes = try fields.number("row_bytes")
             chats = try fields.number("chats")
             mergeDebtBytes = try fields.number("merge_debt_bytes")
+            unpurgedRuns = try fields.number("unpurged_runs")
+            attachments = try fields.number("attachments")
+            attachmentBytes = try fields.number("attachment_bytes")
+            missingParts = try fields.number("missing_parts")
         }
     }
 

@@ -6,9 +6,9 @@ import Replication
 
 /// The files of a complete backup.
 ///
-///     magic | version | cluster | time | groups | CRC-32C
+///     magic | version | cluster | time | groups | the parts of each group | CRC-32C
 public struct BackupManifest: Hashable, Sendable {
-    /// The state of one group, and the runs that it needs.
+    /// The state of one group, and the runs and parts that it needs.
     public struct Group: Hashable, Sendable {
         public let id: ReplicaGroupID
         public let index: LogIndex
@@ -17,6 +17,7 @@ public struct BackupManifest: Hashable, Sendable {
         let stateHash: UInt64
         public let stateBytes: Int
         public var runs: [Run] = []
+        public internal(set) var parts: [AttachmentPart] = []
 
         init(_ id: ReplicaGroupID, at index: LogIndex, seal: Seal, state: Bytes) {
             self.id = id
@@ -61,7 +62,8 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    private static let version: UInt8 = 1
+    /// Version 1 has no parts.
+    private static let version: UInt8 = 2
 
     public let cluster: String
     /// The backup has everything that was acknowledged before.
@@ -89,9 +91,13 @@ public struct BackupManifest: Hashable, Sendable {
     }
 
     public var runs: [Run] { groups.flatMap(\.runs) }
-    public var files: [FileName] { groups.map(\.stateFile) + runs.map(\.name.file) }
+    public var parts: [AttachmentPart] { groups.flatMap(\.parts) }
+    public var files: [FileName] {
+        groups.map(\.stateFile) + runs.map(\.name.file) + parts.map(\.file)
+    }
     public var bytes: Int {
-        (groups.map(\.stateBytes) + runs.map(\.bytes)).reduce(0, &+)
+        let sizes: [Int] = groups.map(\.stateBytes) + runs.map(\.bytes)
+        return (sizes + parts.map(\.range.count)).reduce(0, &+)
     }
 
     /// Runs name their cluster, and chats never change their group.
@@ -122,6 +128,7 @@ public struct BackupManifest: Hashable, Sendable {
         writer.writeCounted(cluster)
         writer.write(time)
         writer.write(list: groups)
+        for group in groups { writer.write(list: group.parts) }
         writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
         return writer.take()
     }
@@ -137,10 +144,16 @@ public struct BackupManifest: Hashable, Sendable {
         do throws(DecodeFailure) {
             let (magic, version): (UInt64, UInt8) = (try reader.read(), try reader.read())
             try reader.expect(magic == Self.magic, "another magic number")
-            try reader.expect(version == Self.version, "a backup of version \(version)")
-            self.init(
-                cluster: try reader.readCountedText(), time: try reader.read(),
-                groups: try reader.readList())
+            try reader.expect(
+                (1...Self.version).contains(version), "a backup of version \(version)")
+            let (cluster, time): (String, WallTime) = (
+                try reader.readCountedText(), try reader.read()
+            )
+            var groups: [Group] = try reader.readList()
+            for index in groups.indices where version > 1 {
+                groups[index].parts = try reader.readList()
+            }
+            self.init(cluster: cluster, time: time, groups: groups)
             try reader.expectEnd()
         } catch {
             throw .undecodable(Self.file, error)

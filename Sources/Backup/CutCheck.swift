@@ -29,8 +29,11 @@ public struct CutCheck: Sendable {
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
         let group = BackupManifest.Group(id, at: index, seal: .none, state: state)
-        let seal = try open(group, state: state)
-        return BackupManifest.Group(id, at: index, seal: seal, state: state)
+        let messages = try messages(of: group, state: state)
+        var added = BackupManifest.Group(
+            id, at: index, seal: messages?.lastSeal ?? .none, state: state)
+        added.parts = messages?.sealedContents.parts ?? []
+        return added
     }
 
     /// The same for a group of a manifest. Returns the last seal of the state.
@@ -38,13 +41,20 @@ public struct CutCheck: Sendable {
     public mutating func open(
         _ group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> Seal {
+        try messages(of: group, state: state)?.lastSeal ?? .none
+    }
+
+    /// Nil for the membership group.
+    private mutating func messages(
+        of group: BackupManifest.Group, state: Bytes
+    ) throws(BackupFailure) -> MessageMachine? {
         let image = try group.image(in: state)
         guard group.id != GroupNumbers.membership else {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             accounts.forEachChat { chat, versions in
                 expected[partitions.group(of: chat), default: []].append((chat, versions))
             }
-            return .none
+            return nil
         }
         let messages = try group.machine(MessageMachine.self, in: image)
         for (chat, versions) in expected.removeValue(forKey: group.id) ?? [] {
@@ -53,6 +63,6 @@ public struct CutCheck: Sendable {
             mismatches.append(
                 Mismatch(chat: chat, delivered: versions.lowerBound, applied: applied))
         }
-        return messages.lastSeal
+        return messages
     }
 }

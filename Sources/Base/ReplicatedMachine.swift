@@ -49,7 +49,13 @@ public protocol ReplicatedMachine: Sendable {
     /// How much memory a seal would set free.
     var openBytes: Int { get }
 
+    /// Whether a seal is due however little it sets free.
+    var wantsSeal: Bool { get }
+
     func sealCommand(stamp: UInt64) -> Bytes
+
+    /// Takes time for each attachment.
+    var sealedContents: SealedContents { get }
 
     /// For a command that depends on sealed entries: the same command with what they say. It holds
     /// until the next seal. Nil for nearly all commands.
@@ -74,6 +80,8 @@ extension ReplicatedMachine {
     public static var keepsHistory: Bool { false }
     public var lastSeal: Seal { .none }
     public var openBytes: Int { 0 }
+    public var wantsSeal: Bool { false }
+    public var sealedContents: SealedContents { SealedContents() }
     public func sealCommand(stamp: UInt64) -> Bytes { unreachable("\(Self.self) has no history") }
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? { nil }
     public func chat(keepingOrderOf command: Bytes) -> ChatID? { nil }

@@ -68,11 +68,21 @@ public struct SealedPlace: Hashable, Error {
     public let seq: SequenceNumber
     /// A seal with entries of the chat, from `seq` on.
     public let seal: UInt64
+    /// A part is read like a chat with one entry, whose chunk has the part's bytes.
+    public let part: AttachmentPart?
 
     public init(chat: ChatID, seq: SequenceNumber, seal: UInt64) {
         self.chat = chat
         self.seq = seq
         self.seal = seal
+        part = nil
+    }
+
+    public init(_ part: AttachmentPart) {
+        chat = part.attachment.route
+        seq = SequenceNumber(1)
+        seal = part.seal
+        self.part = part
     }
 }
 
@@ -104,6 +114,43 @@ public protocol MachineSealing: Sendable {
 
     /// What remains of the state without the entries, for `ReplicatedMachine.adopt`.
     func packRows() -> any Sendable
+
+    /// What the seal changes besides its run.
+    var changes: SealChanges { get }
+}
+
+extension MachineSealing {
+    public var changes: SealChanges { SealChanges() }
+}
+
+/// Takes deleted texts out of chunks. Equal generations give equal chunks.
+public protocol HistoryPurge: Sendable {
+    /// The seal at which it was ordered. It covers what was deleted before.
+    var generation: UInt64 { get }
+
+    /// - Parameter seal: what was deleted up to here is in none of the chunks. Always the same.
+    mutating func purged(
+        _ chunk: EntryChunk, cleanThrough seal: UInt64
+    ) throws(DecodeFailure) -> EntryChunk
+}
+
+public struct SealChanges: Sendable {
+    public var addedParts: [(part: AttachmentPart, bytes: Bytes)] = []
+    /// Of earlier seals.
+    public var removedParts: [AttachmentPart] = []
+    /// The newest one, also if it was ordered earlier.
+    public var purge: (any HistoryPurge)?
+
+    public init() {}
+}
+
+/// What a state needs on the disk besides its runs, and what these must no longer have.
+public struct SealedContents: Sendable {
+    /// Ascending.
+    public var parts: [AttachmentPart] = []
+    public var purge: (any HistoryPurge)?
+
+    public init() {}
 }
 
 /// The state at a seal whose run is written.
@@ -113,6 +160,8 @@ public struct AdoptedSeal: Sendable {
     public let rowBytes: Int
     /// What the state no longer needs. A worker frees it.
     public let released: any Sendable
+    /// Files can be removed or purged as soon as a snapshot has this seal.
+    public var wantsSnapshot = false
 
     public init(snapshot: any MachineSnapshot, rowBytes: Int, released: any Sendable) {
         self.snapshot = snapshot

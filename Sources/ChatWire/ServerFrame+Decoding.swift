@@ -93,6 +93,7 @@ extension ClientLimits {
         mentions = try fields.optionalCount("mentions") ?? mentions
         attachments = try fields.optionalCount("attachments") ?? attachments
         dataBytes = try fields.optionalCount("data_bytes") ?? dataBytes
+        attachmentBytes = try fields.optionalCount("attachment_bytes")
         messagesPerSecond = try fields.optionalCount("messages_per_second")
         messagesBurst = try fields.optionalCount("messages_burst")
     }

@@ -143,6 +143,7 @@ extension Welcome {
         json.member("mentions", Int64(limits.mentions))
         json.member("attachments", Int64(limits.attachments))
         json.member("data_bytes", Int64(limits.dataBytes))
+        json.member("attachment_bytes", ifAny: limits.attachmentBytes.map(Int64.init))
         json.member("messages_per_second", ifAny: limits.messagesPerSecond.map(Int64.init))
         json.member("messages_burst", ifAny: limits.messagesBurst.map(Int64.init))
         json.endObject()

@@ -85,6 +85,8 @@ public struct ClientLimits: Hashable, Sendable {
     public var mentions = MessageDraft.mentionsMaximum
     public var attachments = MessageDraft.attachmentsMaximum
     public var dataBytes = MessageExtras.dataBytesMaximum
+    /// Nil if the server takes no uploads.
+    public var attachmentBytes: Int?
     /// Requests of a connection; nil without a limit.
     public var messagesPerSecond: Int?
     public var messagesBurst: Int?

@@ -14,6 +14,8 @@ enum AdminOperation: Sendable {
     case changeUser(AccountChange)
     /// The change is made: show the account.
     case userChanged(UserID, AccountChange.Action)
+    /// The first of these message groups carries the command out, then the others.
+    case everyGroup(MessageCommand, left: [ReplicaGroupID])
     /// The home node of a user who is known by name.
     case findOwner
     case importUser(name: String)
@@ -33,6 +35,12 @@ struct AdminAnswer: Sendable {
         self.body = body
     }
 
+    static var formatIsTooOld: AdminAnswer {
+        let message = "the cluster still writes format 1: see \"clusterctl upgrade\""
+        return AdminAnswer(
+            status: 503, body: AdminError(code: "not_ready", message: message).encoded())
+    }
+
     /// The error for any answer but the expected one.
     init(failing answer: ClusterResponse) {
         let (status, code, message) = Self.describe(answer)
@@ -44,7 +52,7 @@ struct AdminAnswer: Sendable {
         _ answer: ClusterResponse
     ) -> (status: Int, code: String, message: String) {
         switch answer {
-        case .failed(.noQuorum): (503, "no_quorum", "the membership group has no leader")
+        case .failed(.noQuorum): (503, "no_quorum", "a group that this needs has no leader")
         case .failed(.timeout): (504, "timeout", "no reply in time; the change may have been made")
         case .failed(.overloaded): (503, "overloaded", "too many requests are waiting")
         case .failed(.diskFull): (503, "overloaded", "the disk of the group's leader is full")

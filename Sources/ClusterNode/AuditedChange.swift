@@ -2,6 +2,7 @@ public import Base
 import AdminWire
 import Gateway
 import Membership
+import Messages
 import Replication
 
 /// A change that an operator asked for with the admin token, and how it ended.
@@ -18,6 +19,7 @@ public struct AuditedChange: Hashable, Sendable {
         /// `action` as `clusterctl` names it.
         case account(UserID, action: String)
         case backup
+        case purge
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)
         /// A limit of all groups, by its key.
@@ -60,11 +62,20 @@ extension AuditedChange {
         let response: ClusterResponse
         switch operation {
         case .describeUser, .listDevices, .changeUser, .findOwner, .readTree: return nil
+        case .everyGroup(let command, let left):
+            response = ClusterResponse(result, .messageReply)
+            guard left.count == 1 || response != .message(.marked) else { return nil }
+            request =
+                if case .erase(let user) = command { .account(user, action: "erase") } else {
+                    .purge
+                }
         case .app(let asked):
             guard let audited = Request(asked) else { return nil }
             request = audited
             response = ClusterResponse(result, .membershipReply)
         case .userChanged(let user, let action):
+            // An erasure goes on in the message groups.
+            if action == .erase, case .done = result { return nil }
             request = .account(user, action: action.rawValue)
             response = ClusterResponse(result, .membershipReply)
         case .importUser(let name):
@@ -80,7 +91,7 @@ extension AuditedChange {
         switch response {
         case .found(.account): return nil
         case .membership(.registered), .membership(.deviceOpened), .membership(.loggedIn),
-            .membership(.revoked), .membership(.recorded), .membership(.app):
+            .membership(.revoked), .membership(.recorded), .membership(.app), .message(.marked):
             self.init(request, .done)
         case .membership, .found, .message, .page, .list, .failed:
             self.init(request, .failed(AdminAnswer.describe(response).message))
@@ -115,6 +126,7 @@ extension AuditedChange: Loggable {
                     [.user(user), .action(action)]
                 )
             case .backup: ("audit.requested_backup", "make a backup", [])
+            case .purge: ("audit.requested_purge", "purge deleted texts", [])
             case .upgrade(let format):
                 (
                     "audit.requested_upgrade", "finish the upgrade to format \(format.digits)",

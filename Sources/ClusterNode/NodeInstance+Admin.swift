@@ -89,6 +89,7 @@ extension NodeInstance {
         case .storage, .scrub:
             if asked == .scrub { history.beginScrub(at: moment.monotonic) }
             respond(connection, 200, storageStatus.encoded(), into: &directives)
+        case .purge: tellEveryGroup(.purge, for: connection, at: moment)
         case .backup(let request): serve(request, for: connection, at: moment, into: &directives)
         case .chat(let chat): read(chat, for: connection, at: moment.monotonic, into: &directives)
         case .user(.id(let user)):
@@ -155,9 +156,7 @@ extension NodeInstance {
     ) {
         guard let group = plan.membershipGroup?.id else { return }
         guard let command = command.command(in: tables.format) else {
-            let message = "the cluster still writes format 1: see \"clusterctl upgrade\""
-            let error = AdminError(code: "not_ready", message: message)
-            return admin.respond(AdminAnswer(status: 503, body: error.encoded()), to: connection)
+            return admin.respond(.formatIsTooOld, to: connection)
         }
         submit(
             command.encoded(), to: group, as: .decision, command.repetition,
@@ -193,12 +192,12 @@ extension NodeInstance {
                     .userChanged(account.user, change.action), at: moment)
             case let other: answer = AdminAnswer(failing: other)
             }
-        case .userChanged(let user, _):
-            switch ClusterResponse(result, .membershipReply) {
-            case .membership(.revoked), .membership(.recorded):
-                return lookUp(.user(user), for: connection, .describeUser, at: moment)
-            case let other: answer = AdminAnswer(failing: other)
-            }
+        case .userChanged(let user, let action):
+            let reply = ClusterResponse(result, .membershipReply)
+            return userChanged(user, by: action, reply, for: connection, at: moment)
+        case .everyGroup(let command, let left):
+            let reply = ClusterResponse(result, .messageReply)
+            return groupAnswered(command, left: left, reply, for: connection, at: moment)
         case .findOwner: answer = ringOwner(ClusterResponse(result, .membershipAnswer))
         case .readTree(let subject):
             return treeReadBarrierEnded(subject, for: connection, result, at: moment)
@@ -357,6 +356,7 @@ extension AccountCommand.Change {
         case .enable: self = .setDisabled(false)
         case .resetPassword:
             self = .setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil)
+        case .erase: self = .erase
         case .revoke: self = change.device.map { .removeDevice($0) } ?? .removeDevices
         }
     }

@@ -85,7 +85,7 @@ extension NodeInstance {
         case (.backup(let work), let result): backupWorkEnded(work, result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _):
+            (.history, _), (.hook, _), (.download, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }

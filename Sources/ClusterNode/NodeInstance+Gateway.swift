@@ -127,6 +127,7 @@ extension NodeInstance {
                 command.encoded(), to: group(of: chat), as: .command, .harmless, for: purpose,
                 at: moment)
         case .query(let query, let chat):
+            if readOwnPart(query, of: group(of: chat), for: request, at: moment) { return }
             submit(
                 query.encoded(), to: group(of: chat), as: .query, .harmless,
                 for: .gateway(request, .messageAnswer), at: moment)
@@ -185,7 +186,7 @@ extension MessageCommand {
     fileprivate var isOfFirstFormat: Bool {
         switch self {
         case .post(let post): post.follows == nil && !post.body.mentionsAll && post.extras == nil
-        case .importEntries: false
+        case .importEntries, .attachment, .erase, .purge: false
         case .change, .mark, .moveHook: true
         }
     }
@@ -219,7 +220,7 @@ extension MembershipCommand {
         case .register, .openDevice, .setMember, .removeMember, .seen: .harmful
         case .account(let command):
             switch command.change {
-            case .refresh, .describeDevice, .logOut, .delete: .harmless
+            case .refresh, .describeDevice, .logOut, .delete, .erase: .harmless
             // A late repeat would undo a change that was made since.
             default: .harmful
             }

@@ -11,6 +11,8 @@ struct PendingWork: Sendable {
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
         case release
         case reading(ReplicaGroupID, for: Requester)
+        /// A part of an attachment for this node's gateway.
+        case download(RequestID)
         case lookup(ReplicaGroupID, ReplicaID, RequestID)
         case history(HistoryJob)
         case backup(BackupWork)

@@ -31,6 +31,8 @@ enum RequestPurpose: Sendable {
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)
+    /// A question of the `AttachmentSweep`.
+    case sweep(AnswerShape)
     case marks
 
     /// How the bytes of an answer are read.

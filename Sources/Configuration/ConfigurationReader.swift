@@ -84,6 +84,22 @@ struct ConfigurationReader {
         }
     }
 
+    private static func mediaTypes(_ section: inout ObjectReader) -> [String] {
+        guard let list = section.listIfAny("attachmentTypesAllowed") else { return [] }
+        return list.elements.compactMap { element in
+            if case .text(let text) = element.content, text.split(separator: "/").count == 2,
+                text.utf8.count <= 127, !text.dropLast().contains("*"),
+                text.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+            {
+                return text.lowercased()
+            }
+            section.report(
+                element.line,
+                "\"attachmentTypesAllowed\" in \"gateway\" must be a list like [\"image/*\"]")
+            return nil
+        }
+    }
+
     private static func readWords(
         _ section: inout ObjectReader, into settings: inout CoordinationServiceSettings
     ) {
@@ -116,6 +132,7 @@ struct ConfigurationReader {
         }
         if name == "gateway" {
             settings.node.gateway.originsAllowed = Self.origins(&section)
+            settings.node.gateway.attachments.typesAllowed = Self.mediaTypes(&section)
         }
         if name == "accounts" { AppSettingsReader.read(&section, into: &settings.node) }
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }

@@ -24,6 +24,9 @@ public enum ReferenceText {
         "    // Sites whose pages may use the API. With an empty list those of every site may send",
         "    // requests, but browsers do not show them the answers. Default: [].",
         "    originsAllowed: [],",
+        "    // Media types of attachments, such as \"image/png\" or \"image/*\". With an empty",
+        "    // list all are allowed. Default: [].",
+        "    attachmentTypesAllowed: [],",
     ]
 
     private static let apps = [

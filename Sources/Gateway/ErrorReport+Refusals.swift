@@ -37,6 +37,13 @@ extension ErrorReport {
             self.init(.limitReached, "emoji: \(Amendment.reactionsMaximum) on a message at most")
         case .tooManyPins:
             self.init(.limitReached, "a chat has \(Amendment.pinsMaximum) pins at most")
+        case .attachmentMissing: self.init(.notFound, "attachment not found")
+        case .quotaExceeded: self.init(.limitReached, "size: the user's quota is used up")
+        case .tooManyClaims:
+            let count = AttachmentClaim.countMaximum
+            self.init(.limitReached, "an attachment can be in \(count) places: upload it again")
+        case .chunkTooLong: self = .invalidField("body", "ends after the size of the attachment")
+        case .chunkTooShort: self = .invalidField("body", "must have 64 KiB, or end the attachment")
         case .outOfOrder, .undecodable:
             self = .unexpectedAnswer
         }

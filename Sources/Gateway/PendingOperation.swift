@@ -1,4 +1,5 @@
 import Base
+import Messages
 
 /// What continues when the answer to a request arrives.
 enum PendingOperation: Sendable {
@@ -7,6 +8,11 @@ enum PendingOperation: Sendable {
     indirect case key(KeyCheck)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
+    /// The same for a deletion, which the audit log may need.
+    indirect case deletion(Post, RequestContext, since: Instant)
+    /// Whose message this user has deleted.
+    case deleted(by: UserID, ChatID)
+    indirect case download(Download, RequestContext)
     /// Nobody waits for the answer.
     case unanswered
 

@@ -24,6 +24,8 @@ struct RequestQueue: Sendable {
     private(set) var outstanding = 0
     private var outstandingBytes = 0
     private var outstandingQueries = 0
+    /// A message that takes several steps. Later requests wait for its answer.
+    var barrier: FrameID?
 
     /// The most bytes of waiting requests. The same limit applies to those in progress.
     static let bytesMaximum = 4 << 20
@@ -41,7 +43,7 @@ struct RequestQueue: Sendable {
 
     /// Counts a command as in progress. Returns false if it must wait.
     mutating func admit(bytes: Int, _ settings: GatewaySettings) -> Bool {
-        guard !hasWaiting, outstanding < settings.outstandingMaximum,
+        guard !hasWaiting, barrier == nil, outstanding < settings.outstandingMaximum,
             outstanding == 0 || outstandingBytes + bytes <= Self.bytesMaximum
         else { return false }
         outstanding += 1
@@ -64,7 +66,9 @@ struct RequestQueue: Sendable {
     ///
     /// - Parameter backlog: the bytes that the socket has not sent yet.
     mutating func next(_ settings: GatewaySettings, backlog: Int) -> Waiting? {
-        guard hasWaiting, outstanding < settings.outstandingMaximum else { return nil }
+        guard hasWaiting, barrier == nil, outstanding < settings.outstandingMaximum else {
+            return nil
+        }
         let next = waiting[front]
         guard outstanding == 0 || outstandingBytes + next.weight.bytes <= Self.bytesMaximum else {
             return nil
@@ -94,7 +98,8 @@ struct RequestQueue: Sendable {
             <= settings.connectionQueueBytesMaximum
     }
 
-    mutating func answered(_ weight: RequestWeight) {
+    mutating func answered(_ id: FrameID, _ weight: RequestWeight) {
+        if barrier == id { barrier = nil }
         outstanding -= 1
         outstandingBytes -= weight.bytes
         outstandingQueries -= weight.isQuery ? 1 : 0

@@ -28,11 +28,15 @@ public struct HTTPResponse: Hashable, Sendable {
 
     /// Appends everything except the body: for a response to HEAD, or to send the body from its own
     /// buffer.
-    public func encodeHead(into writer: inout ByteWriter) {
+    ///
+    /// - Parameter bodyBytes: the length of a body that is sent in pieces.
+    public func encodeHead(bodyBytes: Int? = nil, into writer: inout ByteWriter) {
         invariant(status >= 100 && status <= 599, "status \(status)")
         writer.writeRaw(Bytes("HTTP/1.1 \(status) \(Self.reason(for: status))\r\n"))
         headers.encode(into: &writer)
-        if mayHaveBody { HTTPHeaders.encode("Content-Length", String(body.count), into: &writer) }
+        if mayHaveBody {
+            HTTPHeaders.encode("Content-Length", String(bodyBytes ?? body.count), into: &writer)
+        }
         writer.writeRaw("\r\n")
     }
 

@@ -13,6 +13,8 @@ public struct HistoryMessage: Hashable, Sendable {
         case chunks(Bytes)
         /// The replica does not have it, or not intact.
         case nothing
+        /// The attachment of the part has ended.
+        case gone
     }
 
     public static let partBytesMaximum = 1 << 20
@@ -49,6 +51,7 @@ extension HistoryMessage: ByteCodable {
             writer.writeVarint(count: offset)
             writer.writeCounted(bytes)
         case .wantChunks(let place):
+            if let part = place.part { return writer.write(tag: 7, then: part) }
             writer.write(UInt8(4))
             writer.write(place.chat)
             writer.write(place.seq)
@@ -57,6 +60,7 @@ extension HistoryMessage: ByteCodable {
             writer.write(UInt8(5))
             writer.writeCounted(bytes)
         case .nothing: writer.write(UInt8(6))
+        case .gone: writer.write(UInt8(8))
         }
     }
 
@@ -78,6 +82,8 @@ extension HistoryMessage: ByteCodable {
                         chat: try reader.read(), seq: try reader.read(), seal: try reader.read()))
             case 5: .chunks(try reader.readCounted())
             case 6: .nothing
+            case 7: .wantChunks(SealedPlace(try reader.read(AttachmentPart.self)))
+            case 8: .gone
             case let tag: throw reader.unknown("message about runs", tag: tag)
             }
     }

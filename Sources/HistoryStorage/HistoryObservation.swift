@@ -12,6 +12,8 @@ public enum HistoryObservation: Hashable, Sendable {
     case unreadable(ReplicaGroupID, SealedPlace)
     case outOfSpace(RunName)
     case scrubbed(bytes: Int)
+    /// No run has texts any more that a purge covers.
+    case purged
 }
 
 extension HistoryObservation: Loggable {
@@ -35,15 +37,17 @@ extension HistoryObservation: Loggable {
         case .unreadable(let group, let place):
             .error(
                 "history.failed_read",
-                "no replica that answers can read \(place.chat):\(place.seq.digits): start the"
-                    + " other nodes, or restore the damaged run", .chat(place.chat)
+                "no replica that answers can read "
+                    + (place.part?.file.text ?? "\(place.chat):\(place.seq.digits)")
+                    + ": start the other nodes, or restore the damaged file", .chat(place.chat)
             ).of(group).oncePerMinute
         case .outOfSpace(let name):
             .warn(
                 "history.postponed_run", "postponed \(name): no space on the disk", .file("\(name)")
             ).of(name.group).oncePerMinute
         case .scrubbed(let bytes):
-            .info("history.finished_scrub", "scrubbed \(bytes) bytes of runs", .bytes(bytes))
+            .info("history.finished_scrub", "scrubbed \(bytes) bytes of files", .bytes(bytes))
+        case .purged: .info("history.finished_purge", "purged deleted texts from all runs")
         }
     }
 }

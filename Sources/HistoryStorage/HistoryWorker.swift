@@ -17,6 +17,7 @@ public struct HistoryWork: Sendable {
     enum Step: Sendable {
         case read(SealedReading, in: [Run], cluster: UInt64)
         case copy(RunFile, Range<Int>)
+        case readPart(AttachmentPart)
         case seal(RunSealer)
         case merge(RunMerger)
         case check(RunScanner)
@@ -84,6 +85,8 @@ public struct HistoryWorker: Sendable {
         switch step {
         case .read(let reading, let runs, let cluster): return read(reading, runs, cluster, files)
         case .copy(let file, let range): return .bytes(try file.read(range, from: files))
+        case .readPart(let part):
+            return part.read(from: files).map { .bytes($0) } ?? .unreadable(SealedPlace(part), nil)
         case .seal(var sealer):
             let piece = sealer.nextPiece()
             return .sealed(
@@ -116,6 +119,14 @@ public struct HistoryWorker: Sendable {
             return .bytes(
                 try sealed.reading.run { (place) throws(SealedPlace) in
                     if let chunks = sealed.borrowedChunks(at: place) { return chunks }
+                    if let part = place.part {
+                        guard let bytes = part.read(from: files) else { throw place }
+                        return [
+                            EntryChunk(
+                                chat: place.chat, first: place.seq, count: 1, previousSeal: 0,
+                                bytes: bytes)
+                        ]
+                    }
                     do throws(RunReader.Failure) {
                         return try reader.chunks(at: place, in: runs, cluster: cluster, from: files)
                     } catch {

@@ -79,6 +79,12 @@ extension WriteAheadLog {
         return ledgers.filter { ($0.value.oldestSegment ?? .max) < oldestKept }.map(\.key)
     }
 
+    /// Segments become free in bursts, and a new spare must be filled with zeros. So a disk with
+    /// much space keeps some more than the reserve.
+    private var surplusSparesMaximum: Int {
+        settings.spareSegments > 0 && freeBytes / 16 >= settings.segmentBytes ? 4 : 0
+    }
+
     /// Recycles segments that nothing needs and keeps spares ready. For the bulk lane.
     ///
     /// - Returns: the token that reports the end; nil if there is nothing to do or upkeep is under
@@ -90,9 +96,15 @@ extension WriteAheadLog {
             settings.spareSegments - spares.count - made.recycled.count - made.created.count
         }
         let before = directives.count
+        if renewal != nil { continueRenewal(into: &directives) }
+        while spares.count > max(1, settings.spareSegments) + surplusSparesMaximum {
+            directives.append(.remove(spares.removeLast()))
+        }
         while segments.count > 1, segments[0].sequence < released {
             let segment = segments.removeFirst()
-            if wanted > 0, segment.capacity == settings.segmentBytes {
+            if wanted + surplusSparesMaximum > 0, segment.capacity == settings.segmentBytes,
+                segment.sequence > discardedThrough || isShortOfSpace
+            {
                 let spare = makeSpareName()
                 directives.append(.rename(segment.name, to: spare))
                 made.recycled.append(spare)
@@ -110,6 +122,21 @@ extension WriteAheadLog {
         guard directives.count > before else { return nil }
         finish(made, into: &directives)
         return made.token
+    }
+
+    /// Replaces all files of the log, because they may still have texts that were purged.
+    public mutating func renewFiles() { renewal = .replaceSpares }
+
+    /// The spares come first, so that the next segment begins in one without old bytes.
+    private mutating func continueRenewal(into directives: inout [StorageDirective]) {
+        let newest = segments[segments.count - 1]
+        guard renewal == .replaceSpares else {
+            (discardedThrough, renewal) = (newest.sequence, nil)
+            return leave(damaged: newest.name)
+        }
+        guard freeBytes >= (settings.spareSegments + 2) * settings.segmentBytes else { return }
+        directives += spares.map(StorageDirective.remove)
+        (spares, discardedThrough, renewal) = ([], .max, .leaveSegments)
     }
 
     private mutating func finish(_ upkeep: Upkeep, into directives: inout [StorageDirective]) {

@@ -46,6 +46,9 @@ public struct WriteAheadLog: Sendable {
         var created: [FileName] = []
     }
 
+    /// The next step of `renewFiles`.
+    enum Renewal: Sendable { case replaceSpares, leaveSegments }
+
     let settings: LogStorageSettings
     /// What is appended from now on is written in this format. Never goes back.
     public internal(set) var format: ClusterFormat
@@ -71,6 +74,9 @@ public struct WriteAheadLog: Sendable {
     var released: UInt64
     /// The newest segment in which a scrub has found damage.
     var damagedThrough: UInt64 = 0
+    /// Segments up to this one have deleted texts, so they become no spares.
+    var discardedThrough: UInt64 = 0
+    var renewal: Renewal?
     var flight: Flight?
     var queue: [QueuedBatch] = []
     var nextToken: UInt64

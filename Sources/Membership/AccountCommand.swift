@@ -20,6 +20,8 @@ public struct AccountCommand: Hashable, Sendable {
         case editProfile(ProfileChange)
         /// Leaves some groups. Must be repeated until the reply is `revoked`.
         case delete
+        /// Like `delete`, also of a deleted account. Removes the name and reported messages too.
+        case erase
         case requestFriend(UserID)
         case acceptFriend(UserID)
         case declineFriend(UserID)
@@ -122,6 +124,7 @@ extension AccountCommand.Change: ByteCodable {
             writer.write(UInt8(8))
             writer.write(change)
         case .delete: writer.write(UInt8(9))
+        case .erase: writer.write(UInt8(20))
         case .requestFriend(let other): writer.write(tag: 10, other)
         case .acceptFriend(let other): writer.write(tag: 11, other)
         case .declineFriend(let other): writer.write(tag: 12, other)
@@ -174,6 +177,7 @@ extension AccountCommand.Change: ByteCodable {
                 })
         case 18: self = .removeData(key: try reader.readCountedText())
         case 19: self = .removeDevices
+        case 20: self = .erase
         case let tag: throw reader.unknown("change of an account", tag: tag)
         }
     }

@@ -5,7 +5,9 @@ extension MembershipMachine {
     mutating func change(
         _ command: AccountCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let index = index(of: command.user), !users[index].isDeleted else {
+        guard let index = index(of: command.user),
+            !users[index].isDeleted || command.change == .erase
+        else {
             return .refused(.notFound)
         }
         switch command.change {
@@ -31,6 +33,7 @@ extension MembershipMachine {
             return revoke(index, into: &effects)
         case .editProfile(let change): return edit(index, change)
         case .delete: return delete(index, into: &effects)
+        case .erase: return erase(index, into: &effects)
         case .requestFriend(let other): return request(index, other, into: &effects)
         case .acceptFriend(let other): return accept(index, other, into: &effects)
         case .declineFriend(let other): return decline(index, other, into: &effects)
@@ -135,6 +138,18 @@ extension MembershipMachine {
         users[index].erase()
         apps.forget(user)
         return revoke(index, into: &effects)
+    }
+
+    private mutating func erase(
+        _ index: Int, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let reply = delete(index, into: &effects)
+        guard users[index].isDeleted else { return reply }
+        let user = user(at: index)
+        // The table of names compares with the account's, so the old one is free again.
+        users[index].name = AppState.name(of: user)
+        apps.reports.removeMessages(of: user)
+        return reply
     }
 }
 

@@ -15,7 +15,7 @@ public enum EntryDetail: Hashable, Sendable {
     /// The id of an imported entry in the system that it came from.
     case source(Bytes)
 
-    // What later entries have made of this one. Only answers have these; they are never stored.
+    // What later entries have made of this one. Only answers have these, and purged entries.
 
     /// The edit whose text a message shows.
     case edited(SequenceNumber)

@@ -26,6 +26,7 @@ public enum MessageAnswer: Hashable, Sendable {
     /// In the order of the query. The last ones may be missing.
     case entries([FoundEntry])
     case unread([UnreadMessage])
+    case attachment(AttachmentAnswer)
 }
 
 /// A chat as one user's chat list shows it.
@@ -139,9 +140,7 @@ extension MessageAnswer: ByteCodable {
             writer.write(UInt8(10))
             writer.write(seq)
             writer.write(digest)
-        case .found(let page):
-            writer.write(UInt8(11))
-            writer.write(page)
+        case .found(let page): writer.write(tag: 11, then: page)
         case .totals(let totals):
             writer.write(UInt8(12))
             writer.write(list: totals)
@@ -154,6 +153,7 @@ extension MessageAnswer: ByteCodable {
         case .unread(let messages):
             writer.write(UInt8(15))
             writer.write(list: messages)
+        case .attachment(let answer): writer.write(tag: 16, then: answer)
         }
     }
 
@@ -185,6 +185,7 @@ extension MessageAnswer: ByteCodable {
         case 13: self = .backlog(try reader.readList())
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
+        case 16: self = .attachment(try reader.read())
         case 64: self = .silencedMembers(try reader.read())
         case let tag: throw reader.unknown("message answer", tag: tag)
         }

@@ -11,6 +11,11 @@ public enum MessageCommand: Hashable, Sendable {
     /// A reader of a hook is done with these entries. The first such command adds the reader.
     case moveHook(reader: Bytes, past: [ChatSpan])
     case importEntries(EntryImport)
+    indirect case attachment(AttachmentCommand)
+    /// Withholds all texts of the user from now on, and ends the user's attachments.
+    case erase(UserID)
+    /// Takes deleted and withheld texts out of the runs.
+    case purge
 }
 
 extension MessageCommand {
@@ -21,7 +26,8 @@ extension MessageCommand {
         case .change(let change): change.chat
         case .mark(let marks): marks.first?.chat
         case .importEntries(let batch): batch.chat
-        case .moveHook: nil
+        case .attachment(let command): command.attachment?.route
+        case .moveHook, .erase, .purge: nil
         }
     }
 }
@@ -50,6 +56,9 @@ extension MessageCommand: ByteCodable {
             writer.writeCounted(name)
             writer.write(list: spans)
         case .importEntries(let batch): writer.write(tag: 8, then: batch)
+        case .attachment(let command): writer.write(tag: 9, then: command)
+        case .erase(let user): writer.write(tag: 10, then: user)
+        case .purge: writer.write(UInt8(11))
         }
     }
 
@@ -69,6 +78,9 @@ extension MessageCommand: ByteCodable {
             post.extras = try MessageExtras(from: &reader)
             self = .post(post)
         case 8: self = .importEntries(try reader.read())
+        case 9: self = .attachment(try reader.read())
+        case 10: self = .erase(try reader.read())
+        case 11: self = .purge
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

@@ -3,7 +3,7 @@ public import Base
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
 // it is made.
 extension MessageMachine {
-    private enum Response {
+    enum Response {
         case now(MessageAnswer)
         case reading(any EntryReading)
     }
@@ -60,7 +60,7 @@ extension MessageMachine {
         case .entries(let spans): return .reading(entries(in: spans))
         case .unread(let spans): return .reading(unreadMessages(in: spans))
         case .row(let chat, let user):
-            var reading = HeadsReading(index: applied.index, list: (1, UnreadTotals()))
+            var reading = HeadsReading(of: self, list: (1, UnreadTotals()))
             return withChat(chat, of: user) { state, member in
                 var row = state.row(for: member)
                 row.details?.pins = state.pins
@@ -90,6 +90,7 @@ extension MessageMachine {
         case .describe(let chat):
             return chats.withChat(chat) { state, _ in .now(.description(state.description)) }
         case .counts: return .now(countsAnswer)
+        case .attachment(let query): return response(to: query)
         }
     }
 

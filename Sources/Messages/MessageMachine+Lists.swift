@@ -18,7 +18,7 @@ extension MessageMachine {
         // Newer chats tend to have newer entries, and the sort is fastest on such a run.
         places.reverse()
         places.sort(by: >)
-        var reading = HeadsReading(index: applied.index, list: (places.count, totals))
+        var reading = HeadsReading(of: self, list: (places.count, totals))
         for place in places.prefix(limit) {
             withChat(place.chat, of: chats.user) { state, member in
                 reading.add(state.row(for: member), history: self.chats.history(of: state))
@@ -28,7 +28,7 @@ extension MessageMachine {
     }
 
     func heads(of user: UserID, _ ids: [ChatID], since: LogIndex) -> HeadsReading {
-        var reading = HeadsReading(index: applied.index, list: nil)
+        var reading = HeadsReading(of: self, list: nil)
         for chat in ids {
             withChat(chat, of: user) { state, member in
                 guard max(state.changedAt, state.members[member].changedAt) > since else { return }

@@ -23,7 +23,10 @@ public struct MessageMachine: ReplicatedMachine {
     /// The partitions of this group: all, as long as the rules do not say how many groups share
     /// them.
     private var ownPartitions = 0..<Limits.partitionsCount
+    private(set) var hasLoggedRules = false
     var chats = ChatTable()
+    var attachments = AttachmentTable()
+    var uses = AttachmentUses()
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
     private(set) var hooks = HookPositions()
@@ -47,6 +50,8 @@ public struct MessageMachine: ReplicatedMachine {
         hooks = snapshot.hooks
         chats = ChatTable(
             open: snapshot.open ?? [], sheets: snapshot.sheets, lastSeal: snapshot.lastSeal)
+        (attachments, uses) = (snapshot.appendix.attachments, snapshot.appendix.uses)
+        chats.erasures = snapshot.appendix.erasures
         newestSealedID = newestID
     }
 
@@ -78,6 +83,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     public mutating func follow(_ rules: MachineRules) {
         guard rules.shardsCount > 0 else { return }
+        hasLoggedRules = true
         ownPartitions = PartitionMap.balancedShare(
             of: group, shardsCount: Int(rules.shardsCount))
     }
@@ -93,8 +99,12 @@ public struct MessageMachine: ReplicatedMachine {
 
     private var currentSnapshot: MessageSnapshot {
         MessageSnapshot(
-            applied: applied, hooks: hooks, lastSeal: chats.lastSeal, sheets: chats.sheets,
-            unwritten: chats.unwritten, open: chats.open)
+            applied: applied, hooks: hooks, appendix: appendix, lastSeal: chats.lastSeal,
+            sheets: chats.sheets, unwritten: chats.unwritten, open: chats.open)
+    }
+
+    private var appendix: Appendix {
+        Appendix(attachments: attachments, uses: uses, erasures: chats.erasures)
     }
 
     #if PLANTED_FAULTS
@@ -112,7 +122,17 @@ public struct MessageMachine: ReplicatedMachine {
     public var lastSeal: Seal { chats.lastSeal }
 
     /// Chats count a quarter: a seal that frees little but rows costs as much as any other.
-    public var openBytes: Int { max(totals.openBytes, chats.openChatsBytes / 4) }
+    public var openBytes: Int {
+        max(totals.openBytes + attachments.openBytes, chats.openChatsBytes / 4)
+    }
+
+    public var wantsSeal: Bool { chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty }
+
+    public var sealedContents: SealedContents {
+        var contents = SealedContents()
+        (contents.parts, contents.purge) = (attachments.parts(through: lastSeal.number), purge)
+        return contents
+    }
 
     public var chatsCount: Int { totals.chats }
 
@@ -135,13 +155,25 @@ public struct MessageMachine: ReplicatedMachine {
             unreachable("\(group) got the rows of another machine")
         }
         let (table, released) = chats.adopt(rows)
+        attachments.sealWasWritten(table.seal.number)
         let snapshot = MessageSnapshot(
-            applied: table.applied, hooks: table.hooks, lastSeal: table.seal, sheets: rows.sheets)
-        return AdoptedSeal(snapshot: snapshot, rowBytes: rows.bytesCount, released: released)
+            applied: table.applied, hooks: table.hooks, appendix: table.appendix,
+            lastSeal: table.seal, sheets: rows.sheets)
+        var adopted = AdoptedSeal(
+            snapshot: snapshot, rowBytes: rows.bytesCount + table.appendix.bytesEstimate,
+            released: released)
+        adopted.wantsSnapshot =
+            !table.changes.removedParts.isEmpty
+            || table.changes.purge?.generation == table.seal.number
+        return adopted
     }
 
     private mutating func seal(stamp: UInt64) -> MessageOutcome {
-        chats.seal(stamp: stamp, at: applied, hooks: hooks)
+        let seal = lastSeal.next(stamp: stamp)
+        chats.erasures.seal(seal.number)
+        var changes = attachments.seal(seal.number)
+        changes.purge = purge
+        chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes) = (0, 0)
         #if PLANTED_FAULTS
             if plantedFault == .sealedIDsForgotten { return MessageOutcome(.marked) }
@@ -175,7 +207,14 @@ public struct MessageMachine: ReplicatedMachine {
         } catch {
             return .refused(.undecodable)
         }
-        switch decoded {
+        return carryOut(decoded, knowing: findings, into: &effects)
+    }
+
+    private mutating func carryOut(
+        _ command: MessageCommand, knowing findings: Findings,
+        into effects: inout [AppliedChange]
+    ) -> MessageOutcome {
+        switch command {
         case .post(let post):
             guard isHere(post.chat) else { return .refused(.notHere) }
             return carryOut(post, knowing: findings, into: &effects)
@@ -197,8 +236,17 @@ public struct MessageMachine: ReplicatedMachine {
                 chats.withChat(span.chat) { state, _ in (span, state.head) }
             }
             hooks.move(reader, past: known)
-            return MessageOutcome(.marked)
+        case .attachment(let command):
+            guard command.attachment.map({ isHere($0.route) }) ?? true else {
+                return .refused(.notHere)
+            }
+            let seal = lastSeal.number + 1
+            return MessageOutcome(
+                attachments.carryOut(command, in: group, seal: seal, at: applied.time))
+        case .erase(let user): erase(user)
+        case .purge: chats.erasures.orderPurge()
         }
+        return MessageOutcome(.marked)
     }
 
     private mutating func carryOut(
@@ -214,6 +262,9 @@ public struct MessageMachine: ReplicatedMachine {
         if noteGrowth(from: before, partition, slot) {
             if post.extras?.amendment == nil { totals.openMessages += 1 }
             newestID = max(newestID, post.clientID.time)
+            if post.extras != nil || !post.body.attachments.isEmpty {
+                noteContent(of: post, at: chats.open[partition].chats[slot].head)
+            }
         }
         return outcome
     }

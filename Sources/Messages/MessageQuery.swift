@@ -33,6 +33,7 @@ public enum MessageQuery: Hashable, Sendable {
     case backlog(reader: Bytes, after: ChatID, except: [ChatID])
     case entries([ChatSpan])
     case unread([ChatSpan])
+    case attachment(AttachmentQuery)
 }
 
 extension MessageQuery {
@@ -44,6 +45,7 @@ extension MessageQuery {
             .start(let chat, _):
             chat
         case .search(let search): search.chat
+        case .attachment(let query): query.chat
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread: nil
         }
     }
@@ -76,9 +78,7 @@ extension MessageQuery: ByteCodable {
             writer.write(UInt8(2))
             writer.write(chat)
             writer.write(user)
-        case .describe(let chat):
-            writer.write(UInt8(3))
-            writer.write(chat)
+        case .describe(let chat): writer.write(tag: 3, then: chat)
         case .counts: writer.write(UInt8(4))
         case .positions(let chat, let user):
             writer.write(UInt8(5))
@@ -109,9 +109,7 @@ extension MessageQuery: ByteCodable {
             writer.write(UInt8(10))
             writer.write(chat)
             writer.write(user)
-        case .search(let search):
-            writer.write(UInt8(11))
-            writer.write(search)
+        case .search(let search): writer.write(tag: 11, then: search)
         case .totals(let users):
             writer.write(UInt8(12))
             writer.write(list: users)
@@ -126,6 +124,7 @@ extension MessageQuery: ByteCodable {
         case .unread(let spans):
             writer.write(UInt8(15))
             writer.write(list: spans)
+        case .attachment(let query): writer.write(tag: 16, then: query)
         }
     }
 
@@ -166,6 +165,7 @@ extension MessageQuery: ByteCodable {
                 except: try reader.readList())
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
+        case 16: self = .attachment(try reader.read())
         case let tag: throw reader.unknown("message query", tag: tag)
         }
     }

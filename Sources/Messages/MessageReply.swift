@@ -9,6 +9,8 @@ public enum MessageReply: Hashable, Sendable {
     case refused(MessageRefusal)
     /// In the order of the import. The last ones may be missing.
     case imported([ImportResult], head: SequenceNumber)
+    /// So much of an attachment is stored.
+    case stored(bytesCount: UInt64)
 }
 
 public struct Posted: Hashable, Sendable {
@@ -63,6 +65,13 @@ public enum MessageRefusal: Hashable, Sendable {
     case adminsOnly
     /// The group is in slow mode.
     case tooSoon(afterMilliseconds: UInt32)
+    /// It does not exist, or not for this user.
+    case attachmentMissing
+    case quotaExceeded
+    case tooManyClaims
+    /// It ends after the attachment.
+    case chunkTooLong
+    case chunkTooShort
 }
 
 extension MessageReply: ByteCodable {
@@ -85,6 +94,9 @@ extension MessageReply: ByteCodable {
             writer.write(UInt8(4))
             writer.write(list: results)
             writer.write(head)
+        case .stored(let count):
+            writer.write(UInt8(5))
+            writer.write(count)
         }
     }
 
@@ -95,6 +107,7 @@ extension MessageReply: ByteCodable {
         case 2: self = .marked
         case 3: self = .refused(try reader.read())
         case 4: self = .imported(try reader.readList(), head: try reader.read())
+        case 5: self = .stored(bytesCount: try reader.read())
         case let tag: throw reader.unknown("message reply", tag: tag)
         }
     }
@@ -163,6 +176,11 @@ extension MessageRefusal: ByteCodable {
         case .targetMissing: writer.write(UInt8(12))
         case .tooManyReactions: writer.write(UInt8(13))
         case .tooManyPins: writer.write(UInt8(14))
+        case .attachmentMissing: writer.write(UInt8(15))
+        case .quotaExceeded: writer.write(UInt8(16))
+        case .tooManyClaims: writer.write(UInt8(17))
+        case .chunkTooLong: writer.write(UInt8(18))
+        case .chunkTooShort: writer.write(UInt8(19))
         case .silenced(let time): writer.write(tag: 64, then: time)
         case .adminsOnly: writer.write(UInt8(65))
         case .tooSoon(let milliseconds):
@@ -188,6 +206,11 @@ extension MessageRefusal: ByteCodable {
         case 12: self = .targetMissing
         case 13: self = .tooManyReactions
         case 14: self = .tooManyPins
+        case 15: self = .attachmentMissing
+        case 16: self = .quotaExceeded
+        case 17: self = .tooManyClaims
+        case 18: self = .chunkTooLong
+        case 19: self = .chunkTooShort
         case 64: self = .silenced(until: try reader.read())
         case 65: self = .adminsOnly
         case 66: self = .tooSoon(afterMilliseconds: try reader.read())

@@ -1,5 +1,17 @@
 internal import Base
 
+/// What a group knows of attachments and deleted texts.
+struct Appendix: Sendable {
+    var attachments = AttachmentTable()
+    var uses = AttachmentUses()
+    var erasures = Erasures()
+
+    var isEmpty: Bool { attachments.isEmpty && uses.isEmpty && erasures.isEmpty }
+
+    /// About its size in a snapshot.
+    var bytesEstimate: Int { 128 * attachments.records.count + 32 * uses.count }
+}
+
 /// The state of a message group at one log index, as references to its partitions.
 ///
 /// | version | after log index and time | for each partition |
@@ -8,12 +20,16 @@ internal import Base
 /// | 2 | positions of hooks | the same |
 /// | 3 | the last seal; positions of hooks, if any | its sheet; open chats with their entries |
 ///
-/// A group writes the oldest version that can express its state.
+/// A group writes the oldest version that can express its state. If the top bit of the version is
+/// set, an `Appendix` stands before the partitions.
 struct MessageSnapshot: MachineSnapshot {
     private enum Version: UInt8, ByteCodable { case whole = 1, hooks = 2, sealed = 3 }
 
+    private static let appendixBit: UInt8 = 0x80
+
     let applied: AppliedPosition
     let hooks: HookPositions
+    let appendix: Appendix
     let lastSeal: Seal
     let sheets: [Sheet]
     /// Tables that the sheets do not contain yet. The bytes are the same as if they did.
@@ -46,7 +62,7 @@ struct MessageSnapshot: MachineSnapshot {
     }
 
     private func encodeHeader(into writer: inout ByteWriter) {
-        writer.write(version)
+        writer.write(version.rawValue | (appendix.isEmpty ? 0 : Self.appendixBit))
         writer.write(applied.index)
         writer.write(applied.time)
         switch version {
@@ -56,6 +72,10 @@ struct MessageSnapshot: MachineSnapshot {
             writer.write(lastSeal)
             writer.write(optional: hooks.isEmpty ? nil : hooks)
         }
+        guard !appendix.isEmpty else { return }
+        appendix.attachments.encode(sealedThrough: lastSeal.number, into: &writer)
+        writer.write(appendix.uses)
+        writer.write(appendix.erasures)
     }
 
     /// Writes the chats in order of their ids, so that equal states give equal bytes.
@@ -79,7 +99,7 @@ extension MessageSnapshot {
     init(decoding bytes: Bytes, visit: (ChatState) -> Void) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         let number = try reader.read(UInt8.self)
-        guard let version = Version(rawValue: number) else {
+        guard let version = Version(rawValue: number & ~Self.appendixBit) else {
             throw .invalid(what: "snapshot format \(number)", offset: reader.offset)
         }
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
@@ -91,6 +111,12 @@ extension MessageSnapshot {
         case .hooks: hooks = try reader.read()
         case .sealed: hooks = try reader.readOptional() ?? HookPositions()
         }
+        appendix =
+            number & Self.appendixBit == 0
+            ? Appendix()
+            : Appendix(
+                attachments: try AttachmentTable(sealedThrough: lastSeal.number, from: &reader),
+                uses: try reader.read(), erasures: try reader.read())
         var (sheets, open) = ([Sheet](), [MessagePartition]())
         for id in (0..<Limits.partitionsCount).map(PartitionID.init(rawValue:)) {
             let isSealed = version == .sealed

@@ -27,7 +27,7 @@ public enum ReplicaDirective: Sendable {
     case keepRuns(through: Seal)
     /// A received snapshot needs the runs up to this seal; report with `runsArrived` or
     /// `runsOutdated`. Nil: no snapshot waits any more.
-    case awaitRuns(through: Seal?)
+    case awaitRuns(through: Seal?, SealedContents = SealedContents())
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.

@@ -49,8 +49,8 @@ extension ReplicaInstance {
 
     /// Seals belong to format 2, so they wait for the first rules.
     mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
-        guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes, isLeader,
-            applied >= seals.barrier, loggedRules != nil
+        guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
+            isLeader, applied >= seals.barrier, loggedRules != nil
         else { return }
         let time = stamped
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
@@ -85,6 +85,7 @@ extension ReplicaInstance {
         let adopted = machine.adopt(rows: rows)
         directives.append(.release(adopted.released))
         if let sealing = machine.sealing { directives.append(.seal(sealing)) }
+        if adopted.wantsSnapshot { snapshots.isWanted = true }
         if snapshots.isWanted || snapshots.bytesSince > adopted.rowBytes,
             canKeepSnapshot(at: written.position.index)
         {

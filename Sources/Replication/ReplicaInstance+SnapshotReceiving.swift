@@ -118,12 +118,19 @@ extension ReplicaInstance {
             guard seal.number > 0, !installsWithoutRuns else {
                 return runsArrived(through: seal, into: &directives)
             }
-            directives.append(.awaitRuns(through: seal))
+            directives.append(.awaitRuns(through: seal, awaited(of: restored)))
         case .failure(let failure):
             snapshots.arrival = nil
             refuse(arrival, failure, into: &directives)
             dropStalledArrival(into: &directives)
         }
+    }
+
+    private func awaited(of restored: SnapshotState<Machine>.Restored) -> SealedContents {
+        #if PLANTED_FAULTS
+            if settings.plantedFault == .installedWithoutParts { return SealedContents() }
+        #endif
+        return restored.contents
     }
 
     private var installsWithoutRuns: Bool {

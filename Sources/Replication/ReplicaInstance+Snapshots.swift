@@ -140,8 +140,20 @@ extension ReplicaInstance {
         }
         guard position.index > (raft.snapshotPosition?.index ?? .zero) else { return }
         raft.snapshotDidSave(position, at: now, into: &raftDirectives)
-        let kept = min(UInt64(settings.keptEntries), position.index.rawValue)
-        let usual = LogIndex(position.index.rawValue - kept)
+        let usual = lastDropped(before: position.index)
         raft.compact(through: compaction(after: position.index, usually: usual))
+    }
+
+    /// The entries after it are those that stay for followers which lag a little.
+    private func lastDropped(before index: LogIndex) -> LogIndex {
+        let floor = LogIndex(index.rawValue - min(UInt64(settings.keptEntries), index.rawValue))
+        let first = max(floor.next, raft.firstIndex)
+        guard first <= index else { return floor }
+        var bytes = 0
+        for entry in raft.entries(from: first, through: index).reversed() {
+            bytes += entry.payload.count
+            if bytes > settings.keptBytesMaximum { return entry.index }
+        }
+        return floor
     }
 }

@@ -15,8 +15,9 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
         do throws(DecodeFailure) {
             let stream = try SnapshotStream(received: bytes, checksum: checksum)
             let body = try SnapshotBody(stream.body)
+            let machine = try Machine(group: group, restoring: body.machine)
             let restored = SnapshotState<Machine>.Restored(
-                machine: try Machine(group: group, restoring: body.machine), logTime: body.time,
+                machine: machine, contents: machine.sealedContents, logTime: body.time,
                 rules: body.rules, configuration: stream.configuration, bytes: stream.body.count)
             return Outcome.success((restored, body: stream.body))
         } catch {

@@ -76,6 +76,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
 
     struct Restored: Sendable {
         var machine: Machine
+        var contents: SealedContents
         var logTime: WallTime
         var rules: MachineRules?
         var configuration: RaftConfiguration

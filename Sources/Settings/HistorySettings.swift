@@ -8,6 +8,10 @@ public struct HistorySettings: Hashable, Sendable {
     public var scrubBytesPerSecondMaximum = 4 << 20
     /// The interval between the starts of two scrubs.
     public var scrubInterval: Duration = .seconds(14 * 24 * 60 * 60)
+    /// How long deleted texts may stay in the runs before these are rewritten.
+    public var purgeDelay: Duration = .seconds(30 * 24 * 60 * 60)
+    /// How long an attachment is kept after it was uploaded or sent, if nothing refers to it.
+    public var unusedAttachmentLifetime: Duration = .seconds(24 * 60 * 60)
     /// Memory for the directories of runs.
     public var directoryBytesMaximum = 64 << 20
     /// Bytes that a worker writes, merges or checks in one step.

@@ -19,5 +19,11 @@
         case sealedAmendmentsIgnored
         /// Pages show sealed messages as they were sent.
         case pagesSkipSealedAmendments
+        /// A group does not note which attachments its messages have.
+        case attachmentUseForgotten
+        /// A download begins where its part does, and not at the offset that was asked for.
+        case partOffsetIgnored
+        /// A purge also takes the text of the message after a deleted one.
+        case purgeTakesNeighbour
     }
 #endif

@@ -19,5 +19,7 @@
         case snapshotBeforeRun
         /// A received snapshot is installed before its runs are here.
         case installedWithoutRuns
+        /// A received snapshot is installed before its attachments are here.
+        case installedWithoutParts
     }
 #endif

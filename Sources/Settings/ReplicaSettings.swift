@@ -9,6 +9,8 @@ public struct ReplicaSettings: Sendable {
     public var snapshotLogEntries = 1_000_000
     /// Entries kept in the log after a snapshot, for followers that lag a little.
     public var keptEntries = 4_096
+    /// Bytes of those entries.
+    public var keptBytesMaximum = 16 << 20
     /// A leader proposes a seal when the entries in memory take this much.
     public var sealBytes = 8 << 20
     /// Bytes of one part when a snapshot is sent to a follower.

@@ -38,7 +38,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     var options: [String]? {
         switch self {
         case .members: ["--connections", "--seconds", "--warm-up"]
-        case .accounts: ["--connections", "--count"]
+        case .accounts: ["--connections", "--count", "--memberships"]
         case .lists: ["--chats", "--connections", "--seconds", "--warm-up"]
         case .search: ["--chats", "--count", "--seconds"]
         case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]

@@ -116,6 +116,7 @@ public struct Invocation: Hashable, Sendable {
         case "--kill" where topic == .crowd:
             settings.victim = NodeID(UInt16(try number(value, of: option, in: 1...65_535)))
         case "--meet" where topic == .crowd: settings.meeting = value
+        case "--memberships": settings.memberships = try number(value, of: option, in: 0...100)
         case "--count" where topic == .accounts:
             settings.accounts = try number(value, of: option, in: 1...10_000_000)
         case "--connections" where topic != .latency && topic != .deliver:

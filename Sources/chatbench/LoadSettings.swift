@@ -59,6 +59,8 @@ public struct LoadSettings: Hashable, Sendable {
     public var logInsPerSecond = 0
     /// How many accounts `chatbench accounts` creates.
     public var accounts = 1_000_000
+    /// In how many groups each of them is.
+    public var memberships = 0
     /// How many messages `chatbench search` writes.
     public var messages = 100_000
     /// The node that `chatbench crowd` kills.

@@ -11,7 +11,8 @@ extension StoredFiles {
         self.init(freeBytes: try folder.space().freeBytes)
         for text in try folder.names() {
             guard text != "lock", let name = FileName(text) else { continue }
-            if SegmentNames.isSetAside(name) {
+            // The name of a part has its size.
+            if SegmentNames.isSetAside(name) || AttachmentPart.isPart(name) {
                 contents[name] = ""
                 continue
             }

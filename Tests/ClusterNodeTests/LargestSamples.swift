@@ -210,7 +210,15 @@ enum LargestSamples {
         source: bytes(128), time: WallTime(milliseconds: .max), from: user, body: body,
         extras: extras)
 
+    private static let file = AttachmentID(.max)
+    private static let part = bytes(AttachmentPart.bytesMaximum)
+    private static let claims = [AttachmentClaim](
+        repeating: AttachmentClaim(file, for: .messages(of: chat)), count: 768)
+
     static let messages: [MessageCommand] = [
+        .attachment(.append(file, by: user, offset: .max, part, chunkEnd: .max)),
+        .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
+        .purge,
         post(after: entry.clientID, extras: extras),
         .importEntries(EntryImport(chat: chat, isDryRun: true, entries: [imported])),
         post(after: nil), post(after: entry.clientID),
@@ -239,6 +247,7 @@ enum LargestSamples {
                 repeating: CountedChats(user: user, except: chats),
                 count: PushRecipient.usersMaximum)),
         .backlog(reader: bytes(80), after: chat, except: chats), .entries(spans), .unread(spans),
+        .attachment(.unused(claims)),
     ]
 
     static let messageAnswers: [MessageAnswer] = [
@@ -260,7 +269,7 @@ enum LargestSamples {
         .recipients(recipients), .start(seq, digestBefore: .max),
         .found(SearchPage(hits: [found, found, found], reached: found.place)),
         .totals([UnreadTotals](repeating: UnreadTotals(), count: PushRecipient.usersMaximum)),
-        .backlog(spans), .entries([found, found]),
+        .backlog(spans), .entries([found, found]), .attachment(.bytes(part)),
         .unread(
             [UnreadMessage](
                 repeating: UnreadMessage(chat: chat, user: user, seq: seq, mention: seq),
@@ -274,6 +283,7 @@ enum LargestSamples {
                 recipients: [UserID](repeating: user, count: 100))),
         .changed(seq: seq, membersVersion: .max), .marked, .refused(.invalidField("reply_to")),
         .imported(Array(repeating: .refused(.invalidField("reply_to")), count: 1_000), head: seq),
+        .stored(bytesCount: .max),
     ]
 
     static let events: [DeliveryEvent] = [

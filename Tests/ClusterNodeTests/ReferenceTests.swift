@@ -56,7 +56,8 @@ struct ReferenceTests {
         let session = try #require(JSONValue.parse(welcome.body)["session"]?.string)
         _ = try prepared.post(2, "The ferry", to: ChatID(17), by: anna, at: 0)
         let id = try #require(JSONValue.parse(prepared.draft(99, ""))["client_id"]?.string)
-        try call(#"PATCH /v1/chats/17 {"avatar":"a-771"}"#, by: anna, in: &prepared)
+        let file = try prepared.upload("map", by: anna)
+        try call(#"PATCH /v1/chats/17 {"avatar":"\#(file)"}"#, by: anna, in: &prepared)
         let terms = #"{"uses":20,"expires":1798000000000}"#
         let created = try call("POST /v1/chats/17/invites \(terms)", by: anna, in: &prepared)
         let invite = try InviteAnswer(decoding: created.body).code
@@ -69,6 +70,7 @@ struct ReferenceTests {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
             let request = example.replacing("gQEA...aEzQ", with: refresh)
+                .replacing("a-7f3c9e21b04d58a6", with: file)
                 .replacing("kX3v...mQ17", with: invite)
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
                 .replacing("01a284ec-6170-7e05-9708-4293aebfc0d1", with: reacting)

@@ -30,6 +30,8 @@ struct RoleTests {
         let other: Person
         let group: ChatID
         let invite: String
+        /// The owner has sent it to the group.
+        let attachment: String
         /// Between Rita and the one whom she has blocked.
         let direct: ChatID
 
@@ -49,6 +51,8 @@ struct RoleTests {
             direct = try cluster.createDirect(rita, try person(.blocked), at: 0)
             let invites = APIRoute("POST", Bytes("/v1/chats/\(group.digits)/invites"))
             invite = try cluster.get(invites, "{}", by: owner, at: 0, as: InviteAnswer.self).code
+            attachment = try cluster.upload("map", by: owner)
+            try cluster.send([attachment], number: 1, to: group, by: owner)
             let members = "/v1/chats/\(group.digits)/members/"
             try change("DELETE", members + person(.banned).user.digits + "?ban=true", "", owner)
             try change("PUT", members + person(.silenced).user.digits, silenceBody, owner)
@@ -102,6 +106,7 @@ struct RoleTests {
                 guard let place = path.firstRange(of: "{id}") else { break }
                 path.replaceSubrange(place, with: id)
             }
+            path = path.replacing("attachments/{key}", with: "attachments/\(attachment)?offset=0")
             path = path.replacing("{key}", with: path.contains("/invites/") ? invite : "k")
             if path.hasSuffix("?name=") { path += "rita" }
             if path.hasSuffix("?ids=") { path += rita.user.digits }
@@ -124,6 +129,7 @@ struct RoleTests {
                 #"{"old":"correct horse battery","new":"battery staple correct"}"#
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
             case "PUT /v1/users/me/data/{key}": #"{"value":1}"#
+            case "POST /v1/attachments": #"{"name":"a","size":1}"#
             case "POST /v1/poll": #"{"op":"hello"}"#
             case "POST /v1/reports": Bytes(#"{"user":"\#(rita.user.digits)","reason":"spam"}"#)
             case "POST /v1/poll/{id}": #"{"frames":[]}"#

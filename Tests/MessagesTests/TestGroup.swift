@@ -206,7 +206,7 @@ extension MessageReply {
         switch self {
         case .posted(let posted): posted.seq.rawValue
         case .changed(let seq, _): seq.rawValue
-        case .marked, .refused, .imported: 0
+        case .marked, .refused, .imported, .stored: 0
         }
     }
 

@@ -70,7 +70,7 @@ struct LogEventTests {
         return [
             .history(.wrote(run)), .history(.fetched(run, from: peer)), .history(.repaired(file)),
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
-            .history(.scrubbed(bytes: 9)),
+            .history(.scrubbed(bytes: 9)), .history(.purged),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1)), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
@@ -100,7 +100,7 @@ struct LogEventTests {
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
-            .audit(AuditedChange(.backup, .begun)),
+            .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
             .audit(AuditedChange(.upgrade(.newest), .done)),
             .audit(AuditedChange(.setting("chats.membersMaximum", 500), .done)),
         ]
@@ -213,6 +213,7 @@ struct LogEventTests {
         audit.requested_backup info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
+        audit.requested_purge info actor result
         audit.requested_setting info actor setting value result
         audit.requested_token info actor result reason
         audit.requested_token info actor user result
@@ -243,6 +244,7 @@ struct LogEventTests {
         history.detected_damage error file reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
+        history.finished_purge info
         history.finished_scrub info bytes
         history.postponed_run warn group file
         history.repaired_file info file

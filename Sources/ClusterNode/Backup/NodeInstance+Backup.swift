@@ -38,9 +38,11 @@ extension NodeInstance {
         case .state(let group, let offset): answer = .part(backup.part(of: group, from: offset))
         case .runs(let group): answer = listRuns(of: group)
         case .run(let name, let offset):
-            let step = FileName(name).flatMap(RunName.init).flatMap {
-                history.copying($0, from: offset, count: BackupRequest.partBytes)
-            }
+            let step =
+                FileName(name).flatMap(AttachmentPart.init).map { history.copying($0) }
+                ?? FileName(name).flatMap(RunName.init).flatMap {
+                    history.copying($0, from: offset, count: BackupRequest.partBytes)
+                }
             guard let step else { return admin.respond(.part(.missing), to: connection) }
             return startWork(
                 .history(step), for: .backup(.copying(for: connection)), into: &directives)

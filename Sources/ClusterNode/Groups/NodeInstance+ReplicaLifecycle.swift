@@ -127,7 +127,7 @@ extension NodeInstance {
             let replica = try ReplicaInstance<MessageMachine>(
                 identity: identity, initialVoters: initialVoters, limits: plan.settings.limits,
                 recovery: recovery, settings: shared, random: random, at: moment.monotonic)
-            history.open(group.id, at: replica.machine.lastSeal)
+            history.open(group.id, at: replica.machine.lastSeal, replica.machine.sealedContents)
             delivery.replicaAdded(group.id, applied: replica.applied)
             replicas.add(replica)
         }

@@ -1,4 +1,5 @@
 import Base
+import Gateway
 import HistoryStorage
 import LogStorage
 import Messages
@@ -37,6 +38,7 @@ extension NodeInstance {
             case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
             case .observe(let observation):
+                if observation == .purged { storage.log.renewFiles() }
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
             }
@@ -54,12 +56,27 @@ extension NodeInstance {
             reading, of: group, ticket: work.begin(for: purpose).rawValue, at: moment.monotonic)
     }
 
+    /// Parts never change, so any replica that has one can read it. Returns false if the leader
+    /// must be asked.
+    mutating func readOwnPart(
+        _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
+    ) -> Bool {
+        guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
+            case .reading(let reading)? = replicas.withMachine(
+                of: group, { $0.respond(to: query.encoded()) })
+        else { return false }
+        read(reading, of: group, for: .download(request), at: moment)
+        return true
+    }
+
     private mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
         switch work.end(ticket) {
         case .reading(let group, let requester):
             reply(.done(bytes), to: requester, of: group, at: moment)
+        case .download(let request):
+            answer(request, with: ClusterResponse(.done(bytes), .messageAnswer), at: moment)
         case .lookup(let group, let replica, let lookup):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)

@@ -19,7 +19,7 @@ struct FileRepairs: Sendable {
         case .damaged(let name, let what): (file, text) = (name, "damaged: \(what)")
         case .repaired(let name): (file, text) = (name, "repaired")
         case .fetched(let run, let node): (file, text) = (run.name.file, "fetched from \(node)")
-        case .wrote, .unreadable, .outOfSpace, .scrubbed: return
+        case .wrote, .unreadable, .outOfSpace, .scrubbed, .purged: return
         }
         events.append(StorageStatus.Event(time: time, file: file.text, text: text))
         if events.count > StorageStatus.eventsMaximum { events.removeFirst() }
@@ -82,6 +82,10 @@ extension NodeInstance {
         status.rowBytes = UInt64(replica.machine.rowBytes)
         status.chats = UInt64(replica.machine.chatsCount)
         status.mergeDebtBytes = UInt64(history.mergeDebtBytes(of: replica.group))
+        status.unpurgedRuns = UInt64(history.unpurgedRunsCount(of: replica.group))
+        status.attachments = UInt64(replica.machine.attachmentsCount)
+        status.attachmentBytes = UInt64(replica.machine.attachmentBytes)
+        status.missingParts = UInt64(history.missingPartsCount(of: replica.group))
         return status
     }
 }

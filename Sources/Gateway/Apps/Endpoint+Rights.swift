@@ -15,7 +15,7 @@ extension Endpoint {
         // The codes let anybody join, so reading them is more than reading.
         case "invites": return .members
         case _ where method.equals("GET"): return .read
-        case "messages", "marks", "settings", "reports": return .write
+        case "messages", "marks", "settings", "reports", "attachments": return .write
         case "chats", "members": return .members
         case "users", "devices", "friends", "blocks": return .users
         case "import": return .import

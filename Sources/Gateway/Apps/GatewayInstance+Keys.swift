@@ -61,7 +61,8 @@ extension GatewayInstance {
                 type: found.type,
                 request: OperationRequest(
                     ids: found.ids, query: found.query,
-                    idempotencyKey: try Self.idempotencyKey(of: request).get()),
+                    idempotencyKey: try Self.idempotencyKey(of: request).get(),
+                    range: request.headers["Range"]),
                 body: request.body, user: try Self.subject(of: request), context: context,
                 revocations: revoked.count)
             check(key, for: call.user, .call(call))

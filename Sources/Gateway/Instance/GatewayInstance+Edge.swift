@@ -49,6 +49,7 @@ extension GatewayInstance {
         if state.scheduled != nil { deadlines.cancel(connection) }
         connections.remove(connection)
         clients[connection] = nil
+        waitingDownloads[connection] = nil
         shared.closed(connection)
         exchanges.remove(connection)
         sockets.remove(connection)
@@ -108,7 +109,9 @@ extension GatewayInstance {
 
     mutating func backlogChanged(_ connection: ConnectionID, queuedBytes: Int) {
         connections[connection]?.backlog.report(queued: queuedBytes, at: now.monotonic)
-        guard connections[connection]?.isOpen == true else { return }
+        guard connections[connection]?.isOpen == true else {
+            return continueDownload(on: connection)
+        }
         if queuedBytes > settings.connectionQueueBytesMaximum {
             return closeSocket(connection, .tooSlow)
         }

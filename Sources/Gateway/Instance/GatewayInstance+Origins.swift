@@ -40,7 +40,7 @@ extension GatewayInstance {
     /// Lets the page read the answer.
     static func allow(_ origin: String, in headers: inout HTTPHeaders) {
         headers.append("Access-Control-Allow-Origin", origin)
-        headers.append("Access-Control-Expose-Headers", "Retry-After")
+        headers.append("Access-Control-Expose-Headers", "Retry-After, Content-Range")
         headers.append("Vary", "Origin")
     }
 

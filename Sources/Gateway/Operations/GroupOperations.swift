@@ -1,6 +1,7 @@
 import Base
 import ChatWire
 import Membership
+import Messages
 
 extension OperationTable {
     static let groupOperations: [any Operation.Type] = [
@@ -12,16 +13,19 @@ extension OperationTable {
 struct EditGroup: Operation {
     static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user)
     private let command: GroupCommand
+    private var claims: AttachmentClaims
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let chat: ChatID = try request.id()
         let edit = try request.body(GroupEditRequest.self).edit
         command = GroupCommand(.edit(edit), in: chat, by: request.user)
+        claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
     }
 
-    func start() -> Step { .ask(.decide(.group(command))) }
+    func start() -> Step { claims.start() ?? .ask(.decide(.group(command))) }
 
-    func next(_ answer: ClusterResponse) -> Step? {
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        guard claims.isDone else { return claims.next(answer) ?? start() }
         guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
         return .end(.body(status: 200, GroupEditAnswer(seq: seq).encoded()))
     }
@@ -42,7 +46,7 @@ struct CreateInvite: Operation {
         key = request.idempotencyKey
     }
 
-    func start() -> Step { .makeInviteSecret }
+    func start() -> Step { .makeSecret }
 
     func next(_ secret: InviteSecret) -> Step? {
         let change = GroupCommand.Change.createInvite(

@@ -13,6 +13,7 @@ struct RunMerger: Sendable {
     private var inputs: [Input]
     private(set) var writer: RunWriter
     private let settings: HistorySettings
+    var purge: (texts: any HistoryPurge, cleanThrough: UInt64)?
 
     init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {
         inputs = runs.map { Input(scanner: RunScanner(RunFile($0, cluster: cluster))) }
@@ -27,7 +28,7 @@ struct RunMerger: Sendable {
                 writer.finish()
                 break
             }
-            let chunk = inputs[input].chunks[inputs[input].next]
+            let chunk = try purged(inputs[input].chunks[inputs[input].next], of: input)
             inputs[input].next += 1
             guard writer.accepts(chunk) else {
                 throw inputs[input].scanner.file.damage(
@@ -36,6 +37,17 @@ struct RunMerger: Sendable {
             writer.append(chunk, beginsBlock: chunk.previousSeal > 0 && cutsAsInputs)
         }
         return writer.takePiece()
+    }
+
+    private mutating func purged(_ chunk: EntryChunk, of input: Int) throws(RunDamage) -> EntryChunk
+    {
+        guard let clean = purge?.cleanThrough else { return chunk }
+        do throws(DecodeFailure) {
+            return try purge?.texts.purged(chunk, cleanThrough: clean) ?? chunk
+        } catch {
+            throw inputs[input].scanner.file.damage(
+                "\(chunk.chat):\(chunk.first) does not decode: \(error)")
+        }
     }
 
     /// The oldest of those with the lowest chat.

@@ -17,6 +17,11 @@ extension HistoryStore {
         let range = offset..<min(offset + count, run.bytes)
         return HistoryWork(step: .copy(RunFile(run, cluster: cluster), range), urgency: .reading)
     }
+
+    /// Work that reads and checks a part, also one that was removed during the backup.
+    public func copying(_ part: AttachmentPart) -> HistoryWork {
+        HistoryWork(step: .readPart(part), urgency: .reading)
+    }
 }
 
 extension HistoryResult {

@@ -30,7 +30,14 @@ extension HistoryStore {
         let peer: RunPeer
     }
 
-    private static var retryDelay: Duration { .milliseconds(100) }
+    static var retryDelay: Duration { .milliseconds(100) }
+
+    mutating func noteFetched(_ bytes: Int, at now: Instant) {
+        counts.fetchedBytes += UInt64(bytes)
+        fetchesFreeAt =
+            max(fetchesFreeAt, now + (.zero - Self.retryDelay))
+            + duration(ofBytes: bytes, perSecond: transfer.snapshotBytesPerSecondMaximum)
+    }
 
     mutating func fetchIfDue(_ group: ReplicaGroupID, at now: Instant) {
         guard let state = groups[group], state.fetching == nil, let hole = state.runs.holes.first
@@ -54,10 +61,7 @@ extension HistoryStore {
                 !bytes.isEmpty, offset + bytes.count <= fetching.totalBytes
             else { return retry(job, fetching, at: now) }
             write(bytes, isLast: false, to: &output, by: job)
-            counts.fetchedBytes += UInt64(bytes.count)
-            fetchesFreeAt =
-                max(fetchesFreeAt, now + (.zero - Self.retryDelay))
-                + duration(ofBytes: bytes.count, perSecond: transfer.snapshotBytesPerSecondMaximum)
+            noteFetched(bytes.count, at: now)
             (fetching.output, fetching.source) = (output, node)
             jobs[job] = .fetching(fetching)
         case .answered: retry(job, fetching, at: now)
@@ -187,10 +191,11 @@ extension HistoryStore {
                 Copying(name: name, offset: offset, question: question.job, peer: peer))
             let range = offset..<min(offset + count, run.bytes)
             return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)
+        case .wantChunks(let place) where place.part.map(isGone) == true: answer = .gone
         case .wantChunks(let place):
             return begin(
                 ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
-        case .run, .part, .chunks, .nothing: unreachable("\(question) asks nothing")
+        case .run, .part, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
         }
         directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))
     }

@@ -3,6 +3,8 @@ import LogStorage
 import Settings
 
 /// Neighbouring runs become one, so that a page needs fewer reads. Nothing waits for a merge.
+///
+/// A purge is a merge of one run.
 extension HistoryStore {
     struct Merging: Sendable {
         var output: RunOutput
@@ -17,19 +19,29 @@ extension HistoryStore {
 
     mutating func mergeIfDue() {
         guard merging == nil, space.isAmple, !isMergingPaused else { return }
-        let smallest = groups.values.compactMap { $0.runs.merges(under: settings).first }
+        if isPurging, groups.values.allSatisfy(\.unpurged.isEmpty) {
+            isPurging = false
+            directives.append(.observe(.purged))
+        }
+        let smallest = groups.values.compactMap { $0.merges(under: settings).first }
             .map { (runs: $0, bytes: $0.reduce(0) { $0 + $1.bytes }) }
             .min { $0.bytes < $1.bytes }
         guard let (runs, bytes) = smallest, 2 * bytes < space.freeBytes else { return }
         let job = nextJob()
+        let first = runs[0].name
+        let purge = groups[first.group]?.purge.flatMap { first.first <= $0.generation ? $0 : nil }
         let name = RunName(
-            group: runs[0].name.group, first: runs[0].name.first,
-            last: runs[runs.count - 1].name.last)
+            group: first.group, first: first.first, last: runs[runs.count - 1].name.last,
+            generation: purge?.generation ?? 0)
+        var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
+        let stale = runs.map(\.name).filter { $0.generation < name.generation }
+        if let purge, let clean = stale.map({ max($0.generation, $0.first - 1) }).min() {
+            merger.purge = (purge, cleanThrough: clean)
+            if stale.contains(where: { $0.first <= purge.generation }) { isPurging = true }
+        }
         merging = job
         jobs[job] = .merging(Merging(output: RunOutput(name, by: job), inputs: runs))
-        work(
-            job, .merge(RunMerger(of: runs, into: name, cluster: cluster, settings: settings)),
-            .upkeep)
+        work(job, .merge(merger), .upkeep)
     }
 
     mutating func continueMerging(
@@ -74,5 +86,30 @@ extension HistoryStore {
     private mutating func abandon(_ job: HistoryJob, _ merging: Merging) {
         remove([merging.output.file])
         end(job)
+    }
+}
+
+extension HistoryStore.Group {
+    /// The runs that may have texts which the last purge covers.
+    var unpurged: [Run] {
+        guard let generation = purge?.generation else { return [] }
+        return runs.readable.filter {
+            $0.name.first <= generation && $0.name.generation < generation
+        }
+    }
+
+    /// The merges that are due, then the purges.
+    func merges(under settings: HistorySettings) -> [[Run]] {
+        // A generation counts once the durable snapshot has it. A fetched run may be further.
+        let generation = purge?.generation ?? 0
+        guard generation <= runs.keptCount else { return [] }
+        let merges = runs.merges(under: settings).filter { runs in
+            runs.allSatisfy { $0.name.generation <= generation }
+        }
+        let purges = unpurged.filter { run in
+            run.name.last.number <= runs.keptCount && runs.intact.contains(run)
+                && !merges.contains { $0.contains(run) }
+        }
+        return merges + purges.map { [$0] }
     }
 }

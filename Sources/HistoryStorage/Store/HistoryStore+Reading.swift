@@ -65,6 +65,7 @@ extension HistoryStore {
                 return givesUpRemovedRuns ? finish(job, reading, with: nil) : run(job, reading)
             }
             if let damage { noteDamage(damage, at: now) }
+            if let part = place.part { noteDamage(of: part, at: now) }
             reading.missing = place
             borrow(job, reading, at: now)
         case .answered(let content, _):

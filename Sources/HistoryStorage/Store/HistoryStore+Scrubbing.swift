@@ -8,8 +8,10 @@ extension HistoryStore {
         let job: HistoryJob
         /// The last one comes next.
         var waiting: [Run]
+        /// They come after the runs.
+        var parts: [AttachmentPart]
         let totalBytes: Int
-        /// Of the runs that are done.
+        /// Of the files that are done.
         var doneBytes = 0
         var scanner: RunScanner?
     }
@@ -23,11 +25,14 @@ extension HistoryStore {
         if let scrub { end(scrub.job) }
         let runs = groups.values.flatMap(\.runs.intact)
         let start = random.below(runs.count + 1)
+        let parts = groups.values.flatMap(\.parts.stored.all)
+        let firstPart = parts.isEmpty ? 0 : random.below(parts.count)
         let job = nextJob()
         jobs[job] = .scrubbing
         scrub = Scrub(
             job: job, waiting: Array(runs[start...] + runs[..<start]),
-            totalBytes: runs.reduce(0) { $0 + $1.bytes })
+            parts: Array(parts[firstPart...] + parts[..<firstPart]),
+            totalBytes: runs.reduce(0) { $0 + $1.bytes } + parts.reduce(0) { $0 + $1.range.count })
         nextScrub = now + settings.scrubInterval
         directives.append(.wantLogCheck)
         updateDeadline()
@@ -48,10 +53,11 @@ extension HistoryStore {
         case .worked(.checked(let scanner)):
             let bytes = scanner.offset - (scrub?.scanner?.offset ?? 0)
             scrub?.scanner = scanner
-            pause(
-                job,
-                until: now
-                    + duration(ofBytes: bytes, perSecond: settings.scrubBytesPerSecondMaximum))
+            pause(job, until: now + scrubDuration(of: bytes))
+        case .worked(.bytes(let bytes)): pause(job, until: now + scrubDuration(of: bytes.count))
+        case .worked(.unreadable(let place, _)):
+            if let part = place.part { noteDamage(of: part, at: now) }
+            checkNext(job)
         case .worked(.damaged(let damage)):
             noteDamage(damage, at: now)
             checkNext(job)
@@ -62,9 +68,13 @@ extension HistoryStore {
         }
     }
 
+    private func scrubDuration(of bytes: Int) -> Duration {
+        duration(ofBytes: bytes, perSecond: settings.scrubBytesPerSecondMaximum)
+    }
+
     private mutating func checkNext(_ job: HistoryJob) {
         guard var scrub = scrub.take() else { return }
-        scrub.doneBytes += scrub.scanner?.file.run.bytes ?? 0
+        scrub.doneBytes += scrub.scanner.take()?.file.run.bytes ?? 0
         while let run = scrub.waiting.popLast() {
             // A merge has checked the runs that it has replaced.
             guard groups[run.name.group]?.runs.intact.contains(run) == true else {
@@ -75,6 +85,11 @@ extension HistoryStore {
             scrub.scanner = scanner
             self.scrub = scrub
             return work(job, .check(scanner), .upkeep)
+        }
+        if let part = scrub.parts.popLast() {
+            scrub.doneBytes += part.range.count
+            self.scrub = scrub
+            return work(job, .readPart(part), .upkeep)
         }
         end(job)
         counts.scrubsCompleted += 1

@@ -18,9 +18,13 @@ extension HistoryStore {
         let job = nextJob()
         let name = RunName(group: group, first: next.seal.number, last: next.seal)
         groups.update(group) { $0.sealing = job }
-        jobs[job] = .sealing(Sealing(output: RunOutput(name, by: job)))
-        work(
-            job, .seal(RunSealer(next, into: name, cluster: cluster, settings: settings)), .sealing)
+        let sealer = RunSealer(next, into: name, cluster: cluster, settings: settings)
+        let parts = next.changes.addedParts
+        jobs[job] = .sealing(
+            Sealing(output: RunOutput(name, by: job), sealer: parts.isEmpty ? nil : sealer))
+        guard !parts.isEmpty else { return work(job, .seal(sealer), .sealing) }
+        // The run comes last, and its sync of the directory makes their names durable.
+        directives.append(.disk(parts.flatMap { $0.part.write($0.bytes) } + [.complete(job.token)]))
     }
 
     mutating func continueSealing(
@@ -39,7 +43,8 @@ extension HistoryStore {
         case .outOfSpace:
             // It begins again when the disk has been measured with space.
             isOutOfSpace = true
-            remove([sealing.output.file])
+            let parts = groups[name.group]?.unwritten.first?.changes.addedParts ?? []
+            remove([sealing.output.file] + parts.map(\.part.unfinishedFile))
             groups.update(name.group) { $0.sealing = nil }
             directives.append(.observe(.outOfSpace(name)))
             return end(job)
@@ -55,7 +60,12 @@ extension HistoryStore {
         isOutOfSpace = false
         groups.update(run.name.group) {
             $0.sealing = nil
-            $0.unwritten.removeFirst()
+            let changes = $0.unwritten.removeFirst().changes
+            // A received snapshot may have overtaken the seal.
+            let isNew = run.name.last.number > $0.runs.seal.number
+            for added in changes.addedParts { $0.parts.add(added.part, isNew: isNew) }
+            $0.parts.remove(changes.removedParts, by: run.name.last.number)
+            if isNew { $0.purge = changes.purge }
             $0.runs.sealed(run)
         }
         // First: runs of other histories must be gone before a snapshot covers their seals.

@@ -27,7 +27,17 @@ extension HistoryStore {
 
     /// The bytes of the merges that are due.
     public func mergeDebtBytes(of group: ReplicaGroupID) -> Int {
-        groups[group]?.runs.merges(under: settings).joined().reduce(0) { $0 + $1.bytes } ?? 0
+        groups[group]?.merges(under: settings).joined().reduce(0) { $0 + $1.bytes } ?? 0
+    }
+
+    /// The number of runs that may still have texts of the last purge.
+    public func unpurgedRunsCount(of group: ReplicaGroupID) -> Int {
+        groups[group]?.unpurged.count ?? 0
+    }
+
+    /// The number of parts that the replica needs and does not have intact.
+    public func missingPartsCount(of group: ReplicaGroupID) -> Int {
+        groups[group]?.parts.missing.count ?? 0
     }
 
     /// Nil between two scrubs.

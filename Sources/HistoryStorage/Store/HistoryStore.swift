@@ -7,9 +7,11 @@ public struct HistoryJob: Identifier {
     public static let symbol = "j"
     public let rawValue: UInt64
     public init(rawValue: UInt64) { self.rawValue = rawValue }
+
+    var token: StorageToken { StorageToken(.history, number: rawValue) }
 }
 
-/// The runs of one node: it writes, reads, merges, fetches and scrubs them.
+/// The runs and parts of one node: it writes, reads, merges, fetches and scrubs them.
 ///
 /// Each job waits for exactly one thing at a time: a worker, the disk, another replica or a moment.
 public struct HistoryStore: Sendable {
@@ -40,6 +42,7 @@ public struct HistoryStore: Sendable {
         case sealing(Sealing)
         case merging(Merging)
         case fetching(Fetching)
+        case partFetching(PartFetching)
         case reading(Reading)
         case copying(Copying)
         case scrubbing
@@ -56,12 +59,17 @@ public struct HistoryStore: Sendable {
 
     struct Group: Sendable {
         var runs = RunSet()
+        var parts = PartSet()
+        var purge: (any HistoryPurge)?
+        /// Of the awaited snapshot.
+        var awaited = SealedContents()
         /// Whether the node has a replica.
         var isOpen = false
         /// Seals without a run, the oldest first.
         var unwritten: [any MachineSealing] = []
         var sealing: HistoryJob?
         var fetching: HistoryJob?
+        var partFetching: HistoryJob?
         /// Whether `arrived` was reported for the awaited seal.
         var hasArrived = false
     }
@@ -78,6 +86,8 @@ public struct HistoryStore: Sendable {
     /// What earlier processes left unfinished; nil once the store has begun.
     private var leftovers: [FileName]?
     var merging: HistoryJob?
+    /// Whether a run was purged, and the end of the purge was not reported yet.
+    var isPurging = false
     var scrub: Scrub?
     var nextScrub: Instant?
     /// When all fetched parts would have arrived at the permitted rate.
@@ -90,7 +100,8 @@ public struct HistoryStore: Sendable {
     public internal(set) var isOutOfSpace = false
     /// Merging slows down while this is set.
     public var isLogSlow = false
-    /// No merge begins while this is set: a backup needs runs that end at the seals of its states.
+    /// No merge begins and no part is removed while this is set: a backup needs the files of its
+    /// states.
     public var isMergingPaused = false
     public private(set) var nextDeadline: Instant?
 
@@ -108,6 +119,9 @@ public struct HistoryStore: Sendable {
         for name in names.compactMap(RunName.init) {
             groups[name.group, default: Group()].runs.add(
                 Run(name, bytes: files.byteCount(of: name.file)), isConfirmed: false)
+        }
+        for part in names.compactMap(AttachmentPart.init).sorted() {
+            groups[part.group, default: Group()].parts.add(part)
         }
     }
 
@@ -129,14 +143,20 @@ public struct HistoryStore: Sendable {
     // MARK: Replicas
 
     /// The node has a replica, whose snapshot reaches `seal`.
-    public mutating func open(_ group: ReplicaGroupID, at seal: Seal) {
+    public mutating func open(
+        _ group: ReplicaGroupID, at seal: Seal, _ contents: SealedContents = SealedContents()
+    ) {
         #if PLANTED_FAULTS
             let trustsAll = settings.plantedFault == .otherLineageAccepted
         #else
             let trustsAll = false
         #endif
         groups[group, default: Group()].isOpen = true
-        groups.update(group) { $0.runs.open(at: seal, trustsAll: trustsAll) }
+        groups.update(group) {
+            $0.runs.open(at: seal, trustsAll: trustsAll)
+            $0.parts.replace(with: contents.parts, at: seal.number)
+            $0.purge = contents.purge
+        }
     }
 
     /// The replica was removed. Its readings still get an answer.
@@ -148,9 +168,11 @@ public struct HistoryStore: Sendable {
             remove([output.file])
             end(job)
         }
-        if let job = state.fetching { end(job) }
+        remove(partsInFlight(of: state).flatMap { [$0.file, $0.unfinishedFile] })
+        for job in [state.fetching, state.partFetching].compactMap(\.self) { end(job) }
         state.runs.close()
-        groups[group] = Group(runs: state.runs)
+        state.parts.close()
+        groups[group] = Group(runs: state.runs, parts: state.parts)
         proceed(at: now)
     }
 
@@ -158,7 +180,7 @@ public struct HistoryStore: Sendable {
     public mutating func discard(_ group: ReplicaGroupID) {
         guard leftovers == nil, let state = groups[group], !state.isOpen else { return }
         groups[group] = nil
-        remove(state.runs.all.map(\.name.file))
+        remove(state.runs.all.map(\.name.file) + state.parts.all.map(\.file))
     }
 
     /// The groups that have runs here, but no replica.
@@ -174,15 +196,27 @@ public struct HistoryStore: Sendable {
 
     /// The replica's durable snapshot reaches `seal`.
     public mutating func keep(_ seal: Seal, of group: ReplicaGroupID, at now: Instant) {
-        groups.update(group) { $0.runs.keep(seal) }
+        groups.update(group) {
+            // Only a received snapshot is ahead of the replica's own seals.
+            if seal.number > $0.runs.seal.number {
+                $0.parts.replace(with: $0.awaited.parts, at: seal.number)
+                $0.purge = $0.awaited.purge
+            }
+            $0.runs.keep(seal)
+        }
         proceed(at: now)
     }
 
     /// Fetches the runs of a received snapshot, then `arrived` or `outdated` follows. Nil gives
     /// that snapshot up.
-    public mutating func expect(_ seal: Seal?, of group: ReplicaGroupID, at now: Instant) {
+    public mutating func expect(
+        _ seal: Seal?, _ contents: SealedContents = SealedContents(), of group: ReplicaGroupID,
+        at now: Instant
+    ) {
         groups.update(group) {
             $0.runs.expect(seal)
+            $0.parts.expect(contents.parts)
+            $0.awaited = contents
             $0.hasArrived = false
         }
         if let job = groups[group]?.fetching, case .fetching(var fetching)? = jobs[job] {
@@ -220,7 +254,7 @@ public struct HistoryStore: Sendable {
     ) {
         switch message.content {
         case .wantRun, .wantPart, .wantChunks: serve(message, of: group, to: peer, at: now)
-        case .run, .part, .chunks, .nothing:
+        case .run, .part, .chunks, .nothing, .gone:
             guard timers[message.job]?.isAsking == true else { return }
             handle(.answered(message.content, from: peer.node), for: message.job, at: now)
         }
@@ -255,6 +289,7 @@ public struct HistoryStore: Sendable {
         case .sealing(let sealing): continueSealing(job, sealing, event, at: now)
         case .merging(let merging): continueMerging(job, merging, event, at: now)
         case .fetching(let fetching): continueFetching(job, fetching, event, at: now)
+        case .partFetching(let fetching): continuePartFetching(job, fetching, event, at: now)
         case .reading(let reading): continueReading(job, reading, event, at: now)
         case .copying(let copying): continueCopying(job, copying, event, at: now)
         case .scrubbing: continueScrubbing(job, event, at: now)
@@ -271,14 +306,22 @@ public struct HistoryStore: Sendable {
             tidy(group)
             sealIfDue(group, at: now)
             fetchIfDue(group, at: now)
+            fetchPartIfDue(group, at: now)
         }
         mergeIfDue()
         updateDeadline()
     }
 
     private mutating func tidy(_ group: ReplicaGroupID) {
+        if !isMergingPaused {
+            let parts = groups.update(group) {
+                $0.parts.takeUseless(keptThrough: $0.runs.keptCount)
+            }
+            remove(parts?.map(\.file) ?? [])
+        }
         guard var state = groups[group] else { return }
-        let awaited = state.runs.holes.isEmpty ? state.runs.awaited : nil
+        let isWhole = state.runs.holes.isEmpty && state.parts.lacking.first == nil
+        let awaited = isWhole ? state.runs.awaited : nil
         let repaired = state.runs.takeRepaired()
         let useless = state.runs.takeUseless(
             at: awaited == nil ? state.runs.seal : state.runs.wanted)
@@ -302,7 +345,7 @@ public struct HistoryStore: Sendable {
         case .sealing(let sealing): sealing.output
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.output
-        case .reading, .copying, .scrubbing, nil: nil
+        case .partFetching, .reading, .copying, .scrubbing, nil: nil
         }
     }
 
@@ -354,7 +397,7 @@ public struct HistoryStore: Sendable {
         #endif
         var steps = piece.isEmpty ? [] : output.append(piece, syncBytes: settings.stepBytes)
         if isLast { steps += output.finish(syncs: syncs) }
-        directives.append(.disk(steps + [.complete(StorageToken(.history, number: job.rawValue))]))
+        directives.append(.disk(steps + [.complete(job.token)]))
     }
 
     mutating func remove(_ files: [FileName]) {

@@ -43,6 +43,14 @@ struct ReportLog: Sendable {
         return .app(.reported(stored.id, isNew: true))
     }
 
+    /// The reports stay, without their copies of the user's messages.
+    mutating func removeMessages(of user: UserID) {
+        for index in reports.indices where reports[index].user == user {
+            bytes -= reports[index].message?.entry.count ?? 0
+            reports[index].message = nil
+        }
+    }
+
     /// Positions only move forward.
     mutating func move(_ hook: Bytes, through report: ReportID) -> MembershipReply {
         guard hook.count <= AppBounds.hookNameBytesMaximum, report <= newest else {

@@ -20,23 +20,15 @@ struct PresentEntries {
     }
 
     mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace) -> ChatEntry {
-        guard entry.kind.hasBody else { return entry }
+        guard entry.body != nil else { return entry }
         let target = entry.amendment?.target ?? entry.seq
         let records = try amendments.records(of: target, after: entry.seq, load)
         guard !records.isEmpty else { return entry }
-        var shown = entry
         if records.contains(where: { $0.amendment.action == .delete }) {
-            shown.body = nil
-            shown.details.removeAll {
-                switch $0 {
-                case .type, .data: true
-                default: false
-                }
-            }
-            shown.details += [.deleted, .bodyHash(EntryDigest.bodyHash(of: entry))]
-            return shown
+            return entry.withoutContent
         }
         guard entry.kind == .message, let reader else { return entry }
+        var shown = entry
         if let edit = records.first(where: { $0.amendment.action == .edit }) {
             shown.body?.text = try edits.entry(at: edit.seq, load).body?.text ?? Bytes()
             if let last = records.first(where: \.hasData),

@@ -6,6 +6,8 @@ struct ChatHistory: Sendable {
     let newest: EntryLog
     /// Of held tables, the newest first. Runs have what lies before the last.
     let older: [EntryLog]
+    /// Their texts are withheld.
+    let erased: SortedMap<UserID, UInt64>
     #if PLANTED_FAULTS
         var hidesAmendments = false
     #endif
@@ -32,6 +34,13 @@ struct EntryCursor {
 
     /// - Precondition: `0 < seq <= history.head`.
     mutating func entry(
+        at seq: SequenceNumber, _ load: ChunkLoader
+    ) throws(SealedPlace) -> ChatEntry {
+        let entry = try stored(at: seq, load)
+        return history.erased[entry.from] == nil ? entry : entry.withoutContent
+    }
+
+    private mutating func stored(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> ChatEntry {
         if history.newest.contains(seq) { return history.newest.entry(at: seq) }

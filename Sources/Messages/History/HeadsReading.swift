@@ -9,12 +9,14 @@ struct HeadsReading: EntryReading {
     let index: LogIndex
     /// Nil for the answer `heads`, which is never cut.
     let list: (chatsCount: Int, totals: UnreadTotals)?
+    private let erased: SortedMap<UserID, UInt64>
     private var heads: [ChatHead] = []
     /// Of the heads without `last`, in their order.
     private var histories: [ChatHistory] = []
 
-    init(index: LogIndex, list: (chatsCount: Int, totals: UnreadTotals)?) {
-        self.index = index
+    init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: UnreadTotals)?) {
+        index = machine.applied.index
+        erased = machine.chats.erasures.users
         self.list = list
         heads.reserveCapacity(min(list?.chatsCount ?? 0, MessageMachine.listChatsMaximum))
     }
@@ -24,6 +26,9 @@ struct HeadsReading: EntryReading {
     mutating func add(_ head: ChatHead, history: @autoclosure () -> ChatHistory) {
         if !head.hasLast { histories.append(history()) }
         heads.append(head)
+        if !erased.isEmpty, let last = head.last, erased[last.from] != nil {
+            heads[heads.count - 1].last = last.withoutContent
+        }
     }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {

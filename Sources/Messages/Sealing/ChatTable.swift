@@ -18,6 +18,7 @@ struct ChatTable: Sendable {
     private var forgotten: [MessagePartition] = []
     private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
     private(set) var lastSeal = Seal.none
+    var erasures = Erasures()
     /// Entries that were added up to this log index are not in memory.
     private(set) var forgottenThrough = LogIndex.zero
     private(set) var rowBytes = 0
@@ -65,9 +66,15 @@ struct ChatTable: Sendable {
     }
 
     /// Moves references only.
-    mutating func seal(stamp: UInt64, at applied: AppliedPosition, hooks: HookPositions) {
-        lastSeal = lastSeal.next(stamp: stamp)
-        held.append(HeldTable(seal: lastSeal, applied: applied, hooks: hooks, partitions: open))
+    mutating func seal(
+        _ seal: Seal, at applied: AppliedPosition, hooks: HookPositions, _ appendix: Appendix,
+        _ changes: SealChanges
+    ) {
+        lastSeal = seal
+        held.append(
+            HeldTable(
+                seal: seal, applied: applied, hooks: hooks, appendix: appendix, changes: changes,
+                partitions: open))
         open = Self.emptyPartitions
         openChatsBytes = 0
     }
@@ -80,7 +87,10 @@ struct ChatTable: Sendable {
             (forgotten, forgottenThrough) = (table.partitions, table.applied.index)
         }
         defer { (sheets, rowBytes, isFirstAdopted) = (rows.sheets, rows.bytesCount, true) }
-        return (held[0], released: (rest, sheets))
+        let table = held[0]
+        // They have the bytes of the parts, which are files now.
+        (held[0].appendix, held[0].changes) = (Appendix(), SealChanges())
+        return (table, released: (rest, sheets))
     }
 
     // MARK: Reading
@@ -138,7 +148,8 @@ struct ChatTable: Sendable {
     func history(of state: borrowing ChatState) -> ChatHistory {
         let start = state.entries.base.head
         let older = heldStates(of: state.chat).map(\.entries).filter { $0.base.head < start }
-        return ChatHistory(chat: state.chat, newest: state.entries, older: older)
+        return ChatHistory(
+            chat: state.chat, newest: state.entries, older: older, erased: erasures.users)
     }
 
     /// Lends the log with an entry that was added after `forgottenThrough`.

@@ -76,6 +76,34 @@ extension EntryChunk {
         return entries
     }
 
+    /// The same entries with the same digests, but some without their content.
+    func withoutContent(where isPurged: (ChatEntry) -> Bool) throws(DecodeFailure) -> EntryChunk {
+        var (reader, writer) = (ByteReader(bytes), ByteWriter(reserving: bytes.count))
+        _ = try reader.readVarint()
+        try reader.skip(8)
+        writer.writeRaw(bytes.slice(0..<reader.offset))
+        var time: Int64 = 0
+        for offset in 0..<UInt64(count) {
+            let (start, before) = (reader.offset, time)
+            var entry = try Self.entry(from: &reader, after: &time)
+            entry.seq = SequenceNumber(first.rawValue &+ offset)
+            guard entry.body != nil, isPurged(entry) else {
+                writer.writeRaw(bytes.slice(start..<reader.offset))
+                continue
+            }
+            var content = ByteWriter()
+            entry.withoutContent.encodeContent(into: &content)
+            writer.write(Form.other)
+            writer.writeVarint(signed: time &- before)
+            writer.writeVarint(entry.from.rawValue)
+            writer.writeVarint(count: content.count - ChatEntry.kindOffset)
+            writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
+        }
+        return EntryChunk(
+            chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()
+        )
+    }
+
     private static func entry(
         from reader: inout ByteReader, after previous: inout Int64
     ) throws(DecodeFailure) -> ChatEntry {

@@ -58,8 +58,10 @@ struct Findings: Sendable {
 
 extension Findings.Original {
     init(_ entry: ChatEntry, repeatedBy post: Post) {
-        let again = post.entry(at: entry.time)
-        let hasSameBody = again.body.map { entry.body?.isSame(as: $0) == true } ?? true
+        let sent = post.entry(at: entry.time)
+        let isPurged = entry.kind.hasBody && entry.body == nil
+        let (again, first) = (isPurged ? sent.withoutContent : sent, entry.body)
+        let hasSameBody = again.body.map { first?.isSame(as: $0) == true } ?? true
         self.init(
             seq: entry.seq, ord: entry.ord, time: entry.time,
             hasSameBody: hasSameBody && again.details == entry.details)

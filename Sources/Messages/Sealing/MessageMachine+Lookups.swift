@@ -10,7 +10,7 @@ extension MessageMachine {
         switch Self.decode(command) {
         case .post(let post): post.chat
         case .importEntries(let batch): batch.chat
-        case .mark, .change, .moveHook, nil: nil
+        case .mark, .change, .moveHook, .attachment, .erase, .purge, nil: nil
         }
     }
 
@@ -34,7 +34,7 @@ extension MessageMachine {
                 }
             }
         case .importEntries(let batch): plan(batch, in: &lookup)
-        case .change, .moveHook, nil: break
+        case .change, .moveHook, .attachment, .erase, .purge, nil: break
         }
         guard lookup.isNeeded else { return nil }
         guard lookup.searches.isEmpty, lookup.imported == nil else { return .reading(lookup) }

@@ -5,6 +5,8 @@ struct HeldTable: Sendable {
     let seal: Seal
     let applied: AppliedPosition
     let hooks: HookPositions
+    var appendix: Appendix
+    var changes: SealChanges
     let partitions: [MessagePartition]
 }
 
@@ -37,6 +39,7 @@ struct MessageSealing: MachineSealing {
     }
 
     var seal: Seal { table.seal }
+    var changes: SealChanges { table.changes }
 
     mutating func nextChunk() -> EntryChunk? {
         if places == nil { places = sortedPlaces()[...] }

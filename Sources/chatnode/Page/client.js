@@ -38,6 +38,7 @@
  *     logout      reason      the log-in ended: "logout", "revoked", "disabled" or "erased"
  */
 import { Account } from "./client/account.js";
+import { Attachments } from "./client/attachments.js";
 import { Chats } from "./client/chats.js";
 import { Connection } from "./client/connection.js";
 import { Contacts } from "./client/contacts.js";
@@ -123,6 +124,7 @@ class Client {
     this.properties = new Properties(context);
     this.groups = new Groups(context, this.chats);
     this.messages = new Messages(context);
+    this.attachments = new Attachments(context, account);
     this.outbox = new Outbox(context);
     this.drafts = new Drafts(context);
     this.contacts = new Contacts(context, this.people);

@@ -47,12 +47,13 @@ struct BackupFolder {
     private static func isOwn(_ name: String) -> Bool {
         let finished =
             name.hasSuffix(unfinishedSuffix) ? String(name.dropLast(unfinishedSuffix.count)) : name
-        return isRun(finished) || finished == BackupManifest.file.text
+        return isHistory(finished) || finished == BackupManifest.file.text
             || BackupManifest.isStateFile(finished)
     }
 
-    private static func isRun(_ name: String) -> Bool {
-        FileName(name).flatMap(RunName.init) != nil
+    /// Whether it is a run or a part. Later backups may need the same file.
+    private static func isHistory(_ name: String) -> Bool {
+        FileName(name).map { RunName($0) != nil || AttachmentPart($0) != nil } == true
     }
 
     /// What is wrong with a copy of the run; nil if it is whole.
@@ -81,13 +82,16 @@ struct BackupFolder {
                 guard let what = damage(of: run, in: run.name.file) else { continue }
                 throw BackupFailure.damaged(run.name.file, what: what)
             }
+            if let part = manifest.parts.first(where: { $0.read(from: self) == nil }) {
+                throw BackupFailure.damaged(part.file, what: "its hash is wrong")
+            }
             return check.mismatches
         }
     }
 
     /// Removes what an interrupted backup has left. Its whole runs need not be copied again.
     func removeLeftovers(beside manifest: BackupManifest?) throws(ControlFailure) {
-        try remove(beside: manifest) { !Self.isRun($0) }
+        try remove(beside: manifest) { !Self.isHistory($0) }
     }
 
     /// Makes the backup the one that counts, then removes the files of the one before.

@@ -6,7 +6,7 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Copies the states of all groups, and the runs that they need, into a folder.
+/// Copies the states of all groups, and the runs and parts that they need, into a folder.
 struct BackupTransfer {
     private static let capturesMaximum = 5
 
@@ -54,6 +54,7 @@ struct BackupTransfer {
             for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
                 let runs = try copyRuns(through: groups[place].seal, from: source)
                 groups[place].runs = runs
+                for part in groups[place].parts { try obtain(part, first: source.node) }
             }
             return BackupManifest(cluster: configuration.cluster, time: time, groups: groups)
         }
@@ -107,6 +108,26 @@ struct BackupTransfer {
         let prefix = "cannot copy \(source.capture.group) from \(source.node.id): "
         return try session.read(step, from: source.node)
             .mapError { $0.asControlFailure(prefix) }.get()
+    }
+
+    // MARK: Parts
+
+    /// Nodes check a part before they send it.
+    private mutating func obtain(
+        _ part: AttachmentPart, first: NodeConfiguration
+    ) throws(ControlFailure) {
+        try session.keep()
+        guard part.read(from: target) == nil else { return }
+        let (target, name) = (self.target, part.file.text)
+        for node in [first] + session.nodes.filter({ $0.id != first.id }) {
+            guard case .success(let bytes) = try session.read(.run(name, offset: 0), from: node),
+                part.matches(bytes)
+            else { continue }
+            return try target.access { try target.folder.replace(name, by: bytes) }
+        }
+        throw .bad(
+            "cannot copy \(name): no node has it intact. \"clusterctl storage scrub\" finds and"
+                + " repairs damaged files")
     }
 
     // MARK: Runs

@@ -6,7 +6,7 @@ import HistoryStorage
 /// `clusterctl backup`
 struct BackupCommand: Command {
     static let description = CommandDescription(
-        path: ["backup"], summary: "Copies the accounts and chats of a running cluster.",
+        path: ["backup"], summary: "Copies the accounts, chats and files of a cluster.",
         operands: [.init("FOLDER", help: "on this machine: new, empty, or with an earlier backup")],
         details: """
             The backup has all that was acknowledged before the command began. It replaces the earlier

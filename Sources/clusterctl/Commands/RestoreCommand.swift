@@ -122,6 +122,12 @@ struct RestoreCommand: Command {
                 try Self.copy(run, from: source.folder, to: folder)
             }
         }
+        for part in manifest.parts {
+            let bytes = try source.folder.read(part.file.text)
+            for node in plan.voters(of: part.group) {
+                try folders[node]?.replace(part.file.text, by: bytes)
+            }
+        }
         for folder in folders.values { try folder.synchronize() }
         for (node, folder) in folders {
             for (file, bytes) in plan.log(of: node) { try folder.replace(file.text, by: bytes) }

@@ -15,6 +15,7 @@ struct StorageCommand: Command {
               PEER READS  blocks that the node read from other replicas
               UNWRITTEN   seals whose run is still being written
               MISSING     seals that no intact run covers; the node fetches them
+              FILES       size of the attachments
               OPEN        entries in memory that are not sealed
             Names the nodes that do not answer. Exits with 3 if none answers.
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
@@ -77,6 +78,7 @@ struct StorageCommand: Command {
     private static func groups(_ nodes: [StorageStatus]) -> Table {
         let titles = [
             "SIZE", "RUNS", "SEALS", "UNWRITTEN", "MISSING", "MERGE DEBT", "OPEN", "CHATS", "ROWS",
+            "FILES",
         ]
         var table = Table(
             columns: [.init("GROUP"), .init("NODE")] + titles.map { .init($0, .right) })
@@ -87,6 +89,7 @@ struct StorageCommand: Command {
                 String(group.seals), String(group.unwrittenSeals), String(group.missingSeals),
                 Quantity.bytes(group.mergeDebtBytes), Quantity.bytes(group.openBytes),
                 String(group.chats), Quantity.bytes(group.rowBytes),
+                Quantity.bytes(group.attachmentBytes),
             ])
         }
         return table

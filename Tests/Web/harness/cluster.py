@@ -52,7 +52,7 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, name, size, **accounts):
+    def __init__(self, name, size, gateway=None, **accounts):
         folder = OUTPUT / "clusters" / name
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
@@ -69,7 +69,7 @@ class Cluster:
                 {"id": node.number, "host": "127.0.0.1", "clientURL": node.proxy.url, **node.ports}
                 for node in self.nodes
             ],
-            "gateway": {"originsAllowed": [self.site.origin]},
+            "gateway": {"originsAllowed": [self.site.origin], **(gateway or {})},
             "accounts": {"passwordHashCost": 1, **accounts},
         }
         self.config.write_text(json.dumps(settings, indent=2))

@@ -36,6 +36,7 @@ class Proxy:
         self.is_down = False
         self.blocks_sockets = False
         self.drops_answers = False
+        self.cuts_answer_after = None  # bytes of the next answer that is longer
         self.delay_seconds = 0  # in each direction
         self.pages = {}  # HTML that the proxy serves itself, by path
         self.paths = []
@@ -103,7 +104,12 @@ class Proxy:
                 writer.write(data)
 
         with contextlib.suppress(OSError), contextlib.closing(writer):
+            count = 0
             while data := await reader.read(1 << 16):
+                count += len(data)
+                if is_answer and count > (self.cuts_answer_after or count):
+                    self.cuts_answer_after = None
+                    break
                 self.bytes_served += len(data) if is_answer else 0
                 if not (is_answer and self.drops_answers):
                     LOOP.call_later(self.delay_seconds, write, data)

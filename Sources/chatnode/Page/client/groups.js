@@ -8,7 +8,7 @@ export class Groups {
     this.#chats = chats;
   }
 
-  /** Changes `title`, `about`, `post` ("all" or "admins") or `slow_s`. */
+  /** Changes `title`, `avatar`, `about`, `post` ("all" or "admins") or `slow_s`. */
   change(chat, changes) {
     return this.#call("groups", "PATCH", `/v1/chats/${chat}`, changes);
   }

@@ -53,7 +53,7 @@ export class People {
     return users[0];
   }
 
-  /** Changes the user's own `display_name`, `email`, `about`, `status` or `receipts`. */
+  /** Changes the own `display_name`, `email`, `avatar`, `about`, `status` or `receipts`. */
   async changeOwn(changes) {
     const { server, user } = this.#context;
     await server.call("PATCH", "/v1/users/me", changes);

@@ -1,5 +1,33 @@
 import { element, setClasses } from "./elements.js";
+import { PICTURE_BYTES_MAXIMUM } from "./files.js";
 import { chatTitle, fullName, partnerOf } from "./names.js";
+
+const AVATARS_MAXIMUM = 300;
+/** Promises of blob URLs by attachment, the least recently used first. */
+const avatarAddresses = new Map();
+
+/** The part of a look that gives it a picture. */
+export function pictureLook(client, picture) {
+  const load = client.attachments.isStored(picture) && (() => avatarAddress(client, picture));
+  return { picture, load };
+}
+
+function avatarAddress(client, id) {
+  const download = () => client.attachments.download(id, { bytesMaximum: PICTURE_BYTES_MAXIMUM });
+  const keepInitials = (error) => {
+    if (error.isTemporary) avatarAddresses.delete(id);
+    console.info("A picture did not load, so the initials stay.", error);
+  };
+  const address = avatarAddresses.get(id) ?? download().then(URL.createObjectURL, keepInitials);
+  avatarAddresses.delete(id);
+  avatarAddresses.set(id, address);
+  if (avatarAddresses.size > AVATARS_MAXIMUM) {
+    const [[oldest, unused]] = avatarAddresses;
+    avatarAddresses.delete(oldest);
+    unused.then(URL.revokeObjectURL);
+  }
+  return address;
+}
 
 /** The class of one of eight colours, the same on every device. */
 export function toneOf(id) {
@@ -9,20 +37,25 @@ export function toneOf(id) {
 /** What `avatar` needs to draw a user. */
 export function userLook(client, user) {
   const isOnline = client.presence.isOnline(user);
-  const isBot = client.people.get(user)?.bot;
-  return { name: fullName(client, user), tone: toneOf(user), isOnline, isBot };
+  const profile = client.people.get(user);
+  const look = { name: fullName(client, user), tone: toneOf(user), isOnline, isBot: profile?.bot };
+  return { ...look, ...pictureLook(client, profile?.avatar) };
 }
 
 export function chatLook(client, row) {
   if (partnerOf(row)) return userLook(client, partnerOf(row));
-  return { name: chatTitle(client, row), tone: toneOf(row.chat) };
+  const picture = pictureLook(client, row.avatar);
+  return { name: chatTitle(client, row), tone: toneOf(row.chat), ...picture };
 }
 
-export function avatar({ name, tone, isOnline }) {
+export function avatar({ name, tone, isOnline, load }) {
   const initials = name.split(" ", 2).map((word) => word.match(/[\p{L}\p{N}\p{So}]/u)?.[0]);
   const text = initials.join("").toUpperCase();
   const node = element(`span.avatar.${tone}`, { "aria-hidden": true }, text);
   setClasses(node, { online: isOnline });
+  const onload = ({ target }) => node.replaceChildren(target);
+  const onerror = ({ target }) => target.remove();
+  if (load) load().then((src) => src && node.append(element("img", { src, onload, onerror })));
   return node;
 }
 

@@ -1,9 +1,10 @@
-import { messageActions, openMessageMenu, wholeText } from "./actions.js";
-import { avatar, nameLine, toneOf } from "./avatars.js";
+import { messageActions, openMessageMenu } from "./actions.js";
+import { avatar, nameLine, userLook } from "./avatars.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
+import { fileView } from "./files.js";
 import { actionButton } from "./forms.js";
 import { deliveryIcon, icon, iconButton } from "./icons.js";
-import { describeMissingText, fullName, messageExcerpt } from "./names.js";
+import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
@@ -32,6 +33,7 @@ export class Bubble {
   #isTabStop = null;
   #picture = element("span.picture");
   #sender = element("div");
+  #files;
   #text = element("span.text");
   #stamp = element("span.stamp", { dir: "ltr" });
   #refusal = element("div.refusal");
@@ -41,7 +43,9 @@ export class Bubble {
     this.#isInGroup = client.chats.get(timeline.chat).kind !== "direct";
     this.#quote = item.reply_to && element("a.quote", linkTo(timeline.chat, item.reply_to));
     const words = element("div.words", { dir: "auto" }, this.#text, this.#stamp);
-    this.#body = element("div.bubble", this.#sender, this.#quote, words, this.#refusal);
+    this.#files = item.attachments && element("div.files");
+    const parts = [this.#sender, this.#quote, this.#files, words, this.#refusal];
+    this.#body = element("div.bubble", parts);
     const listeners = {
       onkeydown: (event) => this.#handleKey(event),
       onpointerenter: () => this.#drawTools(),
@@ -58,6 +62,7 @@ export class Bubble {
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
     setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: unsent?.error });
     fillIfChanged(this.#text, [edited, deleted], () => this.#textNodes());
+    if (this.#files) this.#drawFiles(item);
     this.#drawStamp(isBot ? `${name} (bot)` : name);
     if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
@@ -65,19 +70,18 @@ export class Bubble {
     const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq];
     if (isOwn) fillIfChanged(this.#refusal, delay, () => unsent && this.#unsentControls(unsent));
     if (isOwn || !this.#isInGroup) return;
-    const look = { name, isBot, tone: toneOf(item.from) };
+    const look = { ...userLook(this.#context.client, item.from), isOnline: false };
     const sender = () => isFirst && nameLine(`b.sender.${look.tone}`, look);
     fillIfChanged(this.#sender, [look, isFirst], sender);
-    fillIfChanged(this.#picture, [name, isLast], () => isLast && avatar(look));
+    fillIfChanged(this.#picture, [look, isLast], () => isLast && avatar(look));
   }
 
   /** Only one message of the log takes part in the tab order, with its links and reactions. */
   setTabStop(isTabStop) {
     if (isTabStop === this.#isTabStop) return;
     this.#isTabStop = isTabStop;
-    for (const node of [this.node, ...this.node.querySelectorAll("a, .text button, .reaction")]) {
-      node.tabIndex = isTabStop ? 0 : -1;
-    }
+    const controls = this.node.querySelectorAll("a, .text button, .file, .reaction");
+    for (const node of [this.node, ...controls]) node.tabIndex = isTabStop ? 0 : -1;
   }
 
   get #delivery() {
@@ -134,6 +138,16 @@ export class Bubble {
     });
   }
 
+  #drawFiles(message) {
+    // A preview has no `data`, and leaves the files as they are.
+    if (message.more && this.#files.firstChild) return;
+    const files = filesOf(message);
+    fillIfChanged(this.#files, files, () => {
+      this.#isTabStop = null;
+      return files.map((file) => fileView(this.#context.client, file));
+    });
+  }
+
   #drawReactions() {
     if (!this.#reactions) {
       this.#reactions = new Reactions(this.#context.client);
@@ -148,13 +162,14 @@ export class Bubble {
     const { text, more } = this.#item;
     const missing = describeMissingText(this.#item);
     this.#isTabStop = null;
-    if (missing) return element("i.quiet", missing);
+    if (missing) return !this.#item.attachments && element("i.quiet", missing);
     const isFolded = more || text.length > FOLDED_LENGTH;
     const unfold = async () => {
-      const { edited } = this.#item;
-      const whole = await wholeText(this.#context.timeline, this.#item);
+      const { edited, seq } = this.#item;
+      const whole = (this.#item.more && (await this.#context.timeline.entry(seq))) || this.#item;
       if (this.#item.edited !== edited || this.#item.deleted) return;
-      fill(this.#text, formatText(whole));
+      fill(this.#text, formatText(whole.text ?? ""));
+      if (this.#files) this.#drawFiles(whole);
       this.node.focus({ preventScroll: true });
     };
     const rest = isFolded && ["… ", actionButton("Show all", unfold, "link")];
@@ -176,7 +191,7 @@ export class Bubble {
     const { error, heldUntil, seq } = unsent;
     if (seq || !(error || heldUntil)) return [];
     const rewrite = () => {
-      this.#context.rewrite(unsent.content.text);
+      this.#context.rewrite(unsent.content.text, filesOf(unsent.content));
       return outbox.discard(unsent);
     };
     const reason = error

@@ -9,6 +9,10 @@ import { counted, describePresence, describeTyping, nameList, partnerOf } from "
 import { goTo } from "./routes.js";
 import { writingLimit } from "./rules.js";
 
+function hasFiles({ dataTransfer }) {
+  return dataTransfer.types.includes("Files");
+}
+
 /** One open chat: header, messages, composer, and the details beside them. */
 export class ChatView {
   #client;
@@ -27,7 +31,7 @@ export class ChatView {
     this.#log = new MessageLog(client, chat, seq, {
       reply: (entry) => this.#composer.replyTo(entry),
       edit: (entry) => this.#composer.edit(entry),
-      rewrite: (text) => this.#composer.insert(text),
+      rewrite: (text, files) => this.#composer.restore(text, files),
     });
     this.#composer = new Composer(client, chat, this.#members, this.#log);
     this.#details = new ChatDetails(client, chat, this.#members);
@@ -39,7 +43,13 @@ export class ChatView {
       this.#details.opener,
     );
     const parts = [header, line, this.#log.pinned.node, this.#log.node, this.#composer.node];
-    this.nodes = [element("div.chat", parts), this.#details.node];
+    const ondragover = (event) => hasFiles(event) && event.preventDefault();
+    const ondrop = (event) => {
+      if (!hasFiles(event)) return;
+      event.preventDefault();
+      this.#composer.attach([...event.dataTransfer.files]);
+    };
+    this.nodes = [element("div.chat", { ondragover, ondrop }, parts), this.#details.node];
     const names = ["chats", "people", "presence", "typing", "contacts", "properties", "features"];
     this.#stopListening = listen(client, names, redraw);
     this.#draw();

@@ -7,6 +7,7 @@ import { iconButton } from "./icons.js";
 import { Mentions } from "./mentions.js";
 import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
+import { chosenFiles, fileInput } from "./uploads.js";
 
 /** The field for a new message, with its draft and the message that it replies to, or an edit. */
 export class Composer {
@@ -20,6 +21,9 @@ export class Composer {
   #editedEntry = null;
   #isBlocked = false;
   #buttons;
+  #files;
+  /** Whether the message goes out when its uploads finish. Any change ends the wait. */
+  #isWaiting = false;
   #limit = element("p.limit", { id: "limit", "aria-live": "polite" });
   #reply = element("div.reply");
   #problem = element("div");
@@ -32,6 +36,7 @@ export class Composer {
     enterkeyhint: isTouchScreen() ? "enter" : "send",
     oninput: () => this.#edited(),
     onkeydown: (event) => this.#handleKey(event),
+    onpaste: (event) => this.#paste(event),
   });
 
   constructor(client, chat, members, log) {
@@ -46,9 +51,16 @@ export class Composer {
       onmousedown: (event) => event.preventDefault(),
     });
     const emoji = emojiPicker((text) => this.insert(text));
-    const controls = element("div.controls", this.#input, emoji, send);
-    const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply];
-    this.#buttons = [emoji[0], send];
+    const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
+    const attach = iconButton("clip", "Attach files", { onclick: () => chooser.click() });
+    this.#files = chosenFiles(client, chat);
+    this.#files.onChange = (change) => {
+      if (change === "removed") this.attach([]);
+      else if (this.#isWaiting) this.#send();
+    };
+    const controls = element("div.controls", this.#input, attach, chooser, emoji, send);
+    const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files.node];
+    this.#buttons = [attach, emoji[0], send];
     this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
@@ -77,10 +89,23 @@ export class Composer {
     this.#edited();
   }
 
+  attach(files) {
+    this.focus();
+    const refusal = !this.#input.readOnly && this.#files.add(files);
+    this.#showProblem(refusal);
+  }
+
+  /** Takes back the content of a message that was not sent. */
+  restore(text, uploads) {
+    this.insert(text);
+    this.#showProblem(this.#files.add(uploads));
+  }
+
   /** Makes the next message a reply to `entry`, or with `null` an ordinary one. */
   replyTo(entry) {
     if (this.#editedEntry) this.#endEdit();
     this.focus();
+    this.#showProblem();
     this.#repliedEntry = entry;
     const cancel = iconButton("close", "Cancel the reply", { onclick: () => this.replyTo(null) });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
@@ -94,6 +119,8 @@ export class Composer {
 
   close() {
     this.#stopListening();
+    this.#files.onChange = null;
+    if (this.#isWaiting) showToast("Not sent yet. The files wait in their chat.", 6000);
     this.#client.typing.stop(this.#chat);
   }
 
@@ -162,7 +189,28 @@ export class Composer {
     if (this.#input.value && !this.#editedEntry) typing.start(this.#chat);
     else typing.stop(this.#chat);
     this.#mentions.suggest();
-    fill(this.#problem);
+    this.#showProblem();
+  }
+
+  #showProblem(text) {
+    this.#isWaiting = false;
+    fill(this.#problem, text && problem(text));
+  }
+
+  #paste(event) {
+    const { files, types } = event.clipboardData;
+    // Office programs add a picture to the text that they copy.
+    if (files.length === 0 || (types.includes("text/html") && types.includes("text/plain"))) return;
+    event.preventDefault();
+    this.attach([...files]);
+  }
+
+  #waitForUploads() {
+    if (this.#files.items.some((item) => item.hasFailed)) {
+      return this.#showProblem("Remove the files that were not uploaded.");
+    }
+    this.#isWaiting = true;
+    fill(this.#problem, element("p.limit", { role: "status" }, "Will be sent after the upload."));
   }
 
   #handleKey(event) {
@@ -178,10 +226,14 @@ export class Composer {
 
   async #send() {
     const text = this.#input.value.trim();
-    if (!text || this.#input.readOnly) return;
+    const files = this.#editedEntry ? this.#editedEntry.attachments : this.#files.items;
+    if (!(text || files?.length) || this.#input.readOnly) return;
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
+    if (files.some((item) => !item.upload)) return this.#waitForUploads();
+    const uploads = this.#files.take();
     const fields = {
+      ...this.#client.attachments.fields(uploads),
       ...this.#mentions.fieldsFor(text),
       reply_to: this.#repliedEntry?.seq,
       seen: this.#log.lastVisibleSeq || undefined,
@@ -198,8 +250,8 @@ export class Composer {
     try {
       await queued;
     } catch (error) {
-      this.insert(text);
-      fill(this.#problem, problem(explain(error)));
+      this.restore(text, uploads);
+      this.#showProblem(explain(error));
     }
     removeEventListener("beforeunload", warn);
   }

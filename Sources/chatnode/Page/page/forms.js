@@ -76,7 +76,7 @@ export function form({ submit, fieldOf = {}, words }, ...children) {
 }
 
 /** Runs the action of a control, once at a time. Resolves to whether it succeeded. */
-export async function attempt(control, action) {
+export async function attempt(control, action, words) {
   if (control.ariaBusy) return false;
   const place = control.closest(".row, .buttons") ?? control;
   if (place.nextElementSibling?.matches(".problem")) place.nextElementSibling.remove();
@@ -85,7 +85,7 @@ export async function attempt(control, action) {
     await action();
     return true;
   } catch (error) {
-    place.after(problem(explain(error)));
+    place.after(problem(explain(error, words)));
     return false;
   } finally {
     control.ariaBusy = null;

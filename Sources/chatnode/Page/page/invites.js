@@ -1,4 +1,4 @@
-import { avatar, toneOf } from "./avatars.js";
+import { avatar, pictureLook, toneOf } from "./avatars.js";
 import { copyText, openDialog } from "./dialogs.js";
 import { element, fill } from "./elements.js";
 import { actionButton, button, choiceField, form, loading, problem } from "./forms.js";
@@ -77,13 +77,13 @@ export function openInvitation(client, invite) {
     }
   }
 
-  function offer({ chat, title, members_count: count = 0 }) {
+  function offer({ chat, title, avatar: id, members_count: count = 0 }) {
     const name = isolated(title ?? "").trim() || "A group without a title";
     const isMember = Boolean(client.chats.get(chat));
     const submit = async () => goTo(client.chats.get(chat)?.chat ?? (await join()));
     const join = () => client.groups.join(invite);
     const confirm = element("button.primary", isMember ? "Open group" : "Join group");
-    const picture = avatar({ name, tone: toneOf(chat) });
+    const picture = avatar({ name, tone: toneOf(chat), ...pictureLook(client, id) });
     const size = element("small", counted(count, "member"));
     requestAnimationFrame(() => confirm.focus());
     return [

@@ -31,7 +31,7 @@ export class MessageLog {
   #wantedSeq;
   #isPaging = false;
 
-  /** `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text)`. */
+  /** `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text, files)`. */
   constructor(client, chat, seq, actions) {
     this.#client = client;
     this.#wantedSeq = seq;

@@ -95,8 +95,9 @@ function describeRole({ role, silenced_until: until }, others) {
   return others ? `made ${others} ${words}` : `became ${words}`;
 }
 
-function describeSettings({ about, post, slow_s: seconds }) {
+function describeSettings({ avatar, about, post, slow_s: seconds }) {
   const deeds = [
+    avatar !== undefined && (avatar ? "changed the picture" : "removed the picture"),
     about !== undefined && (about ? "changed the description" : "removed the description"),
     post && (post === "admins" ? "let only admins write" : "let everybody write"),
     seconds > 0 && `set slow mode to ${duration(seconds)}`,
@@ -106,9 +107,35 @@ function describeSettings({ about, post, slow_s: seconds }) {
 }
 
 /** What stands in the place of a message without a text, else `undefined`. */
-export function describeMissingText({ deleted, text }) {
-  if (deleted) return "Deleted message";
-  return text ? undefined : "A message that this app cannot show";
+export function describeMissingText(message) {
+  if (message.deleted) return "Deleted message";
+  if (message.text) return undefined;
+  const files = filesOf(message);
+  if (files.length === 0) return "A message that this app cannot show";
+  if (files.length > 1) return counted(files.length, files.every(isPicture) ? "picture" : "file");
+  return isPicture(files[0]) ? "Picture" : isolated(files[0].name);
+}
+
+/** `[{id, name, type, size, width, height}]`. A sender can put anything into `data`. */
+export function filesOf({ attachments = [], data }) {
+  const text = (value) => (typeof value === "string" ? value.replace(/\p{Bidi_C}/gu, "") : "");
+  const count = (value) => (Number.isSafeInteger(value) && value >= 0 ? value : undefined);
+  return attachments.map((id, index) => {
+    const file = data?.files?.[index] ?? {};
+    const [size, width, height] = [file.size, file.width, file.height].map(count);
+    const name = text(file.name).slice(-255).trim() || "File";
+    return { id, name, type: text(file.type), size, width, height };
+  });
+}
+
+export function isPicture({ type }) {
+  return /^image\/(png|jpeg|gif|webp|avif)$/.test(type);
+}
+
+export function fileSize(bytes) {
+  if (bytes === undefined) return "";
+  if (bytes < 1000) return counted(bytes, "byte");
+  return bytes < 999_500 ? `${Math.round(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
 export function messageExcerpt(message) {

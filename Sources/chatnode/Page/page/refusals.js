@@ -18,6 +18,7 @@ const REFUSALS = {
 export const NAME_RULE = "Up to 64 letters a to z, digits, dots, hyphens and underscores.";
 export const PASSWORD_RULE = "8 to 128 characters, and not a common password.";
 const FIELD_REFUSALS = {
+  attachments: "A file is gone. Attach it again.",
   name: "This name has other characters, or too many.",
   password: "This password is too short, too long or too common.",
   new: "This password is too short, too long or too common.",

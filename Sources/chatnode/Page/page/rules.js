@@ -1,7 +1,9 @@
 // Who may write in a group, and the dialog in which admins change the group.
+import { chatLook } from "./avatars.js";
 import { openDialog } from "./dialogs.js";
 import { element } from "./elements.js";
 import { choiceField, field, form, loading } from "./forms.js";
+import { pictureChoice } from "./portraits.js";
 import { dateAndTime, duration } from "./times.js";
 
 const SLOW_MODE_SECONDS = [0, 10, 30, 60, 300, 900, 3600];
@@ -41,7 +43,11 @@ export function openGroupEditor(client, chat) {
       dialog.close();
     });
     requestAnimationFrame(() => content.elements.title.focus());
-    return [content];
+    return [pictureChoice(client, () => chatLook(client, client.chats.get(chat)), save), content];
+  }
+  async function save(id) {
+    await client.groups.change(chat, { avatar: id });
+    await client.chats.refresh(chat);
   }
   const dialog = openDialog("Edit group", loading(controls));
 }

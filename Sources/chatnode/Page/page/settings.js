@@ -1,3 +1,4 @@
+import { userLook } from "./avatars.js";
 import { deviceList } from "./devices.js";
 import { confirmAction, dangerButton, openDialog } from "./dialogs.js";
 import { element } from "./elements.js";
@@ -5,6 +6,7 @@ import { actionButton, button, field, form, loading, section, toggle } from "./f
 import { openShortcuts } from "./keys.js";
 import { counted } from "./names.js";
 import { notificationToggle } from "./notifications.js";
+import { pictureChoice } from "./portraits.js";
 import { applyAppearance, preference, setPreference } from "./preferences.js";
 import { PASSWORD_RULE } from "./refusals.js";
 
@@ -35,7 +37,9 @@ async function profileControls(client) {
   }
   const hint = `People find you as @${own.name}.`;
   const changeReceipts = (receipts) => client.people.changeOwn({ receipts });
+  const look = () => ({ ...userLook(client, client.user), isOnline: false });
   return [
+    pictureChoice(client, look, (id) => client.people.changeOwn({ avatar: id })),
     form(
       { submit },
       field("Display name", { name: "display_name", value: own.display_name, hint }),

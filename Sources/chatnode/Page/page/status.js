@@ -1,7 +1,7 @@
 import { openDialog } from "./dialogs.js";
 import { element, fillIfChanged, listen } from "./elements.js";
 import { actionButton, button } from "./forms.js";
-import { counted } from "./names.js";
+import { counted, describeMissingText } from "./names.js";
 
 /** A change of node takes less, and nobody needs to know of it. */
 const OFFLINE_NOTICE_MILLISECONDS = 3000;
@@ -50,6 +50,7 @@ export function unsentLine(client) {
 
   function show() {
     const messages = withoutChat();
+    const text = (content) => describeMissingText(content) ?? content.text;
     async function discard() {
       await Promise.all(messages.map((message) => outbox.discard(message)));
       dialog.close();
@@ -57,7 +58,7 @@ export function unsentLine(client) {
     const dialog = openDialog(
       "Not sent",
       element("small", "You are no longer in the chat. Copy what you want to keep."),
-      messages.map(({ content }) => element("p.text", { dir: "auto" }, content.text)),
+      messages.map(({ content }) => element("p.text", { dir: "auto" }, text(content))),
       element("div.buttons", actionButton("Delete", discard, "plain.danger")),
     );
   }

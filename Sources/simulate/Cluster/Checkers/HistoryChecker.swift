@@ -15,6 +15,7 @@ public enum HistoryChecker {
         OrderIsReal.check(history, into: &violations)
         CountsAreExact.check(history, logs: logs, into: &violations)
         MessagesAreCurrent.check(history, logs: logs, into: &violations)
+        FilesAreWhole.check(history, into: &violations)
         ListsAreWhole.check(history, into: &violations)
         PushesBeginAtWelcome.check(history, into: &violations)
         MessagesArriveInTime.check(history, into: &violations)

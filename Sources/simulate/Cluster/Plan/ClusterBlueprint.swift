@@ -30,6 +30,10 @@ struct ClusterBlueprint: Sendable {
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
         }
+        if plan.amendPercent > 0 { settings.history.purgeDelay = .seconds(2) }
+        if plan.filePercent > 0 {
+            settings.history.unusedAttachmentLifetime = FilesAreWhole.unusedLifetime
+        }
         if plan.isLive { settings.hooks = SimulatedHook.settings }
         planted?.plant(in: &settings)
         plans = Self.plans(plan, nodes: plan.nodes, settings)

@@ -101,13 +101,13 @@ extension SimulatedCluster {
         noChangesBefore = max(noChangesBefore, now.advanced(by: 4 * Nanoseconds.second))
     }
 
-    /// Whether every group can recover without `node`'s disk: no other node has lost data, and the
-    /// other voters form a quorum. So recovery is always possible, and the run may require it.
+    /// Whether every group can recover without `node`'s disk: no other node has lost data or a
+    /// run, and the other voters form a quorum. So recovery is always possible, and the run may require it.
     func canLoseDisk(_ node: Int) -> Bool {
         guard nodes.count >= 3,
             nodes.allSatisfy({
                 $0.index == node || $0.isUp && $0.damage == nil && !$0.hasLostData
-            })
+            }), runs.victim.map({ $0 == node || hasAllRuns($0) }) ?? true
         else { return false }
         let own = plans[node].node
         // A group without a commit is still bootstrapping and cannot replace an initial voter.

@@ -86,6 +86,9 @@ import Settings
             case .anybodyEdits: "only its author edits a message"
             case .sealedAmendmentsIgnored: "the leader looks up the sealed amendments of a message"
             case .pagesSkipSealedAmendments: "a page shows messages with all their amendments"
+            case .attachmentUseForgotten: "an attachment stays while a message has it"
+            case .partOffsetIgnored: "a download has the bytes that were asked for"
+            case .purgeTakesNeighbour: "a purge takes only deleted texts"
             }
         }
 
@@ -94,7 +97,8 @@ import Settings
             case .sealedIDsForgotten, .aheadIgnored, .leaverForgotten: "history"
             case .changeMadeAgain, .joinNotListed: "everything"
             case .mentionOfAllUncounted: "live"
-            case .anybodyEdits, .sealedAmendmentsIgnored, .pagesSkipSealedAmendments:
+            case .anybodyEdits, .sealedAmendmentsIgnored, .pagesSkipSealedAmendments,
+                .attachmentUseForgotten, .partOffsetIgnored, .purgeTakesNeighbour:
                 "conversations"
             }
         }
@@ -110,6 +114,8 @@ import Settings
             case .commandPassesSeal: "no command is proposed while a seal is in flight"
             case .snapshotBeforeRun: "a snapshot counts only seals whose runs are durable"
             case .installedWithoutRuns: "a received snapshot is installed only with its runs"
+            case .installedWithoutParts:
+                "a received snapshot is installed only with its attachments"
             case .limitsTakenFromFile: "limits come from the log"
             case .termUsedTwice: "voters that may be restored from backups use no term twice"
             case .logTimeNeverSetBack: "log time is not far ahead of the voters' clocks"
@@ -123,6 +129,7 @@ import Settings
             case .entriesTakenDuringInstallation: "tiny_limits"
             case .commandPassesSeal, .snapshotBeforeRun, .installedWithoutRuns:
                 "history"
+            case .installedWithoutParts: "conversations"
             case .logTimeNeverSetBack: "clocks_ahead"
             case .termUsedTwice: "copied_folders"
             }

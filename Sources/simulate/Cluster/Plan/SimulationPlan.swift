@@ -32,6 +32,8 @@ public struct SimulationPlan: Hashable, Sendable {
     public var memberPercent = 0
     /// Percentage of operations that edit, delete, react to or pin a message.
     public var amendPercent = 0
+    /// Percentage of operations that upload and send a file, or download one.
+    public var filePercent = 0
     /// Percentage of operations that concern the user alone: log-outs, blocks and own data.
     public var peoplePercent = 0
     /// Whether the cluster has a hook, messages have mentions, and the last client never connects.
@@ -106,6 +108,7 @@ extension SimulationPlan {
         case "operationIntervalMilliseconds":
             operationIntervalMilliseconds = try Self.integer(value, key, 1...600_000)
         case "amendPercent": amendPercent = Int(try Self.integer(value, key, 0...100))
+        case "filePercent": filePercent = Int(try Self.integer(value, key, 0...100))
         case "memberPercent": memberPercent = Int(try Self.integer(value, key, 0...100))
         case "peoplePercent": peoplePercent = Int(try Self.integer(value, key, 0...100))
         case "live": isLive = try Self.flag(value, key)

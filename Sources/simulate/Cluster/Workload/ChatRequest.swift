@@ -29,6 +29,7 @@ enum ChatRequest: Sendable {
     case readCounts
     case turnOnPush(DeviceID)
     case mute(ChatID)
+    case file(FileRequest)
 
     var route: APIRoute {
         switch self {
@@ -45,6 +46,7 @@ enum ChatRequest: Sendable {
         case .readList(let cursor, _): .chats(cursor: cursor, limit: 2)
         case .logOut: APIRoute("DELETE", "/v1/sessions/current")
         case .probe: .gateway
+        case .file(let request): request.route
         case .readCounts: .chats(cursor: nil, limit: 3)
         case .turnOnPush(let device): APIRoute("PUT", Bytes("/v1/devices/\(device.digits)/push"))
         case .mute(let chat): APIRoute("PUT", Bytes("/v1/chats/\(chat.digits)/settings"))
@@ -59,7 +61,8 @@ enum ChatRequest: Sendable {
         switch self {
         case .register, .openSession, .probe: false
         case .create, .add, .remove, .post, .repost, .read, .readAll, .readList, .logOut,
-            .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .amend:
+            .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .amend,
+            .file:
             true
         }
     }
@@ -76,6 +79,7 @@ enum ChatRequest: Sendable {
         case .create(let request, _): request.encoded()
         case .turnOnPush: #"{"provider":"apns","token":"740f"}"#
         case .mute: #"{"muted_until":9000000000000000}"#
+        case .file(let request): request.body
         case .add: MemberRequest().encoded()
         case .post(let draft, _, _), .repost(let draft, _, _), .amend(let draft, _, _):
             draft.encoded()

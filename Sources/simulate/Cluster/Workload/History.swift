@@ -207,6 +207,7 @@ public struct History: Sendable {
     public var directs: [Direct] = []
     public var ownData: [OwnData] = []
     var amendments: [MessagesAreCurrent.Request] = []
+    var files: [FilesAreWhole.File] = []
     /// Each page as it came, in runs with amendments.
     var pages: [(user: UserID, page: EntryPage)] = []
     var counts: [CountsAreExact.Told] = []

@@ -37,8 +37,8 @@ extension Workload {
             case .post(_, let chat, let send):
                 try posted(attempt, send, status, body, client, cluster)
                 if !isGood { leaveIfGone(chat, status, client) }
-            case .repost(_, _, let send):
-                try reposted(send, status, body)
+            case .repost(_, _, let send): try reposted(send, status, body)
+            case .file: try fileAnswered(attempt, status, body, client, &cluster)
             case .amend(_, _, let amendment): try amended(amendment, attempt, status, body)
             case .read(let chat, _):
                 let page = isGood ? try EntryPage(decoding: body) : nil
@@ -152,6 +152,7 @@ extension Workload {
         let now = cluster.now
         if (200..<300).contains(status) {
             let receipt = try SendReceipt(decoding: body)
+            fileWasSent(send, attempt, at: now)
             if receipt.isDuplicate, !attempt.isUncertain, hasSteadyClocks {
                 violations.append(
                     Violation(

@@ -19,6 +19,9 @@ extension Workload {
             let removes = clients[client].random.chance(0.5)
             return changeMember(client, chat, removes: removes, &cluster)
         }
+        if filePercent > 0, clients[client].random.below(100) < filePercent {
+            return beginFile(client, chat)
+        }
         if amendPercent > 0, clients[client].random.below(100) < amendPercent {
             return amend(client, chat, at: cluster.now)
         }
@@ -66,7 +69,7 @@ extension Workload {
     }
 
     /// A new message with a unique text.
-    private mutating func draft(
+    mutating func draft(
         _ client: Int, _ chat: ChatID, _ cluster: inout SimulatedCluster
     ) -> (MessageDraft, send: Int)? {
         guard let user = clients[client].user else { return nil }
@@ -163,6 +166,7 @@ extension Workload {
             }
             clients[client].queuedRequests.append(.readList(cursor: nil, rows: []))
             if peoplePercent > 0 { clients[client].queuedRequests.append(.readValues) }
+            readAllFiles(client)
             wake(client, at: cluster.now, &cluster)
         }
     }

@@ -75,6 +75,9 @@ extension Workload {
             writer.writeRaw(token)
             writer.writeRaw("\r\n")
         }
+        if case .file(.get(_, _, let offset, _)) = request, offset > 0 {
+            writer.writeRaw(Bytes("Range: bytes=\(offset)-\r\n"))
+        }
         if !body.isEmpty {
             writer.writeRaw("Content-Type: application/json\r\n")
         }

@@ -12,6 +12,7 @@ struct Workload: Sendable {
     private let meanInterval: Int64
     let memberPercent: Int
     let amendPercent: Int
+    let filePercent: Int
     let peoplePercent: Int
     /// The client that never connects, in a plan with a hook.
     let awayClient: Int?
@@ -32,6 +33,7 @@ struct Workload: Sendable {
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
         memberPercent = plan.memberPercent
         amendPercent = plan.amendPercent
+        filePercent = plan.filePercent
         peoplePercent = plan.peoplePercent
         awayClient = plan.isLive ? plan.clients - 1 : nil
         users = Array(repeating: nil, count: plan.clients)

@@ -15,13 +15,20 @@ struct RunLedger: Sendable {
 
 /// Faults and checks of the runs.
 extension SimulatedCluster {
-    /// Flips a bit in a run or removes it, also while the node runs.
+    /// Flips a bit in a run or a part or removes it, also while the node runs.
     mutating func harmRun(on node: Int, random: inout SeededRandom) {
         let victim = runs.victim ?? node
-        let names = nodes[victim].disk.contents.keys.filter { RunName($0) != nil }
+        let names = nodes[victim].disk.contents.keys.filter {
+            RunName($0) != nil || AttachmentPart($0) != nil
+        }
         guard nodes.count >= 3, !names.isEmpty else { return }
         checkRuns(on: victim)
         let name = random.choice(of: names)
+        // After the loss of a disk it may be the last copy.
+        guard
+            !nodes.contains(where: \.hasLostData)
+                || nodes.contains(where: { $0.index != victim && $0.disk.byteCount(of: name) > 0 })
+        else { return }
         runs.victim = victim
         runs.harmed.append(name)
         if random.chance(0.7) {
@@ -46,8 +53,29 @@ extension SimulatedCluster {
         }
     }
 
-    /// A process finds the runs of all seals that its snapshots count.
+    /// A part that the replicas of this process need, and that is not intact on its disk.
+    private func missingPart(of process: NodeInstance, on node: Int) -> AttachmentPart? {
+        let parts = process.groups.flatMap(process.parts(of:))
+        guard !parts.isEmpty else { return nil }
+        let files = nodes[node].disk.contents
+        return parts.first { files[$0.file].map($0.matches) != true }
+    }
+
+    private func needs(_ part: AttachmentPart, _ process: NodeInstance) -> Bool {
+        process.parts(of: part.group).contains(part)
+    }
+
+    /// A process finds the runs and parts of all seals that its snapshots count.
     mutating func checkCoverage(of process: NodeInstance, on node: Int) {
+        // A part that a later command has removed is not fetched.
+        if node != runs.victim, let part = missingPart(of: process, on: node),
+            nodes.allSatisfy({
+                $0.process.first.map { needs(part, $0) } ?? false || $0.index == node
+            })
+        {
+            violations.append(
+                Violation("PartsCoverSnapshot", "n\(node + 1) starts without \(part.file)"))
+        }
         for group in process.groups where node != runs.victim {
             guard let hole = process.missingSeals(of: group).first else { continue }
             violations.append(
@@ -56,9 +84,10 @@ extension SimulatedCluster {
         }
     }
 
-    /// Whether each replica has intact runs of all its seals.
+    /// Whether each replica has intact runs of all its seals, and all its parts.
     func hasAllRuns(_ node: Int) -> Bool {
-        guard let process = nodes[node].process.first else { return false }
+        guard let process = nodes[node].process.first, missingPart(of: process, on: node) == nil
+        else { return false }
         return process.groups.allSatisfy { group in
             process.missingSeals(of: group).isEmpty
                 && process.runs(of: group).map(\.name.file).allSatisfy { name in

@@ -1,0 +1,88 @@
+/// An uploaded file.
+public struct AttachmentID: Identifier, ByteCodable {
+    public static let symbol = "a"
+    public let rawValue: UInt64
+    public init(rawValue: UInt64) { self.rawValue = rawValue }
+
+    /// Nil for all other texts: apps may give messages ids of their own.
+    public init?(text: String) {
+        guard text.utf8.count == 18, text.hasPrefix("a-"),
+            let number = UInt64(text.dropFirst(2), radix: 16)
+        else { return nil }
+        rawValue = number
+        guard self.text == text else { return nil }
+    }
+
+    /// The first id from `number` on that lies in the partition of the user's other attachments.
+    /// So one group knows how much each user has stored.
+    public init(from number: UInt64, for owner: UserID) {
+        let partition = PartitionID.of(chat: ChatID(owner.rawValue))
+        var number = number
+        while PartitionID.of(chat: ChatID(number)) != partition { number &+= 1 }
+        rawValue = number
+    }
+
+    /// As clients know it.
+    public var text: String { "a-" + HexDigits.encode(rawValue) }
+
+    /// Requests about it go where those about this chat would.
+    public var route: ChatID { ChatID(rawValue) }
+}
+
+/// Consecutive bytes of an attachment. From their seal on they are a file.
+public struct AttachmentPart: Hashable, Comparable, Sendable {
+    /// With its other fields, it fits one command.
+    public static let bytesMaximum = 448 << 10
+
+    public let group: ReplicaGroupID
+    public let seal: UInt64
+    public let attachment: AttachmentID
+    public let offset: UInt32
+    public let bytesCount: UInt32
+    /// XXH64 of the bytes.
+    public let hash: UInt64
+
+    public init(
+        group: ReplicaGroupID, seal: UInt64, attachment: AttachmentID, offset: UInt32,
+        bytesCount: UInt32, hash: UInt64
+    ) {
+        self.group = group
+        self.seal = seal
+        self.attachment = attachment
+        self.offset = offset
+        self.bytesCount = bytesCount
+        self.hash = hash
+    }
+
+    /// Within the attachment.
+    public var range: Range<Int> { Int(offset)..<Int(offset) + Int(bytesCount) }
+
+    public func matches(_ bytes: Bytes) -> Bool {
+        bytes.count == bytesCount && XXH64.hash(bytes) == hash
+    }
+
+    public static func < (left: Self, right: Self) -> Bool {
+        (left.seal, left.attachment, left.offset, left.hash)
+            < (right.seal, right.attachment, right.offset, right.hash)
+    }
+}
+
+extension AttachmentPart: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(group.rawValue)
+        writer.write(seal)
+        writer.write(attachment)
+        writer.write(offset)
+        writer.write(bytesCount)
+        writer.write(hash)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            group: ReplicaGroupID(try reader.read()), seal: try reader.read(),
+            attachment: try reader.read(), offset: try reader.read(),
+            bytesCount: try reader.read(), hash: try reader.read())
+        try reader.expect(
+            (1...Self.bytesMaximum).contains(Int(bytesCount)), "a part of \(bytesCount) bytes")
+    }
+}

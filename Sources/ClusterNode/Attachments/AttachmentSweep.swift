@@ -1,0 +1,55 @@
+import Base
+import Gateway
+import Membership
+import Messages
+
+/// Finds out which of some claims have no use, with one question at a time.
+///
+/// A claim stays if the answer about it fails. The next round asks again.
+struct AttachmentSweep: Sendable {
+    private static let usersMaximum = 100
+
+    private var open: [AttachmentClaim]
+    private var asked: [AttachmentClaim] = []
+    private(set) var unused: [AttachmentClaim]
+
+    init(_ claims: [AttachmentClaim]) {
+        unused = claims.filter { $0.place == .upload }
+        open = claims.filter { $0.place != .upload }
+    }
+
+    /// Nil after the last.
+    mutating func nextQuestion(groupOf group: (ChatID) -> ReplicaGroupID) -> ClusterRequest? {
+        guard let first = open.first else { return nil }
+        let target = first.place.chat.map(group)
+        var rest: [AttachmentClaim] = []
+        asked = []
+        for claim in open {
+            let fits = target != nil || asked.count < Self.usersMaximum
+            if fits, claim.place.chat.map(group) == target {
+                asked.append(claim)
+            } else {
+                rest.append(claim)
+            }
+        }
+        open = rest
+        if let target { return .groupQuery(.attachment(.unused(asked)), target) }
+        return .lookUp(.profiles(asked.compactMap(\.user)))
+    }
+
+    mutating func take(_ answer: ClusterResponse) {
+        switch answer {
+        case .page(.attachment(.unused(let claims))): unused += claims
+        case .found(.profiles(let profiles)):
+            unused += asked.filter { claim in
+                let picture = Bytes(claim.attachment.text)
+                return !profiles.contains { $0.user == claim.user && $0.app.avatar == picture }
+            }
+        default: break
+        }
+    }
+}
+
+extension AttachmentClaim {
+    fileprivate var user: UserID? { if case .userPicture(let user) = place { user } else { nil } }
+}

@@ -1,0 +1,128 @@
+import Base
+import ChatWire
+import Membership
+import Messages
+import Settings
+
+extension OperationTable {
+    static let attachmentOperations: [any Operation.Type] = [
+        CreateAttachment.self, PutChunk.self, GetAttachment.self,
+    ]
+}
+
+struct CreateAttachment: Operation {
+    static let endpoint = Endpoint("POST /v1/attachments", .user)
+    private let upload: Upload
+    private let quotaBytes: UInt64
+    private var id = AttachmentID(0)
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let (body, limits) = (try request.body(UploadRequest.self), request.attachments)
+        guard limits.bytesMaximum > 0 else {
+            throw ErrorReport(.notAllowed, "this cluster takes no uploads")
+        }
+        guard body.size <= limits.bytesMaximum else {
+            var report = ErrorReport(
+                .tooLarge, "size: \(body.size) bytes, \(limits.bytesMaximum) at most")
+            report.field = "size"
+            throw report
+        }
+        guard limits.allows(body.type) else {
+            let types = limits.typesAllowed.joined(separator: ", ")
+            throw .invalidField("type", "must be one of \(types)")
+        }
+        upload = Upload(
+            owner: request.user, name: Bytes(body.name), type: Bytes(body.type),
+            bytesCount: UInt32(body.size))
+        quotaBytes = UInt64(limits.quotaBytes)
+    }
+
+    func start() -> Step { .makeSecret }
+
+    mutating func next(_ secret: InviteSecret) -> Step? {
+        id = AttachmentID(from: secret.low, for: upload.owner)
+        let command = AttachmentCommand.create(id, upload, quotaBytes: quotaBytes)
+        return .ask(.command(.attachment(command), chat: id.route))
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .message(.marked) = answer else { return nil }
+        return .end(.body(status: 201, UploadAnswer(attachment: id.text).encoded()))
+    }
+}
+
+/// Stores a chunk as parts of equal size, one after the other.
+struct PutChunk: Operation {
+    static let endpoint = Endpoint("PUT /v1/attachments/{key}", .user)
+    private let user: UserID
+    private let id: AttachmentID
+    private let partBytes: Int
+    /// What has not been sent yet, and where it begins.
+    private var rest: Bytes
+    private var offset: UInt64
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        (user, id) = (request.user, try request.attachment())
+        rest = try request.httpBody()
+        let given = try request.query.number("offset")
+        guard let start = given ?? (rest.isEmpty ? 0 : nil), start <= UInt32.max else {
+            throw .invalidField("offset", "must be the position at which the chunk begins")
+        }
+        offset = start
+        let count = max(1, (rest.count - 1) / AttachmentPart.bytesMaximum + 1)
+        partBytes = (rest.count + count - 1) / count
+    }
+
+    mutating func start() -> Step {
+        let part = rest.slice(0..<min(partBytes, rest.count))
+        let command = AttachmentCommand.append(
+            id, by: user, offset: offset, part, chunkEnd: offset + UInt64(rest.count))
+        (rest, offset) = (rest.suffix(from: part.count), offset + UInt64(part.count))
+        return .ask(.command(.attachment(command), chat: id.route))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        guard case .message(.stored(let count)) = answer else { return nil }
+        guard count != offset || rest.isEmpty else { return start() }
+        return .end(.body(status: 200, ChunkAnswer(offset: count).encoded()))
+    }
+}
+
+struct GetAttachment: Operation {
+    static let endpoint = Endpoint("GET /v1/attachments/{key}", .user)
+    private var access: AttachmentAccess
+    private let range: String?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        access = AttachmentAccess(to: try request.attachment(), for: request.user)
+        _ = try request.httpBody()
+        range = request.range
+    }
+
+    func start() -> Step { .ask(access.firstQuestion) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch access.next(answer) {
+        case .ask(let question): .ask(question)
+        case .granted(let upload): .download(Download(access.id, upload, range: range))
+        case .denied: .end(.refused(ErrorReport(MessageRefusal.attachmentMissing)))
+        case .failed: nil
+        }
+    }
+}
+
+extension OperationRequest {
+    fileprivate func attachment() throws(ErrorReport) -> AttachmentID {
+        guard let id = ids[0].text.flatMap(AttachmentID.init(text:)) else {
+            throw ErrorReport(MessageRefusal.attachmentMissing)
+        }
+        return id
+    }
+
+    fileprivate func httpBody() throws(ErrorReport) -> Bytes {
+        guard case .document(let bytes) = body else {
+            throw .invalidField("path", "needs an HTTP request: frames carry no bytes of files")
+        }
+        return bytes
+    }
+}

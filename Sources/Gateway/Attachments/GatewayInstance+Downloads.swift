@@ -1,0 +1,69 @@
+import Base
+import ChatWire
+import HTTPWire
+import Messages
+
+// An attachment is read part by part, and only as fast as the client takes it.
+//
+//     asked ──▶ sent ──▶ asked ...
+//                └──▶ waiting for the socket ──┘
+extension GatewayInstance {
+    mutating func begin(_ download: Download, for context: RequestContext) {
+        var download = download
+        if let origin = exchanges[context.connection]?.origin, var head = download.head {
+            Self.allow(origin, in: &head.headers)
+            download.head = head
+        }
+        guard download.rest.isEmpty || exchanges[context.connection]?.wantsOnlyHead == true else {
+            return ask(download.nextQuestion, .download(download, context))
+        }
+        guard case .exchange(let exchange) = context.form, let head = download.head else { return }
+        let bodyBytes = download.rest.isEmpty ? nil : download.rest.count
+        answer(exchange, with: head, bodyBytes: bodyBytes, on: context.connection)
+        continueRequests(context.connection)
+    }
+
+    mutating func partFound(
+        _ answer: ClusterResponse, for download: Download, _ context: RequestContext
+    ) {
+        let connection = context.connection
+        guard exchanges.contains(connection) else { return }
+        guard case .page(.attachment(.bytes(let bytes))) = answer,
+            (1...download.rest.count).contains(bytes.count)
+        else {
+            // After the head, only the missing bytes can tell the client. It goes on with `Range`.
+            if download.head == nil { return close(connection) }
+            return finish(context, .refused(ErrorReport(answer)))
+        }
+        var download = download
+        if let head = download.head.take() {
+            let isLast = exchanges[connection]?.keepsAlive != true
+            var writer = ByteWriter(reserving: 512)
+            completed(head, isLast: isLast, on: connection)
+                .encodeHead(bodyBytes: download.rest.count, into: &writer)
+            send(writer.take(), to: connection)
+            traffic.responded(
+                head.status, on: exchanges[connection]?.route ?? GatewayTraffic.otherRoute)
+        }
+        send(bytes, to: connection)
+        download.rest = download.rest.dropFirst(bytes.count)
+        guard download.rest.isEmpty else {
+            waitingDownloads[connection] = (download, context)
+            return continueDownload(on: connection)
+        }
+        let staysOpen = exchanges[connection]?.keepsAlive == true && !refusesAll
+        guard staysOpen, case .exchange(let exchange) = context.form else {
+            return close(connection)
+        }
+        _ = exchanges[connection]?.finish(exchange, at: now.monotonic)
+        continueRequests(connection)
+    }
+
+    /// While the shell has bytes for the socket, it reports each change of their number.
+    mutating func continueDownload(on connection: ConnectionID) {
+        guard connections[connection]?.backlog.reported ?? 0 < AttachmentPart.bytesMaximum,
+            let (download, context) = waitingDownloads.removeValue(forKey: connection)
+        else { return }
+        ask(download.nextQuestion, .download(download, context))
+    }
+}

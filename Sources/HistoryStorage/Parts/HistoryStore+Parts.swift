@@ -1,0 +1,110 @@
+import Base
+import LogStorage
+import Settings
+
+/// Parts that are missing or damaged come from other replicas, one after the other.
+///
+///     asked ──▶ written ──▶ the next one
+///       └─ no answer: the next replica is asked for the next part, so none holds up the others
+extension HistoryStore {
+    struct PartFetching: Sendable {
+        var part: AttachmentPart
+        var attempt: Int
+        var isWriting = false
+    }
+
+    mutating func fetchPartIfDue(_ group: ReplicaGroupID, at now: Instant) {
+        guard groups[group]?.partFetching == nil, let part = nextPart(of: group, after: nil) else {
+            return
+        }
+        let job = nextJob()
+        groups.update(group) { $0.partFetching = job }
+        ask(job, PartFetching(part: part, attempt: random.below(64)), at: now)
+    }
+
+    private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
+    {
+        guard let parts = groups[group]?.parts else { return nil }
+        return parts.lacking.next(after: last) ?? parts.missing.next(after: last)
+    }
+
+    private mutating func ask(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
+        jobs[job] = .partFetching(fetching)
+        let place = SealedPlace(fetching.part)
+        ask(job, .wantChunks(place), of: fetching.part.group, attempt: fetching.attempt, at: now)
+    }
+
+    mutating func continuePartFetching(
+        _ job: HistoryJob, _ fetching: PartFetching, _ event: JobEvent, at now: Instant
+    ) {
+        var fetching = fetching
+        let part = fetching.part
+        switch event {
+        case .answered(.chunks(let answer), _):
+            guard
+                let bytes = ChunkReading(place: SealedPlace(part)).chunks(in: answer)?.first?.bytes,
+                part.matches(bytes), bytes.count < space.freeBytes
+            else { return retry(job, fetching, at: now) }
+            fetching.isWriting = true
+            jobs[job] = .partFetching(fetching)
+            directives.append(
+                .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
+            noteFetched(bytes.count, at: now)
+        case .answered(.gone, _) where groups[part.group]?.parts.lacking.contains(part) == true:
+            groups.update(part.group) { $0.parts.giveUp(part) }
+            pause(job, until: now)
+            proceed(at: now)
+        case .answered: retry(job, fetching, at: now)
+        case .outOfSpace:
+            remove([part.unfinishedFile])
+            fetching.isWriting = false
+            retry(job, fetching, at: now)
+        case .written:
+            fetching.isWriting = false
+            jobs[job] = .partFetching(fetching)
+            if groups.update(part.group, { $0.parts.add(part) }) == true {
+                noteRepair(of: part.file)
+            }
+            pause(job, until: max(now, fetchesFreeAt))
+            proceed(at: now)
+        case .woke:
+            guard let next = nextPart(of: part.group, after: part) else {
+                groups.update(part.group) { $0.partFetching = nil }
+                return end(job)
+            }
+            fetching.part = next
+            ask(job, fetching, at: now)
+        case .worked: unreachable("\(part.file) is fetched, and got \(event)")
+        }
+    }
+
+    private mutating func retry(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
+        var fetching = fetching
+        fetching.attempt += 1
+        jobs[job] = .partFetching(fetching)
+        pause(job, until: now + Self.retryDelay)
+    }
+
+    /// Whether this replica has applied the part's seal, and a later command that removed it.
+    func isGone(_ part: AttachmentPart) -> Bool {
+        guard let state = groups[part.group] else { return false }
+        return part.seal <= state.runs.seal.number && !state.parts.needs(part)
+    }
+
+    mutating func noteDamage(of part: AttachmentPart, at now: Instant) {
+        guard groups.update(part.group, { $0.parts.noteDamage(of: part) }) == true else { return }
+        noteDamage(of: part.file, "the file is missing, or its hash is wrong")
+        proceed(at: now)
+    }
+
+    /// The parts that the jobs of a group are writing, and that nothing else knows of.
+    func partsInFlight(of state: Group) -> [AttachmentPart] {
+        var parts = state.unwritten.first?.changes.addedParts.map(\.part) ?? []
+        if let job = state.partFetching, case .partFetching(let fetching)? = jobs[job],
+            fetching.isWriting
+        {
+            parts.append(fetching.part)
+        }
+        return parts.filter { !state.parts.has($0) }
+    }
+}

@@ -1,0 +1,127 @@
+import Base
+
+/// The parts of one group's attachments on this disk.
+struct PartSet: Sendable {
+    /// Parts by their seals, so that no change moves many of them.
+    struct Index: Sendable {
+        private var seals = SortedMap<UInt64, [AttachmentPart]>()
+
+        var all: [AttachmentPart] { Array(seals.values.joined()) }
+        var first: AttachmentPart? { seals.first?.value.first }
+        var count: Int { seals.values.reduce(0) { $0 + $1.count } }
+
+        func contains(_ part: AttachmentPart) -> Bool { seals[part.seal]?.contains(part) == true }
+
+        mutating func insert(_ part: AttachmentPart) {
+            if !contains(part) { seals[part.seal, default: []].append(part) }
+        }
+
+        /// Returns false if it was not there.
+        @discardableResult
+        mutating func remove(_ part: AttachmentPart) -> Bool {
+            guard contains(part) else { return false }
+            seals.update(part.seal) { $0.removeAll { $0 == part } }
+            if seals[part.seal]?.isEmpty == true { seals[part.seal] = nil }
+            return true
+        }
+
+        mutating func take(through seal: UInt64) -> [AttachmentPart] {
+            guard let first, first.seal <= seal else { return [] }
+            let taken = seals.values[..<seals.lowerBound(of: seal + 1)].flatMap(\.self)
+            seals.removePrefix { number, _ in number <= seal }
+            return taken
+        }
+
+        /// The one after `part`, or else the first.
+        func next(after part: AttachmentPart?) -> AttachmentPart? {
+            guard let part else { return first }
+            let later = seals.values[seals.lowerBound(of: part.seal)...].lazy.compactMap {
+                $0.lazy.filter { $0 > part }.min()
+            }
+            return later.first ?? seals.first?.value.min()
+        }
+    }
+
+    /// The state needs them.
+    private(set) var stored = Index()
+    /// The state needs them, and they are not here or damaged.
+    private(set) var missing = Index()
+    /// Those of `missing` whose file was found damaged.
+    private var damaged = Index()
+    /// They are here, and a later state may need them.
+    private var spare = Index()
+    /// By the seal that has removed them. A start with an older snapshot needs them.
+    private var removed = SortedMap<UInt64, [AttachmentPart]>()
+    /// A received snapshot waits for them.
+    private(set) var lacking = Index()
+
+    /// All that may have a file.
+    var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
+
+    func has(_ part: AttachmentPart) -> Bool { stored.contains(part) || spare.contains(part) }
+    func needs(_ part: AttachmentPart) -> Bool { stored.contains(part) || missing.contains(part) }
+
+    /// The durable snapshot, whose last seal this is, needs exactly these.
+    mutating func replace(with parts: [AttachmentPart], at seal: UInt64) {
+        for part in stored.all { spare.insert(part) }
+        (stored, missing) = (Index(), Index())
+        for part in parts {
+            if spare.remove(part) { stored.insert(part) } else { missing.insert(part) }
+        }
+        remove(damaged.all.filter { !missing.contains($0) }, by: seal)
+    }
+
+    /// The replica is gone. Another one may use the files.
+    mutating func close() {
+        for part in stored.all + removed.values.joined() { spare.insert(part) }
+        (stored, missing, lacking, removed) = (Index(), Index(), Index(), SortedMap())
+    }
+
+    mutating func expect(_ parts: [AttachmentPart]) {
+        lacking = Index()
+        for part in parts where !has(part) { lacking.insert(part) }
+    }
+
+    /// A committed command has removed the part, so no snapshot waits for it.
+    mutating func giveUp(_ part: AttachmentPart) { lacking.remove(part) }
+
+    /// Its file is durable. Returns whether that has repaired a damaged one.
+    ///
+    /// - Parameter isNew: it is of the replica's next seal.
+    @discardableResult
+    mutating func add(_ part: AttachmentPart, isNew: Bool = false) -> Bool {
+        lacking.remove(part)
+        if missing.remove(part) || isNew {
+            spare.remove(part)
+            stored.insert(part)
+        } else if !stored.contains(part) {
+            spare.insert(part)
+        }
+        return damaged.remove(part)
+    }
+
+    mutating func remove(_ parts: [AttachmentPart], by seal: UInt64) {
+        guard !parts.isEmpty else { return }
+        for part in parts {
+            stored.remove(part)
+            missing.remove(part)
+            damaged.remove(part)
+        }
+        removed[seal, default: []] += parts
+    }
+
+    /// Returns false unless the part counted as intact.
+    mutating func noteDamage(of part: AttachmentPart) -> Bool {
+        guard stored.remove(part) else { return false }
+        missing.insert(part)
+        damaged.insert(part)
+        return true
+    }
+
+    /// Takes those that neither a durable snapshot at this seal nor a later state needs.
+    mutating func takeUseless(keptThrough seal: UInt64) -> [AttachmentPart] {
+        let useless = removed.values[..<removed.lowerBound(of: seal + 1)].flatMap(\.self)
+        if !useless.isEmpty { removed.removePrefix { number, _ in number <= seal } }
+        return useless + spare.take(through: seal)
+    }
+}

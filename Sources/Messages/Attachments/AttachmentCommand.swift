@@ -1,0 +1,159 @@
+public import Base
+
+/// Where an attachment may be in use.
+public enum AttachmentPlace: Hashable, Sendable {
+    /// Keeps it only until it is sent.
+    case upload
+    case messages(of: ChatID)
+    case groupPicture(ChatID)
+    case userPicture(UserID)
+
+    /// Everybody may see a picture.
+    public var isPicture: Bool {
+        switch self {
+        case .groupPicture, .userPicture: true
+        case .upload, .messages: false
+        }
+    }
+
+    /// Its group knows whether the place has the attachment.
+    public var chat: ChatID? {
+        switch self {
+        case .messages(let chat), .groupPicture(let chat): chat
+        case .upload, .userPicture: nil
+        }
+    }
+}
+
+/// Keeps an attachment for a place. It is made before the place gets the attachment.
+public struct AttachmentClaim: Hashable, Sendable {
+    /// Of one attachment.
+    public static let countMaximum = 256
+
+    public let attachment: AttachmentID
+    public let place: AttachmentPlace
+
+    public init(_ attachment: AttachmentID, for place: AttachmentPlace) {
+        self.attachment = attachment
+        self.place = place
+    }
+}
+
+/// What the owner has said of an attachment.
+public struct Upload: Hashable, Sendable {
+    public let owner: UserID
+    public let name: Bytes
+    public let type: Bytes
+    public let bytesCount: UInt32
+
+    public init(owner: UserID, name: Bytes, type: Bytes, bytesCount: UInt32) {
+        self.owner = owner
+        self.name = name
+        self.type = type
+        self.bytesCount = bytesCount
+    }
+}
+
+/// Each of these may be repeated.
+public enum AttachmentCommand: Hashable, Sendable {
+    case create(AttachmentID, Upload, quotaBytes: UInt64)
+    /// Ignored unless exactly `offset` bytes are stored. The client's chunk goes on to `chunkEnd`.
+    case append(AttachmentID, by: UserID, offset: UInt64, Bytes, chunkEnd: UInt64)
+    case claim(AttachmentClaim)
+    /// Ends those that were last made before this time. An attachment ends with its last claim.
+    case release([AttachmentClaim], madeBefore: WallTime)
+
+    var attachment: AttachmentID? {
+        switch self {
+        case .create(let id, _, _), .append(let id, _, _, _, _): id
+        case .claim(let claim): claim.attachment
+        case .release: nil
+        }
+    }
+}
+
+extension AttachmentPlace: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .upload: writer.write(UInt8(0))
+        case .messages(let chat): writer.write(tag: 1, then: chat)
+        case .groupPicture(let chat): writer.write(tag: 2, then: chat)
+        case .userPicture(let user): writer.write(tag: 3, then: user)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .upload
+        case 1: self = .messages(of: try reader.read())
+        case 2: self = .groupPicture(try reader.read())
+        case 3: self = .userPicture(try reader.read())
+        case let tag: throw reader.unknown("place of an attachment", tag: tag)
+        }
+    }
+}
+
+extension AttachmentClaim: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(attachment)
+        writer.write(place)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(try reader.read(), for: try reader.read())
+    }
+}
+
+extension Upload: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(owner)
+        writer.writeCounted(name)
+        writer.writeCounted(type)
+        writer.write(bytesCount)
+    }
+
+    /// Copies the texts, which must not keep a command or a snapshot alive.
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            owner: try reader.read(), name: try reader.readCounted().detached(),
+            type: try reader.readCounted().detached(), bytesCount: try reader.read())
+    }
+}
+
+extension AttachmentCommand: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .create(let id, let upload, let quotaBytes):
+            writer.write(tag: 0, then: id)
+            writer.write(upload)
+            writer.write(quotaBytes)
+        case .append(let id, let user, let offset, let bytes, let chunkEnd):
+            writer.expect(bytes.count + 64)
+            writer.write(tag: 1, then: id)
+            writer.write(user)
+            writer.write(offset)
+            writer.writeCounted(bytes)
+            writer.write(chunkEnd)
+        case .claim(let claim): writer.write(tag: 2, then: claim)
+        case .release(let claims, let time):
+            writer.write(tag: 3, then: time)
+            writer.write(list: claims)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0:
+            self = .create(try reader.read(), try reader.read(), quotaBytes: try reader.read())
+        case 1:
+            self = .append(
+                try reader.read(), by: try reader.read(), offset: try reader.read(),
+                try reader.readCounted(), chunkEnd: try reader.read())
+        case 2: self = .claim(try reader.read())
+        case 3:
+            let time: WallTime = try reader.read()
+            self = .release(try reader.readList(), madeBefore: time)
+        case let tag: throw reader.unknown("attachment command", tag: tag)
+        }
+    }
+}

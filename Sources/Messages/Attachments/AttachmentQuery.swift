@@ -1,0 +1,89 @@
+public import Base
+
+public enum AttachmentQuery: Hashable, Sendable {
+    /// The caller checks who may see the answer, as for `bytes`.
+    case describe(AttachmentID)
+    /// Up to `count` bytes, as far as they are in one part.
+    case bytes(AttachmentID, offset: UInt32, count: UInt32)
+    /// Whether the user can read a message of the chat that has the attachment.
+    case isReadable(AttachmentID, in: ChatID, by: UserID)
+    /// Which of these claims for chats of this group have no use.
+    case unused([AttachmentClaim])
+
+    var chat: ChatID? {
+        switch self {
+        case .describe(let id), .bytes(let id, _, _): id.route
+        case .isReadable(_, let chat, _): chat
+        case .unused: nil
+        }
+    }
+}
+
+public enum AttachmentAnswer: Hashable, Sendable {
+    case description(Upload, isComplete: Bool, places: [AttachmentPlace])
+    case bytes(Bytes)
+    case readable
+    case unused([AttachmentClaim])
+}
+
+extension AttachmentQuery: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .describe(let id): writer.write(tag: 0, then: id)
+        case .bytes(let id, let offset, let count):
+            writer.write(tag: 1, then: id)
+            writer.write(offset)
+            writer.write(count)
+        case .isReadable(let id, let chat, let user):
+            writer.write(tag: 2, then: id)
+            writer.write(chat)
+            writer.write(user)
+        case .unused(let claims):
+            writer.write(UInt8(3))
+            writer.write(list: claims)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .describe(try reader.read())
+        case 1:
+            self = .bytes(try reader.read(), offset: try reader.read(), count: try reader.read())
+        case 2:
+            self = .isReadable(try reader.read(), in: try reader.read(), by: try reader.read())
+        case 3: self = .unused(try reader.readList())
+        case let tag: throw reader.unknown("attachment query", tag: tag)
+        }
+    }
+}
+
+extension AttachmentAnswer: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .description(let upload, let isComplete, let places):
+            writer.write(tag: 0, then: upload)
+            writer.write(isComplete)
+            writer.write(list: places)
+        case .bytes(let bytes):
+            writer.expect(bytes.count + 8)
+            writer.write(UInt8(1))
+            writer.writeCounted(bytes)
+        case .readable: writer.write(UInt8(2))
+        case .unused(let claims):
+            writer.write(UInt8(3))
+            writer.write(list: claims)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0:
+            self = .description(
+                try reader.read(), isComplete: try reader.readBool(), places: try reader.readList())
+        case 1: self = .bytes(try reader.readCounted())
+        case 2: self = .readable
+        case 3: self = .unused(try reader.readList())
+        case let tag: throw reader.unknown("attachment answer", tag: tag)
+        }
+    }
+}

@@ -1,0 +1,55 @@
+internal import Base
+
+/// A map from ids, in 256 pieces. A change after a snapshot copies only one of them.
+///
+/// Its order is the same on all replicas: by the id's last byte, then by the id.
+struct BucketedMap<Key: Identifier, Value: Sendable>: Sendable where Key.RawValue == UInt64 {
+    private static var bucketsCount: Int { 256 }
+
+    /// None until the first value.
+    private var buckets: [SortedMap<Key, Value>] = []
+    private(set) var count = 0
+
+    init() {}
+
+    var isEmpty: Bool { count == 0 }
+
+    private static func bucket(of key: Key) -> Int { Int(UInt8(truncatingIfNeeded: key.rawValue)) }
+
+    subscript(key: Key) -> Value? {
+        get { buckets.isEmpty ? nil : buckets[Self.bucket(of: key)][key] }
+        set {
+            if buckets.isEmpty { buckets = Array(repeating: SortedMap(), count: Self.bucketsCount) }
+            let bucket = Self.bucket(of: key)
+            count -= buckets[bucket].count
+            buckets[bucket][key] = newValue
+            count += buckets[bucket].count
+        }
+    }
+
+    /// Changes a value where it is. Nil if there is none.
+    @discardableResult
+    mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
+        buckets.isEmpty ? nil : buckets[Self.bucket(of: key)].update(key, body)
+    }
+
+    /// Visits the values from `start` on, until `body` returns false. Returns the key for which it
+    /// did.
+    @discardableResult
+    func visit(from start: Key = Key(0), while body: (Key, Value) -> Bool) -> Key? {
+        let first = Self.bucket(of: start)
+        for (number, bucket) in buckets.enumerated().dropFirst(first) {
+            for index in (number == first ? bucket.lowerBound(of: start) : 0)..<bucket.count
+            where !body(bucket.keys[index], bucket.values[index]) {
+                return bucket.keys[index]
+            }
+        }
+        return nil
+    }
+
+    func visitAll(_ body: (Key, Value) -> Void) {
+        for bucket in buckets {
+            for (key, value) in bucket { body(key, value) }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+public import Base
+
+/// Bytes of one part.
+struct PartReading: EntryReading {
+    let part: AttachmentPart
+    /// If they are no file yet.
+    let bytes: Bytes?
+    /// Within the part.
+    let range: Range<Int>
+
+    var isQuick: Bool { bytes != nil }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+        if let bytes { return .attachment(.bytes(bytes.slice(range))) }
+        guard let read = try load(SealedPlace(part)).first?.bytes, read.count == part.bytesCount
+        else { throw SealedPlace(part) }
+        return .attachment(.bytes(read.slice(range)))
+    }
+}
+
+extension MessageMachine {
+    public var attachmentsCount: Int { attachments.records.count }
+    public var attachmentBytes: Int { attachments.storedBytes }
+
+    /// The claims that were made before `end`, of some attachments from `start` on.
+    ///
+    /// - Returns: also where to go on; nil after the last attachment.
+    public func claims(
+        madeBefore end: WallTime, from start: AttachmentID
+    ) -> (claims: [AttachmentClaim], next: AttachmentID?) {
+        var (claims, count) = ([AttachmentClaim](), 0)
+        let next = attachments.records.visit(from: start) { id, record in
+            guard count < 4_096, claims.count < 512 else { return false }
+            count += 1
+            for claim in record.claims where claim.time < end {
+                claims.append(AttachmentClaim(id, for: claim.place))
+            }
+            return true
+        }
+        return (claims, next)
+    }
+
+    func response(to query: AttachmentQuery) -> Response {
+        switch query {
+        case .describe(let id):
+            guard let record = attachments.records[id] else { break }
+            let description = AttachmentAnswer.description(
+                record.upload, isComplete: record.isComplete, places: record.claims.map(\.place))
+            return .now(.attachment(description))
+        case .bytes(let id, let offset, let count):
+            let part = attachments.records[id]?.parts.first { $0.range.contains(Int(offset)) }
+            guard let part else { break }
+            #if PLANTED_FAULTS
+                let start = plantedFault == .partOffsetIgnored ? 0 : Int(offset - part.offset)
+            #else
+                let start = Int(offset - part.offset)
+            #endif
+            let range = start..<min(start + Int(count), part.range.count)
+            return .reading(
+                PartReading(part: part, bytes: attachments.unwritten[part], range: range))
+        case .isReadable(let id, let chat, let user):
+            guard let seq = uses.newest(of: id, in: chat),
+                withChat(chat, of: user, { $0.lowestReadable(by: $1) <= seq }) == true
+            else { break }
+            return .now(.attachment(.readable))
+        case .unused(let claims): return .now(.attachment(.unused(claims.filter(isUnused))))
+        }
+        return .now(.refused(.attachmentMissing))
+    }
+
+    /// False for the places of other groups.
+    private func isUnused(_ claim: AttachmentClaim) -> Bool {
+        guard let chat = claim.place.chat, isHere(chat) else { return false }
+        guard claim.place.isPicture else {
+            return uses.newest(of: claim.attachment, in: chat) == nil
+        }
+        let avatar = chats.withChat(chat) { state, _ in state.groupRules.first?.settings.avatar }
+        return avatar != claim.attachment.text
+    }
+}

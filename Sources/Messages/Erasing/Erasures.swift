@@ -1,0 +1,97 @@
+internal import Base
+
+/// Whose texts answers withhold, and which ones a purge takes out of the runs.
+///
+/// It keeps some 6 bytes for each deleted message. So a run of any age can be purged at any time,
+/// and replicas need not wait for each other.
+struct Erasures: Sendable {
+    /// With the first seal after their erasure.
+    private(set) var users = SortedMap<UserID, UInt64>()
+    /// By seal, the chat and the position of each deleted message as varints.
+    private var sealed = SortedMap<UInt64, Bytes>()
+    private var open: [UInt8] = []
+    /// When the first text was deleted that no purge covers.
+    private(set) var pendingSince: WallTime?
+    /// Whether the next seal is that of a purge.
+    private(set) var isPurgeOrdered = false
+    private(set) var generation: UInt64 = 0
+
+    init() {}
+
+    var isEmpty: Bool { users.isEmpty && sealed.isEmpty && open.isEmpty }
+
+    var purge: (any HistoryPurge)? {
+        generation == 0 ? nil : MessagePurge(generation: generation, users: users, deleted: sealed)
+    }
+
+    mutating func noteDeletion(of seq: SequenceNumber, in chat: ChatID, at time: WallTime) {
+        var writer = ByteWriter(reserving: 20)
+        writer.writeVarint(chat.rawValue)
+        writer.writeVarint(seq.rawValue)
+        writer.withUnsafeBytes { open += $0 }
+        pendingSince = pendingSince ?? time
+    }
+
+    /// - Parameter seal: the next one.
+    mutating func erase(_ user: UserID, seal: UInt64, at time: WallTime) {
+        users[user] = users[user] ?? seal
+        pendingSince = pendingSince ?? time
+    }
+
+    mutating func orderPurge() { isPurgeOrdered = pendingSince != nil }
+
+    mutating func seal(_ number: UInt64) {
+        if !open.isEmpty { sealed[number] = Bytes(open) }
+        open = []
+        if isPurgeOrdered { (generation, pendingSince, isPurgeOrdered) = (number, nil, false) }
+    }
+}
+
+extension Erasures: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.writeList(Array(users)) { writer, user in
+            writer.write(user.key)
+            writer.write(user.value)
+        }
+        writer.writeList(Array(sealed)) { writer, batch in
+            writer.write(batch.key)
+            writer.writeCounted(batch.value)
+        }
+        writer.writeCounted(Bytes(open))
+        writer.write(optional: pendingSince)
+        writer.write(isPurgeOrdered)
+        writer.write(generation)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            let (user, seal): (UserID, UInt64) = (try reader.read(), try reader.read())
+            users[user] = seal
+        }
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            let (seal, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
+            sealed[seal] = bytes.detached()
+        }
+        open = try reader.readCounted().array
+        pendingSince = try reader.readOptional()
+        isPurgeOrdered = try reader.readBool()
+        generation = try reader.read()
+    }
+}
+
+extension ChatEntry {
+    /// What remains of a deleted message or its edits. The hash keeps the chat's digests right.
+    var withoutContent: ChatEntry {
+        guard body != nil else { return self }
+        var rest = self
+        rest.body = nil
+        rest.details.removeAll {
+            switch $0 {
+            case .type, .data: true
+            default: false
+            }
+        }
+        rest.details += [.deleted, .bodyHash(EntryDigest.bodyHash(of: self))]
+        return rest
+    }
+}

@@ -1,0 +1,111 @@
+import { RookeryError } from "./errors.js";
+import { pause } from "./timing.js";
+
+const CHUNK_BYTES = 2 << 20;
+const TRANSFER_MILLISECONDS = 180_000;
+/** Failures without progress. Those without a session do not count. */
+const FAILURES_MAXIMUM = 8;
+
+/** `client.attachments`: uploads and downloads. They continue after an interruption. */
+export class Attachments {
+  #context;
+  #account;
+
+  constructor(context, account) {
+    this.#context = context;
+    this.#account = account;
+  }
+
+  /** Whether the id is one of the cluster's. Others belong to the app. */
+  isStored(id) {
+    return /^a-[0-9a-f]{16}$/.test(id);
+  }
+
+  /** Resolves to `{id, name, type, size}`. `onProgress` gets the number of stored bytes. */
+  async upload(file, { name = file.name, signal, onProgress } = {}) {
+    const { type, size } = file;
+    name = name?.replace(/\p{Cc}/gu, " ") || "file";
+    while (new Blob([name]).size > 255) name = name.replace(/./su, "");
+    const { server } = this.#context;
+    signal?.throwIfAborted();
+    const { attachment: id } = await server.call("POST", "/v1/attachments", { name, type, size });
+    let offset = 0;
+    const put = async (body) => {
+      const response = await this.#fetch(`${id}?offset=${offset}`, { method: "PUT", body, signal });
+      ({ offset } = await response.json());
+      onProgress?.(offset);
+    };
+    await this.#repeat(signal, () => offset, async (isRepeat) => {
+      if (isRepeat) await put();
+      while (offset < size) await put(await readChunk(file, offset));
+    });
+    return { id, name, type, size };
+  }
+
+  /** The fields for `client.send` that attach these uploads. */
+  fields(uploads) {
+    if (uploads.length === 0) return {};
+    const files = uploads.map(({ id, ...file }) => file);
+    return { attachments: uploads.map(({ id }) => id), data: { files } };
+  }
+
+  /** Resolves to a `Blob` with the type that the server gives it. */
+  async download(id, { signal, bytesMaximum } = {}) {
+    if (!this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
+    const parts = [];
+    let [size, type] = [0, ""];
+    await this.#repeat(signal, () => size, async () => {
+      const headers = size > 0 ? { Range: `bytes=${size}-` } : {};
+      const response = await this.#fetch(id, { headers, signal });
+      const reader = response.body.getReader();
+      if (response.status !== 206) size = parts.length = 0;
+      if (size + Number(response.headers.get("Content-Length")) > bytesMaximum) {
+        await reader.cancel();
+        throw new RookeryError({ code: "too_large", retry: "no" });
+      }
+      type = response.headers.get("Content-Type");
+      for (let part; (part = (await reader.read()).value); size += part.length) parts.push(part);
+    });
+    return new Blob(parts, { type });
+  }
+
+  async #repeat(signal, position, transfer) {
+    const { link } = this.#context;
+    for (let failures = 0, isRepeat = false; ; isRepeat = true) {
+      const before = position();
+      try {
+        signal?.throwIfAborted();
+        return await transfer(isRepeat);
+      } catch (failure) {
+        signal?.throwIfAborted();
+        const error = failure.retry ? failure : RookeryError.offline(failure.message);
+        failures = position() > before || !link.isOnline ? 0 : failures + 1;
+        if (!error.isTemporary || link.isStopped || failures === FAILURES_MAXIMUM) throw error;
+        await pause(error.after_ms ?? (link.isOnline ? 100 * 2 ** failures : 1000));
+      }
+    }
+  }
+
+  async #fetch(path, options, mayRefresh = true) {
+    const { url, token } = this.#account;
+    const ends = [options.signal, this.#context.link.signal].filter(Boolean);
+    const response = await fetch(`${url}/v1/attachments/${path}`, {
+      ...options,
+      headers: { ...options.headers, Authorization: `Bearer ${token}` },
+      signal: AbortSignal.any([...ends, AbortSignal.timeout(TRANSFER_MILLISECONDS)]),
+    });
+    if (response.ok) return response;
+    // The error pages of proxies are not JSON, and count as a lost connection.
+    const error = new RookeryError(await response.json());
+    if (response.status !== 401 || !mayRefresh) throw error;
+    if (token === this.#account.token) await this.#account.refresh();
+    return this.#fetch(path, options, false);
+  }
+}
+
+/** `fetch` would report a file that has changed as a lost connection. */
+function readChunk(file, offset) {
+  return file.slice(offset, offset + CHUNK_BYTES).arrayBuffer().catch(({ message }) => {
+    throw new RookeryError({ code: "unreadable", retry: "no", message });
+  });
+}
