@@ -28,9 +28,12 @@ extension WriteAheadLog {
     public var isReserveSpent: Bool {
         let written = segments[segments.count - 1].capacity - offset
         let left = written + spares.count * settings.segmentBytes
-        return isReserveInUse
-            && left + min(freeBytes, settings.segmentBytes)
-                < settings.segmentBytes / 4
+        guard isReserveInUse,
+            left + min(freeBytes, settings.segmentBytes) < settings.segmentBytes / 4
+        else { return false }
+        // A start may have turned the last spare into a remnant. The node must still register.
+        let margin = max(min(settings.segmentBytes / 4, 1 << 20), 4 * scarceRoomBytes)
+        return (remnant?.bytes ?? 0) - queuedBytes <= margin
     }
 
     /// Makes space for a file that must be written. A remnant keeps enough of the rest for dozens

@@ -81,6 +81,30 @@ struct FullDiskTests {
         #expect(cluster.nodes[0].halt == nil)
     }
 
+    @Test("with most others: the leader rejects writes, and serves reads after an election")
+    func majority() throws {
+        var cluster = try Cluster(3, shards: 1)
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        cluster.pass(.seconds(12))
+        let leader = try #require(cluster.leader(of: Self.group))
+        for node in 0..<3 where node != leader { cluster.tell(node, .diskMeasured(Self.full)) }
+        var statuses: [Int] = []
+        for number in 1...40 as ClosedRange<UInt64> where statuses.last != 503 {
+            let body = cluster.draft(number, String(repeating: "x", count: 3_000))
+            statuses.append(try cluster.call(.postMessage(chat), body, by: anna, at: leader).status)
+        }
+        #expect(statuses.drop { $0 == 201 } == [504, 503])
+
+        cluster.kill(leader)
+        try cluster.start(leader)
+        // Only the old leader has the last command, so it wins against one other voter.
+        cluster.kill((leader + 1) % 3)
+        cluster.pass(.seconds(8))
+        #expect(cluster.leader(of: Self.group) == leader)
+        #expect(try cluster.texts(of: chat, by: anna, at: leader).count == statuses.count - 1)
+    }
+
     @Test("gives its leaderships to nodes with space, and the others go on without it")
     func amongOthers() throws {
         var cluster = try Cluster(3, shards: 1)

@@ -414,6 +414,7 @@ enum LargestSamples {
         case .reconfiguration: bytes(64 + ZooKeeperFrame.requestBytesMaximum)
         case .reconfigurationRefused: bytes(64)
         // A part of a run, or a block with the largest entry.
+        case .noSpace: Bytes()
         case .history: bytes(128 + HistoryMessage.partBytesMaximum)
         case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)

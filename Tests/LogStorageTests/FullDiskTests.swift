@@ -122,6 +122,25 @@ struct FullDiskTests {
         #expect(spares.count { disk.content[$0]?.count == settings().segmentBytes } == 1)
     }
 
+    @Test("has room for a node's registration after a start has taken its last spare")
+    func remnant() throws {
+        var settings = settings()
+        (settings.segmentBytes, settings.spareSegments) = (4 << 20, 1)
+        func recover(_ disk: VirtualDisk, freeBytes: Int) throws -> Recovery {
+            try WriteAheadLog.recover(
+                from: StoredFiles(disk.content, freeBytes: freeBytes), identity: identity,
+                settings: settings, random: SeededRandom(seed: 1))
+        }
+        var disk = VirtualDisk()
+        let first = try recover(disk, freeBytes: 1 << 30)
+        var (log, steps) = (first.log, first.directives)
+        log.didComplete(first.token)
+        _ = log.maintain(into: &steps)
+        disk.perform(all: steps)
+        log = try recover(disk, freeBytes: 0).log
+        #expect(log.isReserveInUse && !log.isReserveSpent)
+    }
+
     @Test("starts more often than it has spares, although all space that it frees is taken")
     func greedyNeighbour() throws {
         var disk = VirtualDisk()

@@ -48,7 +48,7 @@ def take_the_rest(disks):
 
 def write_until_refused(chats):
     """Writes until all nodes have refused every message for some seconds."""
-    accepted_at, number = time.monotonic(), 0
+    accepted_at, number, timeouts = time.monotonic(), 0, 0
     message = random_message(TEXT_BYTES)
     for _ in attempts("lasting refusals", 180):
         # A refused message is repeated in its chat, at the next node.
@@ -57,6 +57,11 @@ def write_until_refused(chats):
         number += 1
         if response.status < 300:
             accepted_at, message = time.monotonic(), random_message(TEXT_BYTES)
+            continue
+        if response.status == 504 and timeouts < 2:
+            # It was under way when the followers' disks became full.
+            accepted_at, timeouts = time.monotonic(), timeouts + 1
+            print("a write got 504", flush=True)
             continue
         assert response.status == 503, (response.status, answer)
         assert int(response.getheader("Retry-After", 0)) > 0, response.getheaders()

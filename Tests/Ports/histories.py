@@ -68,6 +68,8 @@ class Chat:
 
     def __init__(self, cluster, name):
         self.cluster, self.user, self.sent = cluster, nodes.User(cluster, name), {}
+        # Texts whose outcome is unknown.
+        self.uncertain = set()
 
     def call(self, method, query="", body=None, node=0):
         """Returns the response and its JSON."""
@@ -85,6 +87,8 @@ class Chat:
         response, answer = self.call("POST", body=message, node=node)
         if response.status < 300:
             self.sent[answer["seq"]] = message["text"]
+        elif response.status == 504:
+            self.uncertain.add(message["text"])
         return response, answer
 
     def post(self, size, node=0):
@@ -105,6 +109,7 @@ class Chat:
             found |= {entry["seq"]: entry.get("text") for entry in page["entries"]}
             query = f"&before={min(found)}"
         wrong = [seq for seq in found.keys() | self.sent if found.get(seq) != self.sent.get(seq)]
+        wrong = [seq for seq in wrong if seq in self.sent or found[seq] not in self.uncertain]
         assert not wrong, f"n{node + 1} has other entries than were sent at {sorted(wrong)}"
 
 

@@ -24,14 +24,13 @@ extension NodeInstance {
             }
             return
         }
-        guard hasSpace(for: envelope.content, in: section.group) else {
+        guard let message = fitting(envelope.content, from: node, in: section.group) else {
             return peers.drop(.diskFull)
         }
         drive(
             section.group,
             .received(
-                envelope.content, from: RaftMember(node: node, replica: envelope.from),
-                to: envelope.to),
+                message, from: RaftMember(node: node, replica: envelope.from), to: envelope.to),
             at: moment)
     }
 

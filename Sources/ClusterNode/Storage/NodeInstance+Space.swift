@@ -38,13 +38,48 @@ extension NodeInstance {
         }
     }
 
-    /// Whether a message to a replica here may be handled. Commands that are dropped look lost to
-    /// the leader, which sends them again.
-    func hasSpace(for message: RaftMessage, in group: ReplicaGroupID) -> Bool {
-        guard case .append(let request) = message, refusalOfCommands(in: group) != nil else {
-            return true
+    /// As much of a message to a replica here as may be handled. Commands that are left out look
+    /// lost to the leader, which sends them again.
+    ///
+    /// A new leader serves no reads before the commands that it has inherited are committed. So the
+    /// reserve takes those.
+    mutating func fitting(
+        _ message: RaftMessage, from leader: NodeID, in group: ReplicaGroupID
+    ) -> RaftMessage? {
+        guard case .append(let request) = message, let refusal = refusalOfCommands(in: group) else {
+            return message
         }
-        return !request.entries.contains { $0.kind == .command }
+        let takesInherited = !storage.isReserveSpent
+        let entries = request.entries.prefix { entry in
+            entry.kind != .command
+                || takesInherited && entry.term < request.term && entry.index > request.commit
+        }
+        guard entries.count < request.entries.count else { return message }
+        if refusal == .diskFull, storage.format >= .rules {
+            peers.send(
+                PeerSection(kind: .noSpace, group: group, body: Bytes()), to: leader,
+                over: .consensus)
+        }
+        guard !entries.isEmpty else { return nil }
+        let previous = SnapshotPosition(index: request.previousIndex, term: request.previousTerm)
+        return .append(
+            RaftMessage.AppendRequest(
+                term: request.term, previous: previous, commit: request.commit,
+                round: request.round, entries: Array(entries)))
+    }
+
+    /// The follower says so again each time that it is sent the commands.
+    mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
+        guard replicas.isLeader(of: group) else { return }
+        fullPeers[group, default: SortedMap()][node] = now + .milliseconds(1_500)
+    }
+
+    /// A command that no majority can store is refused, or its client would wait in vain.
+    func refusalOfPeers(in group: ReplicaGroupID, at moment: Moment) -> RequestResult? {
+        guard let full = fullPeers[group] else { return nil }
+        let voters = router.voters(of: group)
+        let count = voters.count { full[$0].map { $0 > moment.monotonic } ?? false }
+        return count > 0 && 2 * count >= voters.count ? .diskFull : nil
     }
 
     /// Asks the voters of the groups that this node leads to take over. Who has space claims them.

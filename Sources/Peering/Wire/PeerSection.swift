@@ -53,6 +53,8 @@ public struct PeerSection: Hashable, Sendable {
         case silentSessions = 24
         /// A question or an answer about runs. Since format 2.
         case history = 25
+        /// The sender has no space for the leader's commands. Since format 2.
+        case noSpace = 26
     }
 
     public var kind: Kind

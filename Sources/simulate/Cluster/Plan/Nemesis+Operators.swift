@@ -102,7 +102,8 @@ extension SimulatedCluster {
     }
 
     /// Whether every group can recover without `node`'s disk: no other node has lost data or a
-    /// run, and the other voters form a quorum. So recovery is always possible, and the run may require it.
+    /// run, and the other voters form a quorum. So recovery is always possible, and the run may
+    /// require it.
     func canLoseDisk(_ node: Int) -> Bool {
         guard nodes.count >= 3,
             nodes.allSatisfy({
