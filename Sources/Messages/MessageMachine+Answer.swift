@@ -1,4 +1,5 @@
 public import Base
+import Settings
 
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
 // it is made.

@@ -1,4 +1,5 @@
 public import Base
+import Settings
 
 /// Bytes of one part.
 struct PartReading: EntryReading {

@@ -1,4 +1,5 @@
 public import Base
+import Settings
 
 extension MessageMachine {
     /// When the first text was deleted that no ordered purge covers.
