@@ -32,6 +32,11 @@ def content(file):
         return None
 
 
+def seals(run):
+    first, last = map(int, run.name.split("-")[3:5])
+    return set(range(first, last + 1))
+
+
 class History(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -63,6 +68,16 @@ class History(unittest.TestCase):
             for node in nodes:
                 chat.check(node)
 
+    def is_in_use(self, file):
+        """A repair may remove a file. It may also fetch a merged run: the runs within that one
+        stay until the next snapshot, but nothing reads them."""
+        runs = self.cluster.files(NODE, "history-")
+        is_displaced = file in runs and any(seals(file) < seals(run) for run in runs)
+        return bool(content(file)) and not is_displaced
+
+    def first_run(self):
+        return next(filter(self.is_in_use, self.cluster.files(NODE, "history-")))
+
     def scrub(self):
         """Runs a whole scrub, and waits for the repairs."""
         for _ in attempts("the end of an earlier scrub"):
@@ -88,13 +103,11 @@ class History(unittest.TestCase):
     def assert_runs_whole(self):
         """The node's files cover all seals. Nodes merge at different times, but runs of the same
         name are equal."""
-        runs = {file.name: content(file) for file in self.cluster.files(NODE, "history-")}
         covered = set()
-        for name, data in runs.items():
-            first, last = map(int, name.split("-")[3:5])
-            covered.update(range(first, last + 1))
-            other = content(self.cluster.data(0) / name)
-            self.assertTrue(None in (data, other) or data == other, name)
+        for run in self.cluster.files(NODE, "history-"):
+            covered |= seals(run)
+            data, other = content(run), content(self.cluster.data(0) / run.name)
+            self.assertTrue(None in (data, other) or data == other, run.name)
         (group,) = self.cluster.storage(NODE)["groups"]
         self.assertGreater(group["seals"], 8)
         self.assertEqual(covered, set(range(1, group["seals"] + 1)))
@@ -107,8 +120,7 @@ class History(unittest.TestCase):
         for kind in kinds:
             flipped_count = 0
             for file in cluster.files(NODE, kind):
-                # The repair of an earlier file may have replaced this one.
-                if not content(file):
+                if not self.is_in_use(file):
                     continue
                 cluster.lead(NODE)
                 before = cluster.storage(NODE)
@@ -131,7 +143,7 @@ class History(unittest.TestCase):
 
     def test_a_scrub_finds_damage_that_no_client_reads(self):
         self.cluster.lead(0)
-        before, run = self.cluster.storage(NODE), self.cluster.files(NODE, "history-")[0]
+        before, run = self.cluster.storage(NODE), self.first_run()
         flip_byte(run)
         self.scrub()
         self.assert_reported(run, before)
@@ -139,7 +151,7 @@ class History(unittest.TestCase):
 
     def test_a_removed_run_is_fetched_again(self):
         self.cluster.lead(NODE)
-        before, run = self.cluster.storage(NODE), self.cluster.files(NODE, "history-")[0]
+        before, run = self.cluster.storage(NODE), self.first_run()
         run.unlink()
         self.check_pages()
         self.scrub()
