@@ -90,7 +90,7 @@ extension RookeryClient {
     /// Refreshes the token if the cluster refuses it, and tries once more.
     @discardableResult
     func perform(
-        _ route: APIRoute, body: Bytes = Bytes()
+        _ route: APIRoute, body: Bytes = Bytes(), adjust: (inout HTTPCall) -> Void = { _ in }
     ) async throws(ChatClientFailure) -> HTTPAnswer {
         if let ending { throw ending }
         do {
@@ -100,6 +100,7 @@ extension RookeryClient {
         }
         var call = HTTPCall(route, body: body, token: token)
         if route == .createChat { call.idempotencyKey = String(SystemRandom.seed(), radix: 16) }
+        adjust(&call)
         do {
             return try await nodes.perform(call)
         } catch {

@@ -70,16 +70,24 @@ public actor RookeryClient {
     /// gets it once. To keep the order of two messages, await the first.
     @discardableResult
     public func send(
-        _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = []
+        _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
+        attachments: [String] = []
     ) async throws(ChatClientFailure) -> SendReceipt {
         // Each node would close the connection for a huge frame, instead of refusing the message.
         try require(
             text.unicodeScalars.count, "Unicode scalars", atMost: ClientLimits().textScalars)
         try require(mentions.count, "mentions", atMost: MessageDraft.mentionsMaximum)
+        try require(attachments.count, "attachments", atMost: MessageDraft.attachmentsMaximum)
+        for id in attachments {
+            try require(
+                id.utf8.count, "bytes of an attachment's id",
+                atMost: MessageDraft.attachmentBytesMaximum)
+        }
         let id = instance.makeClientID(at: SystemClock.now())
         var draft = MessageDraft(clientID: id, text: Bytes(text))
         draft.replyTo = replyTo
         draft.mentions = mentions
+        draft.attachments = attachments
         return try await send(draft, to: chat)
     }
 

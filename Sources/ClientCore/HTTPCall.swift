@@ -9,6 +9,10 @@ public struct HTTPCall: Hashable, Sendable {
     public var token: Bytes?
     /// A repeated request with the same key gets the first response.
     public var idempotencyKey: String?
+    /// Of `body`.
+    public var contentType = "application/json"
+    /// The bytes of an attachment that are wanted.
+    public var range: Range<Int>?
 
     public init(_ route: APIRoute, body: Bytes = Bytes(), token: Bytes? = nil) {
         self.route = route
@@ -35,7 +39,8 @@ public struct HTTPCall: Hashable, Sendable {
         var headers = HTTPHeaders()
         if let token = token?.text { headers.append("Authorization", "Bearer \(token)") }
         if let idempotencyKey { headers.append("Idempotency-Key", idempotencyKey) }
-        if !body.isEmpty { headers.append("Content-Type", "application/json") }
+        if !body.isEmpty { headers.append("Content-Type", contentType) }
+        if let range { headers.append("Range", ByteRange.field(for: range)) }
         return HTTPRequest(
             method: method, target: target(at: host), host: host.description, headers: headers,
             body: body

@@ -26,3 +26,10 @@ public enum ByteRange: Hashable, Sendable {
         }
     }
 }
+
+extension ByteRange {
+    /// The value of a `Range` field that asks for these bytes.
+    public static func field(for range: Range<Int>) -> String {
+        "bytes=\(range.lowerBound)-\(range.upperBound - 1)"
+    }
+}

@@ -10,6 +10,9 @@ struct UserCalls {
         let target: String
         var body = Bytes()
         var user: String?
+        var range: Range<Int>?
+
+        var name: String { "\(method == .get ? "GET" : "POST") \(target)" }
     }
 
     /// How long a call is repeated while nodes are down or say "later".
@@ -44,16 +47,27 @@ struct UserCalls {
         try call(Call(method: .post, target: target, body: body, user: user)) ?? .null
     }
 
+    /// As many bytes of the range as the file has; nil for 404.
+    mutating func read(_ range: Range<Int>, of id: AttachmentID) throws(ControlFailure) -> Bytes? {
+        try body(of: Call(method: .get, target: "/v1/attachments/\(id.text)", range: range))
+    }
+
     private mutating func call(_ call: Call) throws(ControlFailure) -> JSONValue? {
-        let name = "\(call.method == .get ? "GET" : "POST") \(call.target)"
+        guard let body = try body(of: call) else { return nil }
+        do throws(JSONFailure) {
+            return try JSONValue.parse(body)
+        } catch { throw .bad("\(call.name): the answer is no JSON: \(error)") }
+    }
+
+    private mutating func body(of call: Call) throws(ControlFailure) -> Bytes? {
+        let name = call.name
         let deadline = SystemClock.instant() + Self.retryMaximum
         while true {
             let failure: ControlFailure
             switch try exchange(call, with: nodes[current]) {
-            case .success(let response) where response.status == 200 || response.status == 201:
-                do throws(JSONFailure) {
-                    return try JSONValue.parse(response.body)
-                } catch { throw .bad("\(name): the answer is no JSON: \(error)") }
+            case .success(let response) where [200, 201, 206].contains(response.status):
+                return response.body
+            case .success(let response) where response.status == 416: return Bytes()
             case .success(let response):
                 guard response.status != 404 || call.method != .get else { return nil }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
@@ -77,6 +91,7 @@ struct UserCalls {
                 "Authorization": "Bearer \(client.token)", "Connection": "close",
             ]
             if let user = call.user { headers.append("On-Behalf-Of", user) }
+            if let range = call.range { headers.append("Range", ByteRange.field(for: range)) }
             let request = HTTPRequest(
                 method: call.method, target: try HTTPTarget(call.target), host: "\(address)",
                 headers: headers, body: call.body)

@@ -56,6 +56,18 @@ expect(amended.text, "No")
 expect(amended.reactions.map(\.users), [[anna.user]])
 expect(await failure { try await anna.amend(reply.seq, in: group, .edit) }?.code, .notAllowed)
 
+// Files that end inside a chunk, and with one.
+for count in [5, 2 << 20, 5 << 20] {
+    let content = (0..<count).map { UInt8($0 % 251) }
+    let id = try await anna.upload(content, name: "map.png", type: "image/png")
+    expect(await failure { try await ben.download(id).count }?.code, .notFound)
+    try await anna.send("Map", to: group, attachments: [id])
+    expect(try await ben.history(of: group, limit: 1)[0].attachments, [id])
+    expect(try await ben.download(id) == content, true)
+}
+expect(await failure { try await anna.upload([1], name: "") }?.code, .invalidField)
+expect(await failure { try await ben.download("../a") }, .invalid(#""../a" is no id of an upload"#))
+
 let direct = try await anna.openChat(with: ben.user)
 let presence = await ben.events()
 try await ben.watch([anna.user])

@@ -1,5 +1,6 @@
 """Attachments and erasing on real nodes."""
 
+import json
 import random
 import unittest
 
@@ -46,6 +47,26 @@ class Attachments(unittest.TestCase):
         part = next(backup.glob("attachment-*"))
         test_backup.flip_byte(part)
         self.assertIn(part.name, new.run("clusterctl", "restore", backup, "--check").stderr)
+
+    def test_an_export_saves_the_picture_and_the_sent_files(self):
+        cluster, folder = self.cluster, self.cluster.folder / "anna/files"
+        files = Files(cluster, self.anna["token"])
+        contents = [b"picture", CONTENT, CONTENT[: 2 * CHUNK]]
+        picture, *sent = [files.upload(content) for content in contents]
+        cluster.do(self.anna, "PATCH", "/v1/users/me", {"avatar": picture})
+        self.send("maps", *sent, "../of-the-app")
+        result = cluster.run("clusterctl", "user", "export", "anna", "--files", folder)
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        expected = dict(zip([picture, *sent], contents))
+        self.assertTrue({file.name: file.read_bytes() for file in folder.iterdir()} == expected)
+        listed = [line["file"] for line in map(json.loads, result.stdout.splitlines()) if "file" in line]
+        self.assertEqual(
+            {file["attachment"]: file["bytes"] for file in listed},
+            {name: len(content) for name, content in expected.items()},
+        )
+        refused = cluster.run("clusterctl", "user", "export", "anna", "--files", folder / picture / "a")
+        self.assertEqual((refused.returncode, refused.stdout), (2, ""))
+        self.assertIn("--files: mkdir", refused.stderr)
 
     def test_an_erased_user_leaves_all_disks(self):
         cluster = self.cluster

@@ -1,19 +1,31 @@
 import AdminWire
 import Base
+import SystemIO
 
 /// `clusterctl user export`
-struct UserExportCommand: AccountCommand {
+struct UserExportCommand: Command {
     static let description = CommandDescription(
         path: ["user", "export"], summary: "Prints an account, its chats and its own entries.",
-        operands: [UserOperand.operand], options: [UserOperand.option],
+        operands: [UserOperand.operand],
+        options: [
+            UserOperand.option,
+            .init("--files", "FOLDER", help: "save the picture and the sent files there, by id"),
+        ],
         details: """
             Prints JSON lines with one member each: account, devices, friends, blocks, data, chat,
-            entry, and last end. Reads through the client ports as the user, on a device that it
-            removes afterwards. So it needs an account that is not disabled, and leaves out the chats
-            that the user has left.
+            entry, with --files file, and last end. Reads through the client ports as the user, on a
+            device that it removes afterwards. So it needs an account that is not disabled, and leaves
+            out the chats that the user has left.
             """)
 
-    let operand: UserOperand
+    private let operand: UserOperand
+    private let folder: Folder?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        operand = try UserOperand(arguments)
+        folder = arguments.options["--files"].map { Folder($0) }
+        guard folder?.path.isEmpty != true else { throw .usage("--files: FOLDER is empty") }
+    }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
@@ -22,6 +34,9 @@ struct UserExportCommand: AccountCommand {
         guard !account.isDisabled else {
             throw .bad("the account is disabled: an export needs \"clusterctl user enable\" first")
         }
+        do throws(SystemCallFailure) {
+            try folder?.create()
+        } catch { throw .usage("--files: \(error)") }
         let user = AdminRequest.UserReference.id(account.user)
         let devices = try UserOperand.ask(.userDevices(user), for: DeviceList.self, options)
         let request = TokenRequest(name: account.name, device: "export")
@@ -29,7 +44,7 @@ struct UserExportCommand: AccountCommand {
         var failure: ControlFailure?
         do throws(ControlFailure) {
             var export = UserExport(
-                user: account.user,
+                user: account.user, folder: folder,
                 calls: try UserCalls(
                     try options.endpoints(), token: issued.token, timeout: options.timeout))
             try export.write(devices, to: &console)
@@ -50,13 +65,19 @@ struct UserExportCommand: AccountCommand {
 
 /// Passes the objects of the client protocol on as they are, one page at a time.
 private struct UserExport {
+    private static let chunkBytes = 4 << 20
+
     let user: UserID
+    let folder: Folder?
     var calls: UserCalls
+    var attachments = Set<AttachmentID>()
 
     mutating func write(
         _ devices: DeviceList, to console: inout some Console
     ) throws(ControlFailure) {
-        console.write(Self.line("account", try get("/v1/users/me").encoded()))
+        let account = try get("/v1/users/me")
+        noteAttachments([account["avatar"] ?? .null])
+        console.write(Self.line("account", account.encoded()))
         console.write(devices.encoded().line)
         console.write(Self.line("friends", try get("/v1/friends").encoded()))
         console.write(Self.line("blocks", try get("/v1/blocks").encoded()))
@@ -71,6 +92,11 @@ private struct UserExport {
         let chats = try writeChats(to: &console)
         for chat in chats where !console.hasFailed {
             entriesCount += try writeEntries(of: chat, to: &console)
+        }
+        for id in attachments.sorted() where !console.hasFailed {
+            guard let folder, let count = try save(id, in: folder) else { continue }
+            let file: JSONValue = ["attachment": .text(id.text), "bytes": .integer(Int64(count))]
+            console.write(Self.line("file", file.encoded()))
         }
         let totals: JSONValue = [
             "chats": .integer(Int64(chats.count)), "entries": .integer(Int64(entriesCount)),
@@ -118,10 +144,34 @@ private struct UserExport {
             else { break }
             let own = entries.filter { $0["from"]?.string == user.digits }
             console.write(own.map { Self.line("entry", $0.encoded()) }.joined())
+            noteAttachments(own.flatMap { $0["attachments"]?.array ?? [] })
             (count, after) = (count + own.count, last)
             head = min(head, page["head"]?.integer ?? last)
         }
         return count
+    }
+
+    /// Other ids belong to the app, which has their files.
+    private mutating func noteAttachments(_ ids: [JSONValue]) {
+        attachments.formUnion(ids.compactMap { $0.string.flatMap { AttachmentID(text: $0) } })
+    }
+
+    /// The id is the file's name, since a name that a user chose could be a path. Returns its size;
+    /// nil if it was removed meanwhile.
+    private mutating func save(_ id: AttachmentID, in folder: Folder) throws(ControlFailure) -> Int?
+    {
+        var count = 0
+        while let bytes = try calls.read(count..<count + Self.chunkBytes, of: id) {
+            do throws(SystemCallFailure) {
+                let file = try OpenFile(
+                    folder.path(of: id.text), count == 0 ? .replace : .readAndWrite)
+                try file.write(bytes, at: count)
+            } catch { throw .bad("--files: \(error)") }
+            count += bytes.count
+            if bytes.count < Self.chunkBytes { return count }
+        }
+        guard count == 0 else { throw .bad("\(id.text) was removed while it was saved: run again") }
+        return nil
     }
 
     private mutating func get(_ target: String) throws(ControlFailure) -> JSONValue {

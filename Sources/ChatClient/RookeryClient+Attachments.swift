@@ -1,0 +1,51 @@
+import ClientCore
+
+// Files travel in chunks, so a lost node costs one chunk.
+extension RookeryClient {
+    private static let chunkBytes = Limits.clientMessageBytesMaximum
+
+    /// Stores a file, and returns its id for `send`.
+    ///
+    /// - Parameter type: a media type such as `image/png`.
+    public func upload(
+        _ content: [UInt8], name: String, type: String = UploadRequest.unknownType
+    ) async throws(ChatClientFailure) -> String {
+        let request = UploadRequest(name: name, type: type, size: UInt64(content.count))
+        let id = try await perform(.createAttachment, body: request.encoded())
+            .value(UploadAnswer.self).attachment
+        let (bytes, count) = (Bytes(content), content.count)
+        var offset = 0
+        while offset < count {
+            let chunk = bytes.slice(offset..<min(offset + Self.chunkBytes, count))
+            let stored = try await perform(.putChunk(of: id, at: offset), body: chunk) {
+                $0.contentType = UploadRequest.unknownType
+            }.value(ChunkAnswer.self).offset
+            guard stored > offset, stored <= count else {
+                throw .unreachable("\(id) has \(stored) bytes after the chunk at \(offset)")
+            }
+            offset = Int(stored)
+        }
+        return id
+    }
+
+    /// The content of one of a message's `attachments`.
+    public func download(_ attachment: String) async throws(ChatClientFailure) -> [UInt8] {
+        guard AttachmentID(text: attachment) != nil else {
+            throw .invalid("\(attachment.debugDescription) is no id of an upload")
+        }
+        var content: [UInt8] = []
+        while true {
+            let range = content.count..<content.count + Self.chunkBytes
+            do {
+                content += try await perform(.attachment(attachment)) { $0.range = range }
+                    .body.array
+            } catch {
+                // The file ends where the range begins.
+                guard case .refused(let report) = error, report.field == "Range" else {
+                    throw error
+                }
+            }
+            if content.count != range.upperBound { return content }
+        }
+    }
+}
