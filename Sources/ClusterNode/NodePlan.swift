@@ -21,6 +21,11 @@ public struct NodePlan: Sendable {
     /// An operator says that the coordination group lost its majority for good, and that its
     /// replica here has this term.
     public var lostCoordinationTerm: Term?
+    /// Restores the snapshots of a start, and returns the results in the same order. A shell may
+    /// use threads for that.
+    public var restoreAll: @Sendable ([any MachineRestoration]) -> [any Sendable] = {
+        $0.map { $0.restore() }
+    }
 
     public init(
         cluster: String, node: NodeID, nodes: [NodeDescription], groups: [GroupPlan], ring: Ring,

@@ -108,11 +108,16 @@ struct Frame {
     }
 
     /// All valid frames at any multiple of 8 from `offset` on, whatever lies between them.
-    static func search(in file: Bytes, from offset: Int, nonce: UInt64) -> [Frame] {
+    ///
+    /// - Parameter sequences: only these are checked. A recycled segment is full of old frames, and
+    ///   of bytes that look like the start of a long one.
+    static func search(
+        in file: Bytes, from offset: Int, nonce: UInt64, sequences: Range<UInt64> = 0..<UInt64.max
+    ) -> [Frame] {
         var frames: [Frame] = []
         var next: Int? = offset
         while let start = next {
-            next = file.withUnsafeBytes { firstPlausible($0, from: start) }
+            next = file.withUnsafeBytes { firstPlausible($0, from: start, among: sequences) }
             guard let candidate = next else { break }
             if let frame = read(from: file, at: candidate, nonce: nonce) {
                 frames.append(frame)
@@ -139,10 +144,14 @@ struct Frame {
         return file.withUnsafeBytes { word64($0, offset + 16) }
     }
 
-    private static func firstPlausible(_ bytes: UnsafeRawBufferPointer, from start: Int) -> Int? {
+    private static func firstPlausible(
+        _ bytes: UnsafeRawBufferPointer, from start: Int, among sequences: Range<UInt64>
+    ) -> Int? {
         var offset = start
         while offset + headerBytes <= bytes.count {
-            if isPlausible(bytes, at: offset) { return offset }
+            if isPlausible(bytes, at: offset), sequences.contains(word64(bytes, offset + 16)) {
+                return offset
+            }
             offset += 8
         }
         return nil

@@ -132,8 +132,10 @@ struct SegmentScan {
     /// Valid frames behind a place where none is: of a batch torn before them, or behind damage.
     func framesBehindEnd() -> [Frame] {
         guard let header else { return [] }
-        return Frame.search(in: file, from: min(end, file.count), nonce: header.nonce)
-            .filter { $0.sequence >= position.next }
+        // A segment has fewer frames than bytes.
+        return Frame.search(
+            in: file, from: min(end, file.count), nonce: header.nonce,
+            sequences: position.next..<position.next + UInt64(file.count))
     }
 
     /// Whether the frame that should stand at the end was acknowledged: what is there instead is

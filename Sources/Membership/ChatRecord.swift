@@ -182,6 +182,7 @@ extension ChatRecord {
             title: try reader.readCountedText())
         storedExtras = stored
         let membersCount = try reader.read(UInt32.self)
+        members.reserveCapacity(min(Int(membersCount), 1_024))
         for _ in 0..<membersCount {
             let member = Member(
                 user: try reader.read(), role: try reader.read(), joinVersion: try reader.read(),

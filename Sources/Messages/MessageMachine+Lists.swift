@@ -10,7 +10,7 @@ extension MessageMachine {
     ) -> HeadsReading {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
         var places: [ListPlace] = []
-        places.reserveCapacity(userChats[chats.user].count)
+        places.reserveCapacity(Self.listChatsMaximum)
         let totals = totals(of: chats) { place, changedAt in
             guard changedAt > since else { return }
             if before.map({ place < $0 }) ?? true { places.append(place) }

@@ -45,7 +45,12 @@ public struct MessageMachine: ReplicatedMachine {
 
     public init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
         self.init(group: group)
-        let snapshot = try MessageSnapshot(decoding: bytes) { note($0) }
+        var members = UserChats.Builder()
+        let snapshot = try MessageSnapshot(decoding: bytes) { chat in
+            note(chat)
+            for user in chat.readers { members.add(chat.chat, of: user) }
+        }
+        userChats = members.take()
         applied = snapshot.applied
         hooks = snapshot.hooks
         chats = ChatTable(
@@ -62,7 +67,6 @@ public struct MessageMachine: ReplicatedMachine {
         totals.openMessages += Int(chat.entries.ord - chat.entries.base.ord)
         totals.openBytes += chat.entries.memoryBytes
         newestID = chat.members.reduce(max(newestID, chat.newestFormerID)) { max($0, $1.newestID) }
-        for user in chat.readers { userChats.set(chat.chat, of: user, isMember: true) }
         for user in chat.formerMembers { departures.add(chat.chat, of: user, at: chat.changedAt) }
     }
 

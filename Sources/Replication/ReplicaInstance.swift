@@ -60,7 +60,11 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         self.limits = limits
         if let bytes = recovery.snapshotBody {
             let body = try SnapshotBody(bytes)
-            machine = try Machine(group: identity.group, restoring: body.machine)
+            if let restored = recovery.restored as? StoredRestoration<Machine>.Outcome {
+                machine = try restored.get()
+            } else {
+                machine = try Machine(group: identity.group, restoring: body.machine)
+            }
             logTime = body.time
             loggedRules = body.rules
         } else {
@@ -316,10 +320,13 @@ public struct ReplicaRecovery: Sendable {
     public var raft: RaftRecovery
     /// The body of the snapshot at `raft.snapshot`.
     public var snapshotBody: Bytes?
+    /// What a `StoredRestoration` has made of that body; without it the replica decodes it.
+    var restored: (any Sendable)?
 
-    public init(raft: RaftRecovery, snapshotBody: Bytes?) {
+    public init(raft: RaftRecovery, snapshotBody: Bytes?, restored: (any Sendable)? = nil) {
         self.raft = raft
         self.snapshotBody = snapshotBody
+        self.restored = restored
     }
 }
 

@@ -1,4 +1,4 @@
-import Base
+public import Base
 import Raft
 
 /// A received snapshot, which a worker restores: a large state takes longer than a turn may.
@@ -20,6 +20,28 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
                 machine: machine, contents: machine.sealedContents, logTime: body.time,
                 rules: body.rules, configuration: stream.configuration, bytes: stream.body.count)
             return Outcome.success((restored, body: stream.body))
+        } catch {
+            return Outcome.failure(error)
+        }
+    }
+}
+
+/// The body of a snapshot file. A start restores those of several groups at the same time.
+public struct StoredRestoration<Machine: ReplicatedMachine>: MachineRestoration {
+    typealias Outcome = Result<Machine, DecodeFailure>
+
+    private let group: ReplicaGroupID
+    private let body: Bytes
+
+    public init(group: ReplicaGroupID, body: Bytes) {
+        self.group = group
+        self.body = body
+    }
+
+    public func restore() -> any Sendable {
+        do throws(DecodeFailure) {
+            let bytes = try SnapshotBody(body).machine
+            return Outcome.success(try Machine(group: group, restoring: bytes))
         } catch {
             return Outcome.failure(error)
         }

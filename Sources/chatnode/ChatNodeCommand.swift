@@ -89,6 +89,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
+        plan.restoreAll = { SharedRestoration.restore($0) }
         let shell: NodeShell
         do throws(ShellFailure) {
             shell = try NodeShell(

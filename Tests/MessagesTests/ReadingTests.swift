@@ -153,6 +153,20 @@ struct ReadingTests {
         #expect(try group.list(of: 1, limit: .max).count == 25)
     }
 
+    @Test("keeps the lists of users apart whose ids end alike, also after a restore")
+    func neighbours() throws {
+        var group = TestGroup()
+        let users: [UInt64] = [1, 1 + 1 << 20, 1 + 1 << 21]
+        for chat: UInt64 in (1...7).reversed() {
+            let members = users.indices.filter { chat >> $0 & 1 == 1 }.map { users[$0] }
+            _ = try group.create(ChatID(chat), users: members)
+        }
+        for copy in [group, try group.restored()] {
+            let lists = try users.map { try copy.list(of: $0, limit: 9).map(\.chat.rawValue) }
+            #expect(lists.map { $0.sorted() } == [[1, 3, 5, 7], [2, 3, 6, 7], [4, 5, 6, 7]])
+        }
+    }
+
     @Test("shows a chat as its member's list does")
     func head() throws {
         var group = try TestGroup(users: [1, 2])
