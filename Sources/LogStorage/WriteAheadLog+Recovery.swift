@@ -194,7 +194,7 @@ extension WriteAheadLog {
             guard let number = SegmentNames.number(ofSpare: name) else { continue }
             nextSpare = max(nextSpare, number &+ 1)
             let bytes = stored.unreadBytes[name] ?? content.count
-            if bytes == settings.segmentBytes, spares.count < max(1, settings.spareSegments) {
+            if bytes == settings.segmentBytes, spares.count < sparesMaximum {
                 spares.append(name)
             } else if isShortOfSpace, remnant == nil, bytes < settings.segmentBytes {
                 remnant = (name, bytes)

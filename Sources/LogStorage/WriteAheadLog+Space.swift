@@ -88,6 +88,8 @@ extension WriteAheadLog {
         settings.spareSegments > 0 && freeBytes / 16 >= settings.segmentBytes ? 4 : 0
     }
 
+    var sparesMaximum: Int { max(1, settings.spareSegments) + surplusSparesMaximum }
+
     /// Recycles segments that nothing needs and keeps spares ready. For the bulk lane.
     ///
     /// - Returns: the token that reports the end; nil if there is nothing to do or upkeep is under
@@ -100,7 +102,7 @@ extension WriteAheadLog {
         }
         let before = directives.count
         if renewal != nil { continueRenewal(into: &directives) }
-        while spares.count > max(1, settings.spareSegments) + surplusSparesMaximum {
+        while spares.count > sparesMaximum {
             directives.append(.remove(spares.removeLast()))
         }
         while segments.count > 1, segments[0].sequence < released {

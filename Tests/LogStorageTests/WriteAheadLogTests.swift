@@ -362,6 +362,21 @@ struct SpaceTests {
         #expect(after.map(\.value.count) == [4_096, 4_096])
     }
 
+    @Test("a start neither removes nor makes a spare where the disk has a surplus of them")
+    func surplusSparesOutliveAStart() throws {
+        var disk = try LoggedDisk()
+        disk.maintain()
+        let surplus = (1...3).map { FileName(made: "spare-000000000000010\($0)") }
+        disk.disk.perform(
+            all: surplus.map { .create($0, zeroFilledBytes: 4_096) } + [.synchronizeDirectory])
+        let before = disk.disk.content.keys.filter { $0.text.hasPrefix("spare-") }
+        disk = try disk.restarted()
+        let after = disk.disk.content.keys.filter { $0.text.hasPrefix("spare-") }
+        // One has become the new segment.
+        #expect(after.count == before.count - 1)
+        #expect(after.allSatisfy(before.contains))
+    }
+
     @Test func upkeepIsDoneOnceAtATime() throws {
         var disk = try LoggedDisk()
         var directives: [StorageDirective] = []
