@@ -155,6 +155,12 @@ public struct PeeringInstance: Sendable {
     public mutating func accepted(_ connection: ConnectionID, at moment: Moment) {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + settings.greetingTimeout)
+        // It may be the probe of a peer that has just started, and that waits to be dialled.
+        let soon = moment.monotonic + settings.redialMinimum / 2
+        for index in links.indices where links[index].dials && links[index].isFoundGone {
+            guard case .idle(let retryAt) = links[index].state, soon < retryAt else { continue }
+            links[index].state = .idle(retryAt: soon)
+        }
     }
 
     public mutating func dialled(

@@ -229,6 +229,21 @@ struct PeeringTests {
         }
     }
 
+    @Test("a peer that starts again is dialled at once, however long it was down")
+    func returningPeer() {
+        for downSteps in stride(from: 400, to: 500, by: 10) {
+            var pair = Pair()
+            pair.advance(.milliseconds(1))
+            pair.dead = [NodeID(2)]
+            pair.replace(NodeID(2))
+            for _ in 0..<downSteps { pair.advance(.milliseconds(10)) }
+            (pair.dead, pair.learnt) = ([], [])
+            for _ in 0..<4 { pair.advance(.milliseconds(10)) }
+            #expect(pair.learnt.contains("n1 opened n2 consensus"))
+            #expect(pair.learnt.contains("n1 opened n2 bulk"))
+        }
+    }
+
     @Test("a dial that a dying process took does not hide that nobody listens any more")
     func lastGasp() throws {
         for survivor in [NodeID(1), NodeID(2)] {
