@@ -194,6 +194,16 @@ struct AppTests {
         #expect(try registry.audited(.operator) == [2, 1])
     }
 
+    @Test("the audit log shows its latest 10,000 entries of a kind, whenever it drops the others")
+    func auditBound() throws {
+        var registry = Registry()
+        for serial: UInt64 in 1...62 {
+            try registry.audit(.key, count: 250, serial: serial)
+            let oldest = 250 * (max(serial, 40) - 40) + 1
+            #expect(try registry.audited(before: oldest + 1) == [oldest])
+        }
+    }
+
     @Test("snapshots keep their version until a command of apps is applied")
     func versions() throws {
         var registry = try TotalityTests.extended()

@@ -2,7 +2,8 @@ internal import Base
 
 /// The latest audit entries of each kind of actor.
 struct AuditLog: Sendable {
-    /// By the raw value of the actor, ascending by number.
+    /// By the raw value of the actor, ascending by number. Only the `latest` count: older ones go
+    /// in bulk, because that moves all others.
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
     private var count: UInt64 = 0
     /// The last batch of each node, without its entries.
@@ -25,9 +26,14 @@ struct AuditLog: Sendable {
             entry.number = count
             entries[Int(entry.actor.rawValue)].append(entry)
         }
-        for kind in entries.indices {
-            entries[kind].removeFirst(max(0, entries[kind].count - AppBounds.auditEntriesMaximum))
+        let maximum = AppBounds.auditEntriesMaximum
+        for kind in entries.indices where entries[kind].count > maximum + maximum / 4 {
+            entries[kind].removeFirst(entries[kind].count - maximum)
         }
+    }
+
+    private func latest(ofKind kind: Int) -> ArraySlice<AuditEntry> {
+        entries[kind].suffix(AppBounds.auditEntriesMaximum)
     }
 
     /// The newest first.
@@ -35,7 +41,7 @@ struct AuditLog: Sendable {
         let limit = min(limit, AppBounds.pageMaximum)
         var found: [AuditEntry] = []
         for kind in actor.map({ [$0] }) ?? AuditActor.allCases {
-            let own = entries[Int(kind.rawValue)]
+            let own = latest(ofKind: Int(kind.rawValue))
             found += own[..<own.indices.lowerBound { own[$0].number < end }].suffix(limit)
         }
         return Array(found.sorted { $0.number > $1.number }.prefix(limit))
@@ -45,7 +51,7 @@ struct AuditLog: Sendable {
 extension AuditLog: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(count)
-        for own in entries { writer.write(list: own) }
+        for kind in entries.indices { writer.write(list: Array(latest(ofKind: kind))) }
         writer.write(list: batches.values)
     }
 
