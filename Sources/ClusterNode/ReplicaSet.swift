@@ -27,8 +27,8 @@ package struct ReplicaSet: Sendable {
     private(set) var coordination: ReplicaInstance<CoordinationMachine>?
     private(set) var membership: ReplicaInstance<MembershipMachine>?
     private(set) var messages: [ReplicaInstance<MessageMachine>] = []
-    /// Of `messages`, in the same order.
-    private var pulses: [ReplicaPulse] = []
+    /// What each turn asks. To ask a replica itself, the compiler may copy all of it.
+    private var pulses: SortedMap<ReplicaGroupID, ReplicaPulse> = SortedMap()
     private var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
     /// Groups that had a replica here, and the last term that it knew when it was removed.
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
@@ -67,7 +67,18 @@ package struct ReplicaSet: Sendable {
 
     private mutating func endBatch(of group: ReplicaGroupID) {
         batches.append(Batch(group: group, end: directives.waiting.count))
-        if case .messages(let index)? = slots[group] { pulses[index] = messages[index].pulse }
+        updatePulse(of: group)
+    }
+
+    private mutating func updatePulse(of group: ReplicaGroupID) {
+        let pulse: ReplicaPulse? =
+            switch slots[group] {
+            case .coordination: coordination?.pulse
+            case .membership: membership?.pulse
+            case .messages(let index): messages[index].pulse
+            case nil: nil
+            }
+        pulses[group] = pulse
     }
 
     // MARK: Replicas that come and go
@@ -75,17 +86,20 @@ package struct ReplicaSet: Sendable {
     mutating func add(_ replica: ReplicaInstance<CoordinationMachine>) {
         slots[replica.group] = .coordination
         coordination = replica
+        updatePulse(of: replica.group)
     }
 
     mutating func add(_ replica: ReplicaInstance<MembershipMachine>) {
         slots[replica.group] = .membership
         membership = replica
+        updatePulse(of: replica.group)
     }
 
     package mutating func add(_ replica: ReplicaInstance<MessageMachine>) {
         let place = messages.firstIndex { $0.group > replica.group } ?? messages.count
         messages.insert(replica, at: place)
         renumber()
+        updatePulse(of: replica.group)
     }
 
     /// Removes the group's replica. The results are for everybody who waits for it.
@@ -106,6 +120,7 @@ package struct ReplicaSet: Sendable {
             renumber()
         case nil: break
         }
+        updatePulse(of: group)
         var results: [(Requester, RequestResult)] = []
         for case .reply(let requester, let result) in last { results.append((requester, result)) }
         return results
@@ -137,11 +152,10 @@ package struct ReplicaSet: Sendable {
         switch slots[group] {
         case .coordination: coordination?.setPriority(priority)
         case .membership: membership?.setPriority(priority)
-        case .messages(let index):
-            messages[index].setPriority(priority)
-            pulses[index] = messages[index].pulse
+        case .messages(let index): messages[index].setPriority(priority)
         case nil: break
         }
+        updatePulse(of: group)
     }
 
     /// Whether any replica encodes or writes a snapshot.
@@ -151,11 +165,7 @@ package struct ReplicaSet: Sendable {
     }
 
     private mutating func renumber() {
-        pulses = []
-        for index in messages.indices {
-            slots[messages[index].group] = .messages(index)
-            pulses.append(messages[index].pulse)
-        }
+        for index in messages.indices { slots[messages[index].group] = .messages(index) }
     }
 
     #if PLANTED_FAULTS
@@ -190,31 +200,15 @@ package struct ReplicaSet: Sendable {
         }
     }
 
-    package func isLeader(of group: ReplicaGroupID) -> Bool {
-        switch slots[group] {
-        case .coordination: coordination?.isLeader ?? false
-        case .membership: membership?.isLeader ?? false
-        case .messages(let index): pulses[index].isLeader
-        case nil: false
-        }
-    }
+    package func isLeader(of group: ReplicaGroupID) -> Bool { pulses[group]?.isLeader ?? false }
 
-    func isBackedUp(_ group: ReplicaGroupID) -> Bool {
-        if case .messages(let index)? = slots[group] { pulses[index].isBackedUp } else { false }
-    }
+    func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
 
     func runSources(of group: ReplicaGroupID) -> [RaftMember] {
         if case .messages(let index)? = slots[group] { messages.span[index].runSources } else { [] }
     }
 
-    func leader(of group: ReplicaGroupID) -> NodeID? {
-        switch slots[group] {
-        case .coordination: coordination?.leader
-        case .membership: membership?.leader
-        case .messages(let index): messages.span[index].leader
-        case nil: nil
-        }
-    }
+    func leader(of group: ReplicaGroupID) -> NodeID? { pulses[group]?.leader }
 
     func applied(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
@@ -276,11 +270,8 @@ package struct ReplicaSet: Sendable {
     package func hasReplica(of group: ReplicaGroupID) -> Bool { slots[group] != nil }
 
     package var nextDeadline: Instant? {
-        var earliest = membership?.nextDeadline
-        if let deadline = coordination?.nextDeadline {
-            earliest = earliest.map { min($0, deadline) } ?? deadline
-        }
-        for pulse in pulses {
+        var earliest: Instant?
+        for pulse in pulses.values {
             guard let deadline = pulse.nextDeadline else { continue }
             earliest = earliest.map { min($0, deadline) } ?? deadline
         }
@@ -321,7 +312,7 @@ package struct ReplicaSet: Sendable {
         switch slots[group] {
         case .coordination: coordination?.hasQueued ?? false
         case .membership: membership?.hasQueued ?? false
-        case .messages(let index): messages.span[index].hasQueued
+        case .messages(let index): messages[index].hasQueued
         case nil: false
         }
     }

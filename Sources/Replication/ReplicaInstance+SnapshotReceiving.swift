@@ -130,7 +130,7 @@ extension ReplicaInstance {
         #if PLANTED_FAULTS
             if settings.plantedFault == .installedWithoutParts { return SealedContents() }
         #endif
-        return restored.contents
+        return restored.contents.value
     }
 
     private var installsWithoutRuns: Bool {

@@ -87,7 +87,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
     /// Whether something was asked or proposed that waits for the end of the turn.
     public var hasQueued: Bool {
-        !queuedCommands.isEmpty || !queuedQueries.isEmpty || held.hasNews
+        // Mutating, so that the replica is not copied for each turn.
+        mutating get { !queuedCommands.isEmpty || !queuedQueries.isEmpty || held.hasNews }
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
     public var leader: NodeID? { isStopped ? nil : raft.leader }
@@ -101,7 +102,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.
     public var pulse: ReplicaPulse {
         mutating get {
-            ReplicaPulse(isLeader: isLeader, isBackedUp: isBackedUp, nextDeadline: nextDeadline)
+            ReplicaPulse(
+                isLeader: isLeader, leader: leader, isBackedUp: isBackedUp,
+                nextDeadline: nextDeadline)
         }
     }
 
@@ -304,6 +307,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 /// Changes only when the replica handles an event or a change of its configuration.
 public struct ReplicaPulse: Sendable {
     public let isLeader: Bool
+    public let leader: NodeID?
     /// So many seals wait for the disk that the replica should get no more commands.
     public let isBackedUp: Bool
     public let nextDeadline: Instant?

@@ -17,7 +17,7 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
             let body = try SnapshotBody(stream.body)
             let machine = try Machine(group: group, restoring: body.machine)
             let restored = SnapshotState<Machine>.Restored(
-                machine: machine, contents: machine.sealedContents, logTime: body.time,
+                machine: machine, contents: .boxed(machine.sealedContents), logTime: body.time,
                 rules: body.rules, configuration: stream.configuration, bytes: stream.body.count)
             return Outcome.success((restored, body: stream.body))
         } catch {

@@ -74,9 +74,21 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         }
     }
 
+    /// Indirect, because the contents have an existential. With one among its fields, the compiler
+    /// copies a whole replica to read any of them.
+    indirect enum RestoredContents: Sendable {
+        case boxed(SealedContents)
+
+        var value: SealedContents {
+            switch self {
+            case .boxed(let contents): contents
+            }
+        }
+    }
+
     struct Restored: Sendable {
         var machine: Machine
-        var contents: SealedContents
+        var contents: RestoredContents
         var logTime: WallTime
         var rules: MachineRules?
         var configuration: RaftConfiguration

@@ -79,7 +79,8 @@ struct RulesTests {
         // It has not applied its first entry yet, so it does not know whether there are rules.
         let request = cluster.propose("a", at: 0)
         cluster.endTurn(0)
-        #expect(cluster.members[0].replica.hasQueued)
+        let hasQueued = cluster.members[0].replica.hasQueued
+        #expect(hasQueued)
         cluster.settle()
         cluster.endTurn(0)
         cluster.settle()
