@@ -1,6 +1,5 @@
 public import Base
 import Controller
-public import Gateway
 public import Placement
 public import Settings
 
@@ -14,7 +13,6 @@ public struct NodePlan: Sendable {
     public var ring: Ring
     public var partitions: PartitionMap
     public var secrets: NodeSecrets
-    public var pages: [StaticPage]
     public var settings: NodeSettings
     /// The cluster formats that the node reads. Tests narrow them, to run older programs.
     public var formats = ClusterFormat.supported
@@ -29,7 +27,7 @@ public struct NodePlan: Sendable {
 
     public init(
         cluster: String, node: NodeID, nodes: [NodeDescription], groups: [GroupPlan], ring: Ring,
-        partitions: PartitionMap, secrets: NodeSecrets, pages: [StaticPage], settings: NodeSettings
+        partitions: PartitionMap, secrets: NodeSecrets, settings: NodeSettings
     ) {
         self.cluster = cluster
         self.node = node
@@ -38,7 +36,6 @@ public struct NodePlan: Sendable {
         self.ring = ring
         self.partitions = partitions
         self.secrets = secrets
-        self.pages = pages
         self.settings = settings
     }
 

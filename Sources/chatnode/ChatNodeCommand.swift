@@ -84,7 +84,7 @@ enum ChatNodeCommand {
             cluster: configuration.cluster, node: node.id,
             nodes: configuration.descriptions,
             groups: configuration.groups, ring: configuration.ring,
-            partitions: configuration.partitions, secrets: secrets, pages: ChatPage.files,
+            partitions: configuration.partitions, secrets: secrets,
             settings: configuration.settings.node)
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
         plan.settings.gateway.servesEcho = arguments.servesEcho

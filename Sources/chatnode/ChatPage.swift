@@ -1,8 +1,14 @@
 import Base
 import Gateway
+import SystemIO
 
 /// The web client, the JavaScript client library and the manual, as every node serves them.
 enum ChatPage {
+    /// Joins and compresses the files on a thread, while the node reads its log.
+    final class Preparation: ThreadBody {
+        func run() { _ = ChatPage.files }
+    }
+
     static let files: [StaticPage] = {
         let page = EmbeddedFolder("Page")
         func joined(_ name: String, with folder: String) -> Bytes {

@@ -98,7 +98,7 @@ struct Cluster {
                 secrets: NodeSecrets(
                     cluster: "the secret between the nodes", tokens: "the key that signs tokens",
                     admin: "operators-token"),
-                pages: [], settings: settings)
+                settings: settings)
         }
     }
 

@@ -48,9 +48,8 @@ struct Rig {
                 ? StreamingGroups(messageGroupsCount: 0, accounts: Self.group)
                 : StreamingGroups(messageGroupsCount: 1), ring: Self.ring,
             urls: urls, tokens: Self.signer,
-            settings: settings,
-            page: [StaticPage(path: "/", contentType: "text/html", body: "<p>hello</p>")],
-            random: SeededRandom(seed: UInt64(node)))
+            settings: settings, random: SeededRandom(seed: UInt64(node)))
+        gateway.serve([StaticPage(path: "/", contentType: "text/html", body: "<p>hello</p>")])
         if streams { stream(through: 1) }
     }
 

@@ -3,6 +3,10 @@ import HTTPWire
 
 // The files of the web client.
 extension GatewayInstance {
+    public mutating func serve(_ files: [StaticPage]) {
+        for file in files { pages[file.path] = file }
+    }
+
     func response(for page: StaticPage, to request: HTTPRequest) -> HTTPResponse {
         var headers: HTTPHeaders = [
             "Content-Type": page.contentType, "Content-Security-Policy": contentSecurityPolicy,

@@ -57,7 +57,7 @@ struct ClusterBlueprint: Sendable {
                 secrets: NodeSecrets(
                     cluster: "the cluster's secret of a run", tokens: "what signs a run's tokens",
                     admin: Bytes(Self.adminToken)),
-                pages: [], settings: Self.settings(settings, of: id))
+                settings: Self.settings(settings, of: id))
         }
     }
 
