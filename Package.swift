@@ -16,7 +16,7 @@ enum Kind {
     case pure
     /// Talks to the operating system.
     case io
-    /// Finds faults.
+    /// Finds faults. Such modules lie in `ChaosTests`.
     case test
 }
 
@@ -28,6 +28,8 @@ struct Module {
     /// The client library needs it. Such a module is built without the `fast` flags.
     var servesClients = false
     var hasTests = true
+    /// Its tests compute so much that optimizing them saves time.
+    var optimizesTests = false
     /// Its pages, scripts and style sheets are compiled in, see Sources/EmbedFiles.
     var embedsFiles = false
     /// Modules that only the tests need, such as the other end of a protocol.
@@ -43,6 +45,9 @@ let modules: [Module] = [
         hasTests: false),
     Module(name: "Base", layer: .base, kind: .pure, uses: ["CSystem"], servesClients: true),
     Module(name: "Settings", layer: .base, kind: .pure, uses: ["Base"]),
+    Module(
+        name: "ChatTypes", layer: .base, kind: .pure, uses: ["Base"], servesClients: true,
+        hasTests: false),
     // Mechanisms: one algorithm or protocol each.
     Module(
         name: "Raft", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"],
@@ -53,20 +58,24 @@ let modules: [Module] = [
     Module(
         name: "HTTPWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
     Module(
-        name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
-    Module(name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
+        name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base"],
+        servesClients: true),
+    Module(
+        name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base", "Settings"]),
     Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
         servesClients: true),
+    Module(name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], embedsFiles: true),
+    Module(name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], embedsFiles: true),
     // State machines: what replica groups agree on.
     Module(
         name: "Coordination", layer: .stateMachines, kind: .pure,
         uses: ["ZooKeeperWire", "Base", "Settings"]),
-    Module(name: "Membership", layer: .stateMachines, kind: .pure, uses: ["Base"]),
+    Module(name: "Membership", layer: .stateMachines, kind: .pure, uses: ["ChatTypes", "Base"]),
     Module(
         name: "Messages", layer: .stateMachines, kind: .pure,
-        uses: ["Placement", "Base", "Settings"]),
+        uses: ["Placement", "ChatTypes", "Base", "Settings"]),
     // Services: the parts of a node, and of a client.
     Module(
         name: "Replication", layer: .services, kind: .pure,
@@ -79,7 +88,8 @@ let modules: [Module] = [
     Module(
         name: "Gateway", layer: .services, kind: .pure,
         uses: [
-            "Messages", "Membership", "ChatWire", "HTTPWire", "Credentials", "Placement", "Base",
+            "Messages", "Membership", "ChatWire", "HTTPWire", "Credentials", "Placement",
+            "ChatTypes", "Base",
             "Settings",
         ]),
     Module(
@@ -101,7 +111,8 @@ let modules: [Module] = [
             "Gateway", "Replication", "HistoryStorage", "Peering", "Controller",
             "CoordinationService", "Coordination", "Messages", "Membership", "AdminWire",
             "HTTPWire",
-            "ZooKeeperWire", "Placement", "Credentials", "Raft", "LogStorage", "Base", "Settings",
+            "ZooKeeperWire", "Placement", "Credentials", "Raft", "LogStorage", "ChatTypes", "Base",
+            "Settings",
         ],
         testUses: ["ChatWire"], testFiles: ["Formats"]),
     Module(
@@ -112,7 +123,8 @@ let modules: [Module] = [
         ]),
     Module(
         name: "ChatClient", layer: .node, kind: .io,
-        uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "Base"], servesClients: true,
+        uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
+        servesClients: true,
         hasTests: false),
     // Programs.
     Module(
@@ -121,9 +133,8 @@ let modules: [Module] = [
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
-            "SystemIO", "CSystem", "Base", "Settings",
+            "WebClient", "Manual", "SystemIO", "CSystem", "Base", "Settings",
         ],
-        embedsFiles: true,
         testUses: [
             "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",
         ]),
@@ -131,7 +142,8 @@ let modules: [Module] = [
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [
             "Backup", "HistoryStorage", "LogStorage",
-            "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "Base", "Settings",
+            "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
+            "Settings",
             "Credentials",
         ]),
     Module(
@@ -146,7 +158,7 @@ let modules: [Module] = [
             "ClusterNode", "Gateway", "Replication", "HistoryStorage", "Peering",
             "CoordinationService", "ClientCore", "Coordination", "Messages", "AdminWire",
             "ChatWire", "HTTPWire",
-            "ZooKeeperWire", "Placement", "Raft", "LogStorage", "Base", "Settings",
+            "ZooKeeperWire", "Placement", "Raft", "LogStorage", "ChatTypes", "Base", "Settings",
         ]),
     Module(
         name: "chaos", layer: .programs, kind: .test,
@@ -181,21 +193,24 @@ for (offset, user) in modules.enumerated() {
     }
 }
 
-/// `scripts/test MODULE` builds one module, what it needs, and its tests. `Tidy` needs none.
-let only: String? = Context.environment["ROOKERY_MODULE"]
+/// `ROOKERY_MODULE` lists modules, separated by commas. Then the package has only these, what they
+/// need, and their tests. `Tidy` stands for the rules in `Tests/TidyTests`.
+let only: [String]? = Context.environment["ROOKERY_MODULE"]?.split(separator: ",").map(String.init)
 let built: [Module] = {
-    guard let name = only else { return modules }
-    guard name != "Tidy" else { return [] }
+    guard let only else { return modules }
     var names: Set<String> = []
     func add(_ name: String) {
         guard names.insert(name).inserted else { return }
         module(name, for: "ROOKERY_MODULE").module.uses.forEach(add)
     }
-    add(name)
-    module(name, for: "ROOKERY_MODULE").module.testUses.forEach(add)
+    for name in only where name != "Tidy" {
+        add(name)
+        module(name, for: "ROOKERY_MODULE").module.testUses.forEach(add)
+    }
     return modules.filter { names.contains($0.name) }
 }()
-let tested: [Module] = built.filter { $0.hasTests && $0.name == only ?? $0.name }
+func isWanted(_ name: String) -> Bool { only?.contains(name) ?? true }
+let tested: [Module] = built.filter { $0.hasTests && isWanted($0.name) }
 
 /// Builds with faults to plant, for `simulate --plant`; keep them in a folder of their own
 /// (`--scratch-path .build-planted`).
@@ -218,17 +233,24 @@ let fast: [SwiftSetting] = [
         .when(configuration: .release))
 ]
 
+/// Most tests take longer to optimize than to run. The modules under test stay optimized.
+let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+
 func target(_ module: Module) -> Target {
     let uses = module.uses.map { Target.Dependency.byName(name: $0) }
     let settings = module.servesClients ? common : common + fast
     if module.name == "CSystem" {
         return .target(name: module.name, linkerSettings: [.linkedLibrary("crypt")])
     }
+    let path = "\(module.kind == .test ? "ChaosTests" : "Sources")/\(module.name)"
+    let plugins: [Target.PluginUsage] = module.embedsFiles ? ["EmbedFiles"] : []
     return module.layer == .programs
         ? .executableTarget(
-            name: module.name, dependencies: uses, swiftSettings: settings,
-            plugins: module.embedsFiles ? ["EmbedFiles"] : [])
-        : .target(name: module.name, dependencies: uses, swiftSettings: settings)
+            name: module.name, dependencies: uses, path: path, swiftSettings: settings,
+            plugins: plugins)
+        : .target(
+            name: module.name, dependencies: uses, path: path, swiftSettings: settings,
+            plugins: plugins)
 }
 
 func tests(_ module: Module) -> Target {
@@ -237,7 +259,7 @@ func tests(_ module: Module) -> Target {
     }
     return .testTarget(
         name: "\(module.name)Tests", dependencies: uses, exclude: module.testFiles,
-        swiftSettings: common)
+        swiftSettings: module.optimizesTests ? common : common + unoptimized)
 }
 
 let programs: [Product] = built.filter { $0.layer == .programs }.map {
@@ -254,6 +276,5 @@ let package = Package(
     name: "Rookery",
     products: programs + libraries,
     targets: built.map(target) + plugins + tested.map(tests)
-        + (only == nil || only == "Tidy"
-            ? [.testTarget(name: "TidyTests", swiftSettings: common)] : [])
+        + (isWanted("Tidy") ? [.testTarget(name: "TidyTests", swiftSettings: common)] : [])
 )

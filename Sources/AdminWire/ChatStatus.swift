@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A chat as one replica of its message group holds it.
 ///

@@ -1,5 +1,6 @@
 // Ids and the protocol's values are part of this module's interface.
 @_exported public import Base
+@_exported public import ChatTypes
 @_exported public import ChatWire
 import ClientCore
 import SystemIO

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 
 extension Amendment {
     private static let operations: [StaticString] = ["edit", "delete", "react", "pin"]

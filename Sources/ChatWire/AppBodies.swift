@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// What `POST /v1/sessions` has in place of a name and a password.
 public struct AssertionRequest: Hashable, Sendable {

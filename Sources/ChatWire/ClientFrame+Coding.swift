@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 extension ClientFrame {
     /// Reads one text message of a client.

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// One row of a user's chat list. It is also the answer to `GET /v1/chats/{id}`.
 public struct ConversationHead: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 
 extension EntryFrame {
     func writeMembers(into json: inout JSONWriter) {

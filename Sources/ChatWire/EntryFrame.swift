@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// What an entry of a chat's log contains.
 public enum EntryKind: String, CaseIterable, Sendable {

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// The body of `PATCH /v1/chats/{id}`.
 public struct GroupEditRequest: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 
 extension GroupSettings {
     func writeMembers(into json: inout JSONWriter) {

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// The body of `POST /v1/chats/{id}/import`.
 public struct ImportRequest: Hashable, Sendable {

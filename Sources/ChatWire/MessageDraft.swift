@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A message or an amendment: the members of `send`, `edit`, `delete`, `react` and `pin`, and the
 /// body of `POST /v1/chats/{id}/messages`.

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A frame that the server sends over a WebSocket: one JSON object, with `op` first, then `push` if
 /// it has one.

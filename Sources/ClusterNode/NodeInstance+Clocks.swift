@@ -8,9 +8,7 @@ import Settings
 /// clock may be wrong, so clients get the same time from it as messages have.
 extension NodeInstance {
     mutating func followClocks(at moment: Moment) {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .clientsToldOwnTime { return }
-        #endif
+        if isPlanted(.clientsToldOwnTime) { return }
         let offset = peers.agreedOffset(at: moment)
         gateway.call { gateway, _ in gateway.clockOffsetMilliseconds = offset }
     }

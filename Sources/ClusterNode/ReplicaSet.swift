@@ -168,17 +168,6 @@ package struct ReplicaSet: Sendable {
         for index in messages.indices { slots[messages[index].group] = .messages(index) }
     }
 
-    #if PLANTED_FAULTS
-        mutating func plant(_ settings: NodeSettings) {
-            let raft = settings.plantedRaftFault
-            coordination?.plant(raft) { $0.plantedFault = settings.plantedCoordinationFault }
-            membership?.plant(raft) { _ in }
-            for index in messages.indices {
-                messages[index].plant(raft) { $0.plantedFault = settings.plantedMessageFault }
-            }
-        }
-    #endif
-
     // MARK: State
 
     func raft(of group: ReplicaGroupID) -> RaftInstance? {

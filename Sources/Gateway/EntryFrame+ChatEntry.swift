@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 import ChatWire
 public import Messages
 

@@ -131,11 +131,9 @@ public struct HistoryWorker: Sendable {
                         return try reader.chunks(at: place, in: runs, cluster: cluster, from: files)
                     } catch {
                         if case .damage(let found) = error { damage = found }
-                        #if PLANTED_FAULTS
-                            if damage == nil, settings.plantedFault == .holeTakenForEmpty {
-                                return []
-                            }
-                        #endif
+                        if damage == nil, isPlanted(.holeTakenForEmpty) {
+                            return []
+                        }
                         throw place
                     }
                 })

@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// One batch as it lies in a segment: an atomic unit, there whole or not at all.
 ///
@@ -166,11 +167,9 @@ struct Frame {
     private static func checksum(
         _ bytes: Slice<UnsafeRawBufferPointer>, nonce: UInt64, offset: Int
     ) -> UInt32 {
-        #if PLANTED_FAULTS
-            if nonce == SegmentHeader.unseeded {
-                return CRC32C.checksum(of: UnsafeRawBufferPointer(rebasing: bytes))
-            }
-        #endif
+        if isPlanted(.checksumNotSeeded) {
+            return CRC32C.checksum(of: UnsafeRawBufferPointer(rebasing: bytes))
+        }
         let place = (nonce.littleEndian, UInt64(offset).littleEndian)
         let seed = withUnsafeBytes(of: place) { CRC32C.checksum(of: $0) }
         return CRC32C.checksum(of: UnsafeRawBufferPointer(rebasing: bytes), after: seed)

@@ -127,7 +127,7 @@ struct LogReader {
         if let header = scan.header {
             // What may not have been durable was written again behind this header.
             dropFrames(from: header.firstFrame)
-            if let position, checksChain, position != header.position {
+            if let position, !isPlanted(.chainNotChecked), position != header.position {
                 breakChain(before: header.position)
             }
             pieces.append(.header(header))
@@ -143,7 +143,7 @@ struct LogReader {
     }
 
     private mutating func join(_ frame: Frame, of scan: SegmentScan) {
-        if let position, checksChain, !frame.follows(position) {
+        if let position, !isPlanted(.chainNotChecked), !frame.follows(position) {
             breakChain(before: frame.position)
         }
         pieces.append(.frame(frame, in: scan.sequence))
@@ -169,13 +169,13 @@ struct LogReader {
     /// The end of the newest segment.
     private mutating func joinTail(of scan: SegmentScan) {
         let behindEnd = scan.framesBehindEnd()
-        let isLost = scan.provesDamage(behindEnd) && !takesDamageForTornTail
+        let isLost = scan.provesDamage(behindEnd) && !isPlanted(.damageTakenForTornTail)
         if let objection = scan.objection, objection.offset >= scan.end, !isLost {
             breakChain(damage.count - 1)
         } else if !isLost {
             return cutTail(of: scan, behindEnd: behindEnd)
         }
-        if isLost, checksChain {
+        if isLost, !isPlanted(.chainNotChecked) {
             let found = behindEnd.first { $0.sequence == scan.position.next }
             breakChain(
                 before: found.flatMap { $0.follows(scan.position) ? nil : $0.position }
@@ -238,32 +238,8 @@ struct LogReader {
         let claimed = Frame.claimedSequence(in: scan.file, at: scan.end)
         guard claimed == scan.position.next || !behindEnd.isEmpty else { return }
         tornTail = Recovery.TornTail(segment: scan.name, offset: scan.end)
-        if takesTornTailForDamage {
+        if isPlanted(.tornTailTakenForDamage) {
             breakChain(before: ChainPosition(next: scan.position.next + 1, hash: 0))
         }
-    }
-
-    private var checksChain: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault != .chainNotChecked
-        #else
-            true
-        #endif
-    }
-
-    private var takesDamageForTornTail: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .damageTakenForTornTail
-        #else
-            false
-        #endif
-    }
-
-    private var takesTornTailForDamage: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .tornTailTakenForDamage
-        #else
-            false
-        #endif
     }
 }

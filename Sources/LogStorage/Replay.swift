@@ -44,7 +44,7 @@ struct Replay {
         guard let group = record.group else { return nil }
         switch record {
         case .created(_, let replica):
-            if seesOldRecords {
+            if isPlanted(.recreatedGroupSeesOldRecords) {
                 groups[group, default: ReplayedGroup(hole: hole)].ledger.summary.replica = replica
             } else {
                 groups[group] = ReplayedGroup()
@@ -58,14 +58,6 @@ struct Replay {
         case .entries, .hardState, .snapshot, .compacted, .confirmation:
             return groups[group, default: ReplayedGroup(hole: hole)].apply(record, at: place)
         }
-    }
-
-    private var seesOldRecords: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .recreatedGroupSeesOldRecords
-        #else
-            false
-        #endif
     }
 
     /// The groups as they were when the last record was written, and those of which that cannot be

@@ -30,14 +30,12 @@ struct Salvage {
 
     private func salvage(_ state: ReplayedGroup, as replica: ReplicaID) -> RecoveredGroup {
         var saved = state.salvage(as: replica)
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .oldReplicaIdKeptAfterDamage {
-                saved.replica = state.lastKnownReplica
-            }
-            if settings.plantedFault == .termForgottenInSalvage {
-                saved.term = saved.entries.last?.term ?? saved.snapshot?.term ?? .zero
-            }
-        #endif
+        if isPlanted(.oldReplicaIdKeptAfterDamage) {
+            saved.replica = state.lastKnownReplica
+        }
+        if isPlanted(.termForgottenInSalvage) {
+            saved.term = saved.entries.last?.term ?? saved.snapshot?.term ?? .zero
+        }
         return saved
     }
 

@@ -144,13 +144,6 @@ struct SegmentHeader {
         self.groups = groups
     }
 
-    #if PLANTED_FAULTS
-        /// The nonce of a segment whose checksums are the same everywhere.
-        static let unseeded: UInt64 = 0
-
-        mutating func leaveUnseeded() { nonce = Self.unseeded }
-    #endif
-
     /// Where a segment stands in the log.
     struct Place {
         let position: ChainPosition

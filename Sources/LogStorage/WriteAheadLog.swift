@@ -283,15 +283,13 @@ public struct WriteAheadLog: Sendable {
         into directives: inout [StorageDirective]
     ) {
         let name = SegmentNames.segment(sequence)
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .segmentNameBeforeSync {
-                directives.append(.rename(spare, to: name))
-                directives.append(.synchronizeDirectory)
-                directives.append(.write(name, offset: 0, bytes))
-                directives.append(.synchronize(name))
-                return
-            }
-        #endif
+        if isPlanted(.segmentNameBeforeSync) {
+            directives.append(.rename(spare, to: name))
+            directives.append(.synchronizeDirectory)
+            directives.append(.write(name, offset: 0, bytes))
+            directives.append(.synchronize(name))
+            return
+        }
         directives.append(.write(spare, offset: 0, bytes))
         directives.append(.synchronize(spare))
         directives.append(.rename(spare, to: name))
@@ -311,13 +309,10 @@ public struct WriteAheadLog: Sendable {
         let room = size == .scarce ? scarceRoomBytes : 0
         var capacity = size == .scarce ? 0 : settings.segmentBytes
         while true {
-            var header = SegmentHeader(
+            let header = SegmentHeader(
                 format: format, identity: identity, sequence: sequence, capacity: capacity,
                 place: place,
                 groups: groups)
-            #if PLANTED_FAULTS
-                if settings.plantedFault == .checksumNotSeeded { header.leaveUnseeded() }
-            #endif
             var writer = ByteWriter(reserving: 4_096)
             let headerBytes = header.write(into: &writer)
             let needed = headerBytes + bytes + room

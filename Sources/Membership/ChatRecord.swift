@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The decided state of one chat: its members, and the changes that its message group has not
 /// applied yet.

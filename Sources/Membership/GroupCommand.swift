@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// What a user does to a group chat, besides adding and removing members. Since format 2.
 public struct GroupCommand: Hashable, Sendable {

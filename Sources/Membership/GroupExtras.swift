@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The parts of a `ChatRecord` that many groups never use.
 struct GroupExtras: Sendable {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// The answer to a `MembershipQuery`.
 public enum MembershipAnswer: Hashable, Sendable {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// Limits of this module. All replicas must use the same, so a change needs a new version of
 /// `MachineRules`.

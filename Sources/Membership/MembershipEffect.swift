@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// What an applied command means outside the state.
 public enum MembershipEffect: Hashable, Sendable {

@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 
 extension MembershipMachine {
     public func answer(_ query: Bytes) -> Bytes {

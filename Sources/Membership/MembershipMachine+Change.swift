@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // Changes of one account: the profile, personal settings of chats, own data, deletion.
 extension MembershipMachine {

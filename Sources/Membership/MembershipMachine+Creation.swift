@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.

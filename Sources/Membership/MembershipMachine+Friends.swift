@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // Friendships and blocks. Both users know of a friendship; only the one who blocks knows of a
 // block.

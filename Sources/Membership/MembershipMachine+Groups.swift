@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // Settings of groups, silences and bans.
 extension MembershipMachine {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension MembershipMachine {
     mutating func create(

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension MembershipMachine {
     /// Adds a user, or changes a member's role.

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension MembershipMachine {
     /// Adds a change to the chat's outbox, and announces it if no other is waiting there. Returns

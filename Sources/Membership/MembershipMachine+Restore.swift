@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // A snapshot leaves out what follows from the rest: names, pairs, chat lists, the pending chats.
 extension MembershipMachine {

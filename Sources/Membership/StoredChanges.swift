@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // `Membership` stores the kind of a chat and its history setting as booleans: direct and `all` are
 // true. Commands of `Messages` store raw values, which are the inverse. Both forms are on disk, so

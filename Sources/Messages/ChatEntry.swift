@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// One entry of a chat's log. Its identity is `chat:seq`.
 public struct ChatEntry: Hashable, Sendable {

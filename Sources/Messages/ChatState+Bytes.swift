@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// A chat with all its entries, in a snapshot of a group without seals.
 extension ChatState {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension ChatState {
     /// Applies a change from the outbox once, in order of versions. A repeat returns the first

@@ -1,5 +1,6 @@
 internal import Base
-import Settings
+internal import ChatTypes
+internal import Settings
 
 extension ChatState {
     /// The reply to a message names its recipients only in chats with up to this many members.

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// One chat: its row, and its entries since the last seal.
 struct ChatState: Sendable {

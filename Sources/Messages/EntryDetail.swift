@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A field that few entries have. An entry lists its details in the order of these cases.
 public enum EntryDetail: Hashable, Sendable {

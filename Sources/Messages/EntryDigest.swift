@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The running hash of a chat's log. Clients calculate the same, so this module's page specifies
 /// the bytes and has test vectors.

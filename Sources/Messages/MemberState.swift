@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// One member of a chat, with the positions of the member.
 struct MemberState: Sendable {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// The answer to a `MessageQuery`.
 public enum MessageAnswer: Hashable, Sendable {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A command for a message group. Its leader adds seals and `Findings`, with the tags 5 and 6.
 public enum MessageCommand: Hashable, Sendable {

@@ -1,5 +1,5 @@
 public import Base
-import Settings
+internal import Settings
 
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
 // it is made.
@@ -102,14 +102,12 @@ extension MessageMachine {
 
     private func source(_ chat: ChatID, of user: UserID) -> SearchReading.Source? {
         withChat(chat, of: user) { state, member in
-            #if PLANTED_FAULTS
-                if plantedFault == .pagesSkipSealedAmendments, state.entries.amendments.isEmpty {
-                    var history = chats.history(of: state)
-                    history.hidesAmendments = true
-                    return SearchReading.Source(
-                        history: history, first: state.lowestReadable(by: member))
-                }
-            #endif
+            if isPlanted(.pagesSkipSealedAmendments), state.entries.amendments.isEmpty {
+                var history = chats.history(of: state)
+                history.hidesAmendments = true
+                return SearchReading.Source(
+                    history: history, first: state.lowestReadable(by: member))
+            }
             return SearchReading.Source(
                 history: chats.history(of: state), first: state.lowestReadable(by: member))
         }

@@ -1,6 +1,7 @@
 public import Base
+internal import ChatTypes
 import Placement
-import Settings
+internal import Settings
 
 /// The state machine of a message group: for each chat its members with their positions, and
 /// its entries since the last seal.
@@ -111,14 +112,6 @@ public struct MessageMachine: ReplicatedMachine {
         Appendix(attachments: attachments, uses: uses, erasures: chats.erasures)
     }
 
-    #if PLANTED_FAULTS
-        /// Snapshots do not contain it, so it must be set again after a restore.
-        public var plantedFault: PlantedMessageFault? {
-            get { rules.plantedFault }
-            set { rules.plantedFault = newValue }
-        }
-    #endif
-
     // MARK: Seals
 
     public static var keepsHistory: Bool { true }
@@ -179,9 +172,7 @@ public struct MessageMachine: ReplicatedMachine {
         changes.purge = purge
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes) = (0, 0)
-        #if PLANTED_FAULTS
-            if plantedFault == .sealedIDsForgotten { return MessageOutcome(.marked) }
-        #endif
+        if isPlanted(.sealedIDsForgotten) { return MessageOutcome(.marked) }
         newestSealedID = newestID
         return MessageOutcome(.marked)
     }
@@ -312,30 +303,24 @@ public struct MessageMachine: ReplicatedMachine {
         guard let slot = chats.openSlot(of: change.chat, in: partition) else {
             return create(change, in: partition, into: &effects)
         }
-        #if PLANTED_FAULTS
-            var change = change
-            if plantedFault == .changeMadeAgain {
-                let version = chats.open[partition].chats[slot].membersVersion
-                change.version = max(change.version, version + 1)
-            }
-        #endif
+        var change = change
+        if isPlanted(.changeMadeAgain) {
+            let version = chats.open[partition].chats[slot].membersVersion
+            change.version = max(change.version, version + 1)
+        }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let reply = chats.open[partition].chats[slot].change(change, at: applied, into: &effects)
         noteGrowth(from: before, partition, slot)
-        #if PLANTED_FAULTS
-            if plantedFault == .leaverForgotten {
-                chats.open[partition].chats[slot].newestFormerID = .zero
-            }
-        #endif
+        if isPlanted(.leaverForgotten) {
+            chats.open[partition].chats[slot].newestFormerID = .zero
+        }
         list(change, in: partition, slot)
         return reply
     }
 
     /// Notes who has come or gone by a change that was applied, now or earlier.
     private mutating func list(_ change: MembershipChange, in partition: Int, _ slot: Int) {
-        #if PLANTED_FAULTS
-            if plantedFault == .joinNotListed, change.version > 1 { return }
-        #endif
+        if isPlanted(.joinNotListed), change.version > 1 { return }
         for user in change.action.users {
             let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
             userChats.set(change.chat, of: user, isMember: isMember)

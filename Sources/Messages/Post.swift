@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A message or an amendment to add to a chat.
 public struct Post: Hashable, Sendable {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// What a row of a chat list has since format 2.
 public struct RowDetails: Hashable, Sendable, ByteCodable {

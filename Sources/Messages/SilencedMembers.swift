@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// The members of a group in which some are silenced. Since format 2.
 public struct SilencedMembers: Hashable, Sendable {

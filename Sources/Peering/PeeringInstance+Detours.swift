@@ -34,16 +34,12 @@ extension PeeringInstance {
     }
 
     private var dialTimeout: Duration {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .dialNeverEnds { return .seconds(127) }
-        #endif
+        if isPlanted(.dialNeverEnds) { return .seconds(127) }
         return settings.greetingTimeout
     }
 
     private func helper(for link: PeerLink) -> NodeID? {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .noWayAround { return nil }
-        #endif
+        if isPlanted(.noWayAround) { return nil }
         guard !link.isFoundGone, !link.failures.isMultiple(of: 2) else { return nil }
         let helpers = links.filter {
             $0.peer != link.peer && $0.channel == .consensus && $0.isOpen && $0.detour == nil

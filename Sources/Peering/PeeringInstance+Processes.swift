@@ -72,9 +72,7 @@ extension PeeringInstance {
 
     /// Whether another process of `node` is connected and takes part.
     func hasOtherProcess(_ node: NodeID, than incarnation: Incarnation) -> Bool {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .secondProcessAdmitted { return false }
-        #endif
+        if isPlanted(.secondProcessAdmitted) { return false }
         return links.contains { link in
             link.peer == node && link.confirmedProcess.map { $0 != incarnation } == true
         }

@@ -77,12 +77,10 @@ extension ReplicaInstance {
         logTime = max(logTime, time)
         if loggedRules == nil { hasFollowedFile = true }
         let position = AppliedPosition(index: entry.index, time: logTime, rules: rules)
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .appliedTwiceAfterRestart, !hasRepeatedCommand {
-                hasRepeatedCommand = true
-                _ = machine.apply(command, at: position, into: &effects)
-            }
-        #endif
+        if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
+            hasRepeatedCommand = true
+            _ = machine.apply(command, at: position, into: &effects)
+        }
         let reply = machine.apply(command, at: position, into: &effects)
         while effectIndexes.count < effects.count { effectIndexes.append(entry.index) }
         return reply

@@ -18,9 +18,7 @@ extension ReplicaInstance {
 
     /// What `apply` follows at the next index.
     var rules: MachineRules {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .limitsTakenFromFile { return MachineRules(limits: limits) }
-        #endif
+        if isPlanted(.limitsTakenFromFile) { return MachineRules(limits: limits) }
         return loggedRules ?? MachineRules(limits: limits.ofFirstFormat)
     }
 
@@ -100,9 +98,7 @@ extension ReplicaInstance {
     /// Log time that ran ahead while clocks were wrong would keep people from writing until the
     /// clocks have caught up. So an entry sets it back when the clocks of a majority are behind it.
     mutating func stamp(_ clock: GroupClock, at now: Instant) -> WallTime {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .logTimeNeverSetBack { return max(stamped, clock.time) }
-        #endif
+        if isPlanted(.logTimeNeverSetBack) { return max(stamped, clock.time) }
         if let majority = clock.majority, let loggedRules,
             stamped.milliseconds - majority.milliseconds > Self.aheadMillisecondsMaximum,
             propose(RulesEntry(loggedRules, time: majority), at: now)

@@ -41,9 +41,7 @@ extension ReplicaInstance {
 
     /// Whether commands wait for a seal in flight.
     var awaitsSeal: Bool {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .commandPassesSeal { return false }
-        #endif
+        if isPlanted(.commandPassesSeal) { return false }
         return Machine.keepsHistory && applied < seals.barrier && isLeader
     }
 

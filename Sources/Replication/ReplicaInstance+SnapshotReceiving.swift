@@ -115,7 +115,7 @@ extension ReplicaInstance {
             if let older = snapshots.stalled { directives.append(.release(older.arrival)) }
             snapshots.stalled = (whole, body)
             let seal = restored.machine.lastSeal
-            guard seal.number > 0, !installsWithoutRuns else {
+            guard seal.number > 0, !isPlanted(.installedWithoutRuns) else {
                 return runsArrived(through: seal, into: &directives)
             }
             directives.append(.awaitRuns(through: seal, awaited(of: restored)))
@@ -127,18 +127,8 @@ extension ReplicaInstance {
     }
 
     private func awaited(of restored: SnapshotState<Machine>.Restored) -> SealedContents {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .installedWithoutParts { return SealedContents() }
-        #endif
+        if isPlanted(.installedWithoutParts) { return SealedContents() }
         return restored.contents.value
-    }
-
-    private var installsWithoutRuns: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .installedWithoutRuns
-        #else
-            false
-        #endif
     }
 
     /// A replica counts for a majority only with all its history, so the runs come first.

@@ -33,19 +33,11 @@ extension ReplicaInstance {
     /// them.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
-        guard seals.unwritten.isEmpty || keepsSnapshotsEarly else {
+        guard seals.unwritten.isEmpty || isPlanted(.snapshotBeforeRun) else {
             snapshots.isWanted = true
             return
         }
         keep(encodingOfState, at: appliedPosition, seal: machine.lastSeal, into: &directives)
-    }
-
-    private var keepsSnapshotsEarly: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .snapshotBeforeRun
-        #else
-            false
-        #endif
     }
 
     func canKeepSnapshot(at index: LogIndex) -> Bool {

@@ -46,9 +46,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var pending = PendingProposals()
     var reads = PendingReads()
     var snapshots = SnapshotState<Machine>()
-    #if PLANTED_FAULTS
-        var hasRepeatedCommand = false
-    #endif
+    /// Only for a planted fault.
+    var hasRepeatedCommand = false
 
     /// - Throws: when the snapshot's bytes are no state of this machine.
     public init(
@@ -112,14 +111,6 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public func leaseReadIndex(at now: Instant) -> LogIndex? {
         isStopped ? nil : raft.leaseReadIndex(at: now)
     }
-
-    #if PLANTED_FAULTS
-        /// Makes Raft and the machine commit mistakes on purpose.
-        public mutating func plant(_ fault: PlantedRaftFault?, _ change: (inout Machine) -> Void) {
-            raft.plantedFault = fault
-            change(&machine)
-        }
-    #endif
 
     // MARK: Requests
 
@@ -204,14 +195,12 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     private mutating func askQueued(
         at now: Instant, into directives: inout [ReplicaDirective]
     ) {
-        #if PLANTED_FAULTS
-            if settings.plantedFault == .readAnsweredWithoutRound, isLeader {
-                for query in queuedQueries {
-                    directives.append(answer(query))
-                }
-                return queuedQueries.removeAll()
+        if isPlanted(.readAnsweredWithoutRound), isLeader {
+            for query in queuedQueries {
+                directives.append(answer(query))
             }
-        #endif
+            return queuedQueries.removeAll()
+        }
         // The lease is compared with a moment that was read after the questions, in the call that
         // takes the answers: the next leader has answered nothing before it.
         if let index = raft.leaseReadIndex(at: now), index <= applied {
@@ -235,18 +224,11 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         // The log on disk starts behind the snapshot already, this one does not yet: an entry
         // accepted now could fall between. Whatever is dropped here comes again.
-        guard snapshots.arrival?.isRecorded != true || takesEntriesTooEarly else { return }
+        guard snapshots.arrival?.isRecorded != true || isPlanted(.entriesTakenDuringInstallation)
+        else { return }
         raft.receive(
             message, from: sender, to: receiver, at: now, into: &raftDirectives)
         translate(at: now, into: &directives)
-    }
-
-    private var takesEntriesTooEarly: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .entriesTakenDuringInstallation
-        #else
-            false
-        #endif
     }
 
     mutating func timeDidAdvance(

@@ -27,28 +27,6 @@ public struct HistorySettings: Hashable, Sendable {
     public var blockBytes = 16 << 10
     /// Blocks that one page of a directory lists.
     public var pageBlocks = 64
-    #if PLANTED_FAULTS
-        /// A planted fault, to test the tests.
-        public var plantedFault: PlantedHistoryFault?
-    #endif
 
     public init() {}
 }
-
-#if PLANTED_FAULTS
-    /// Faults in the storage of history that the simulator must find.
-    public enum PlantedHistoryFault: String, Hashable, Sendable, CaseIterable {
-        /// The inputs of a merge are removed before its output has its name.
-        case inputsRemovedTooEarly
-        /// A merge cuts its blocks where its inputs ended.
-        case blocksCutAsInputs
-        /// A run gets its name before its content is durable.
-        case runNamedBeforeSync
-        /// A reading whose run was merged away meanwhile is given up.
-        case runRemovedDuringRead
-        /// A seal without a run counts as one without entries.
-        case holeTakenForEmpty
-        /// Runs that a snapshot does not cover are trusted, whatever history they are of.
-        case otherLineageAccepted
-    }
-#endif

@@ -9,10 +9,6 @@ public struct LogStorageSettings: Hashable, Sendable {
     public var spareSegments = 2
     /// Damaged segments that are kept for inspection. Older ones are removed.
     public var damagedSegmentsKept = 4
-    #if PLANTED_FAULTS
-        /// A planted fault, to test the tests.
-        public var plantedFault: PlantedStorageFault?
-    #endif
 
     public init() {}
 
@@ -43,26 +39,3 @@ public struct LogStorageSettings: Hashable, Sendable {
 public struct LogStorageSettingsFailure: Error, Hashable, Sendable {
     public let message: String
 }
-
-#if PLANTED_FAULTS
-    /// Faults in recovery that the simulator must find.
-    public enum PlantedStorageFault: String, Hashable, Sendable, CaseIterable {
-        /// A torn last batch is reported as damage.
-        case tornTailTakenForDamage
-        /// Damage to acknowledged batches is truncated like a torn tail, so they are lost.
-        case damageTakenForTornTail
-        /// A damaged replica continues as the same voter.
-        case oldReplicaIdKeptAfterDamage
-        /// A replica that is created again starts from the log records of the previous one.
-        case recreatedGroupSeesOldRecords
-        /// Frames are not checked to follow their predecessor, so gaps go unnoticed.
-        case chainNotChecked
-        /// A frame's checksum does not depend on its segment and offset, so recycled and misplaced
-        /// bytes are valid.
-        case checksumNotSeeded
-        /// A segment gets its name before its content is durable.
-        case segmentNameBeforeSync
-        /// A damaged replica returns without the terms that were recorded behind the damage.
-        case termForgottenInSalvage
-    }
-#endif

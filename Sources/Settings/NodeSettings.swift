@@ -27,14 +27,6 @@ public struct NodeSettings: Sendable {
     /// How long a stopping node waits for its clients to leave. Longer if
     /// `gateway.goawayPerSecondMaximum` demands it.
     public var drainTimeout: Duration = .seconds(2)
-    #if PLANTED_FAULTS
-        /// Planted faults, to test the tests.
-        public var plantedFault: PlantedNodeFault?
-        public var plantedRaftFault: PlantedRaftFault?
-        public var plantedMessageFault: PlantedMessageFault?
-        public var plantedCoordinationFault: PlantedCoordinationFault?
-        public var plantedServiceFault: PlantedServiceFault?
-    #endif
 
     public init() {}
 }

@@ -5,10 +5,6 @@ public struct PeeringSettings: Sendable {
     public var redialMaximum: Duration = .seconds(1)
     /// The time limit from the start of a connection to its first section.
     public var greetingTimeout: Duration = .seconds(1)
-    #if PLANTED_FAULTS
-        /// A planted fault, to test the tests.
-        public var plantedFault: PlantedPeeringFault?
-    #endif
 
     public init() {}
 }

@@ -24,10 +24,6 @@ public struct ReplicaSettings: Sendable {
     /// How long a sent snapshot, and the received parts of an interrupted one, are kept so that the
     /// transfer can resume.
     public var snapshotResumeTimeout: Duration = .seconds(60)
-    #if PLANTED_FAULTS
-        /// A planted fault, to test the tests.
-        public var plantedFault: PlantedReplicationFault?
-    #endif
 
     public init() {
         // The leader answers proposals and reads, so followers need not learn of commits at once.

@@ -8,10 +8,6 @@ public struct RouterSettings: Sendable {
     public var retryIntervalMaximum: Duration = .milliseconds(250)
     /// Pending requests to one group. Further ones are rejected as `overloaded`.
     public var waitingRequestsMaximum = 65_536
-    #if PLANTED_FAULTS
-        /// A planted fault, to test the tests.
-        public var plantedFault: PlantedRoutingFault?
-    #endif
 
     public init() {}
 }

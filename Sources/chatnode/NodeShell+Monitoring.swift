@@ -6,17 +6,9 @@ import SystemIO
 
 /// What the node needs from outside to watch itself.
 extension NodeShell {
-    private static let operatorPage: [StaticPage] = EmbeddedFolder("OperatorPage").files.map {
-        name, body in
-        name == "ops.html"
-            ? ChatPage.text("/", type: "html", Bytes(body))
-            : ChatPage.text(
-                "/" + name, type: name.hasSuffix(".css") ? "css" : "javascript", Bytes(body))
-    }
-
     func beginMonitoring() {
         node.beginMonitoring(
-            pages: Self.operatorPage + ChatPage.files.filter { $0.path == "/icon.svg" },
+            pages: ServedPages.forOperators,
             replicasCount: configuration.replicas)
     }
 

@@ -93,7 +93,7 @@ final class NodeShell {
         do throws(SystemCallFailure) {
             signals = try ProcessSignals()
             try CrashSockets.endAtOnce(descriptorsLimit: settings.descriptors.limit)
-            _ = try WorkerThread.start(name: "pages", ChatPage.Preparation())
+            _ = try WorkerThread.start(name: "pages", ServedPages.Preparation())
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
             peers = try PeerAddresses(of: configuration.nodes, results: messages)
@@ -123,7 +123,7 @@ final class NodeShell {
             throw .dataDirectory(error)
         }
         node = try Self.recover(plan, files, in: settings.dataDirectory, into: &directives)
-        node.serve(ChatPage.files)
+        node.serve(ServedPages.forClients)
         // Last: clients should not wait on an open port during a long recovery, and peers conclude
         // from a closed one that the node is down.
         listeners = try settings.addresses.map { (port, address) throws(ShellFailure) in

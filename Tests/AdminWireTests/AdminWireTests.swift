@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import Testing
 
 private func node() -> NodeStatus {

@@ -1,5 +1,6 @@
 import Backup
 import Base
+import ChatTypes
 import HistoryStorage
 import LogStorage
 import Membership

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import ChatWire
 import ClusterNode
 import Credentials

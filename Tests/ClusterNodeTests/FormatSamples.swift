@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Coordination
 import LogStorage
 import Membership

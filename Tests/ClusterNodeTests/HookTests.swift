@@ -65,7 +65,7 @@ struct HookTests {
         try scene.write("hello")
         #expect(scene.texts(after: 3) == ["hello", "hello"])
         let page = URL(filePath: #filePath).deletingLastPathComponent().appending(
-            path: "../../Sources/chatnode/Manual/hooks.md")
+            path: "../../Sources/Manual/hooks.md")
         let example = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "```")
             .first { $0.contains(#"{"events""#) }
         let shown = try JSONValue.parse(

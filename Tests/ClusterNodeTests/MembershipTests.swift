@@ -1,3 +1,4 @@
+import ChatTypes
 import ChatWire
 import ClusterNode
 import HTTPWire

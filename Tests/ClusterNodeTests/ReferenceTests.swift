@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Foundation
 import HTTPWire
@@ -9,7 +10,7 @@ struct ReferenceTests {
     /// Each example on one line that begins with `>` or `<`.
     private static func examples() throws -> [String] {
         let root = #filePath.components(separatedBy: "/").dropLast(3).joined(separator: "/")
-        let path = root + "/Sources/chatnode/Manual/protocol.md"
+        let path = root + "/Sources/Manual/protocol.md"
         return try String(contentsOfFile: path, encoding: .utf8).replacing("\n  ", with: "")
             .components(separatedBy: "\n").filter { $0.hasPrefix("> ") || $0.hasPrefix("< ") }
     }

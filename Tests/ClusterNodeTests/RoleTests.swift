@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import ChatWire
 import ClusterNode
 import Foundation
@@ -164,7 +165,7 @@ struct RoleTests {
     /// The rows of the table in the reference.
     private static func rows(after prefix: String = "| `") throws -> [String] {
         let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
-        let file = root.appending(path: "Sources/chatnode/Manual/roles.md")
+        let file = root.appending(path: "Sources/Manual/roles.md")
         return try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
             .filter { $0.hasPrefix(prefix) }.map(String.init)
     }

@@ -1,4 +1,5 @@
 import AdminWire
+import ChatTypes
 import ChatWire
 import ClusterNode
 import Controller

@@ -14,17 +14,20 @@ struct RandomHistoryTests {
         #expect(history.ensemble.log.count > 30)
     }
 
-    #if PLANTED_FAULTS
-        @Test(
-            "random histories reveal every planted fault", arguments: PlantedServiceFault.allCases)
-        func planted(fault: PlantedServiceFault) throws {
-            var found: String?
-            for seed in 0..<60 as Range<UInt64> where found == nil {
-                var history = RandomHistory(seed: seed) { $0.plantedFault = fault }
-                try history.run(steps: 2_000)
-                found = history.violations.first
-            }
-            #expect(found != nil, "\(fault)")
+    @Test(
+        "random histories reveal every planted fault", .enabled(if: PlantedFault.isAvailable),
+        arguments: [
+            PlantedFault.watchAfterReply, .sessionExpiredWithoutProof, .readBeforeEarlierWrite,
+            .wrongPasswordKicksOwner, .touchesOfOtherNodesIgnored, .oneShotWatchFiresTwice,
+            .newLeaderGivesNoTimeout,
+        ])
+    func planted(fault: PlantedFault) throws {
+        var found: String?
+        for seed in 0..<60 as Range<UInt64> where found == nil {
+            var history = RandomHistory(seed: seed) { _ in }
+            try PlantedFault.plant(fault) { try history.run(steps: 2_000) }
+            found = history.violations.first
         }
-    #endif
+        #expect(found != nil, "\(fault)")
+    }
 }

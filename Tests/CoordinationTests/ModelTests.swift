@@ -58,10 +58,6 @@ struct ModelRun {
     }
 
     private mutating func restoredTwin() throws -> String? {
-        #if PLANTED_FAULTS
-            let fault = twin.machine.plantedFault
-            defer { twin.machine.plantedFault = fault }
-        #endif
         let snapshot = tree.machine.snapshot.encode()
         do {
             twin = try tree.restored()
@@ -145,21 +141,23 @@ struct ModelTests {
     }
 }
 
-#if PLANTED_FAULTS
-    @Suite("Planted faults")
-    struct PlantedFaultTests {
-        @Test(
-            "random commands find every planted fault", arguments: PlantedCoordinationFault.allCases
-        )
-        func found(fault: PlantedCoordinationFault) throws {
-            var findings: [String] = []
-            for seed in UInt64(1)...20 {
-                var run = ModelRun(seed: seed)
-                run.tree.machine.plantedFault = fault
-                run.twin.machine.plantedFault = fault
-                if let found = try run.disagreement(steps: 1_000) { findings.append(found) }
-            }
-            #expect(findings.count >= 5, "\(fault): \(findings.count) of 20 seeds")
+@Suite("Planted faults", .enabled(if: PlantedFault.isAvailable))
+struct PlantedFaultTests {
+    @Test(
+        "random commands find every planted fault",
+        arguments: [
+            PlantedFault.ephemeralsOutliveTheirSession, .multiAppliesHalf, .sequenceNumberRepeats,
+            .versionNotChecked, .movedOwnerMayWrite, .expiryOfAReattachedSession,
+            .deletedParentAccepted, .watchChangeOmitted, .permissionNotChecked, .fullTreeGrows,
+        ]
+    )
+    func found(fault: PlantedFault) throws {
+        var findings: [String] = []
+        for seed in UInt64(1)...20 {
+            var run = ModelRun(seed: seed)
+            let found = try PlantedFault.plant(fault) { try run.disagreement(steps: 1_000) }
+            if let found { findings.append(found) }
         }
+        #expect(findings.count >= 5, "\(fault): \(findings.count) of 20 seeds")
     }
-#endif
+}

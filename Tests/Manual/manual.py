@@ -9,9 +9,9 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = ROOT / "Sources/chatnode/Manual"
+PAGES = ROOT / "Sources/Manual"
 PASSWORD = "correct horse"
-sys.path.append(str(ROOT / "Tests/Ports"))
+sys.path.append(str(ROOT / "Tests/Nodes"))
 
 from nodes import PROGRAMS, Cluster, User
 

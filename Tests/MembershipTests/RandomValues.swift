@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Membership
 
 /// Random values of all shapes. Most ids are small, so that they refer to each other; a few are

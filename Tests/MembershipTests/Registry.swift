@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Membership
 
 /// A membership group with its log. The test decides when announced changes are delivered.

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Messages
 
 /// The same rules in the simplest form: it scans lists and never drops client ids.

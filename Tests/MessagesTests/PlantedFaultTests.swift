@@ -1,29 +1,30 @@
-// Built with PLANTED_FAULTS only: the rules must catch the faults that are planted in them.
-#if PLANTED_FAULTS
-    import Messages
-    import Testing
-    import Base
+import ChatTypes
+import Settings
+import Messages
+import Testing
+import Base
 
-    @Suite("A planted fault")
-    struct PlantedFaultTests {
-        @Test("that forgets sealed ids lets a repeat in")
-        func sealedIDsForgotten() throws {
-            var group = try TestGroup(users: [1])
-            group.machine.plantedFault = .sealedIDsForgotten
+@Suite("A planted fault", .enabled(if: PlantedFault.isAvailable))
+struct PlantedFaultTests {
+    @Test("that forgets sealed ids lets a repeat in")
+    func sealedIDsForgotten() throws {
+        var group = try TestGroup(users: [1])
+        try PlantedFault.plant(.sealedIDsForgotten) {
             let id = group.freshID()
             _ = try group.post(by: 1, id: id)
             #expect(try group.post(by: 1, id: id).posted?.isDuplicate == true)
             group.seal()
             #expect(try group.post(by: 1, id: id).posted?.isDuplicate == false)
         }
+    }
 
-        @Test("that lists no later members hides a chat from them until a restore")
-        func joinNotListed() throws {
-            var group = try TestGroup(users: [1])
-            group.machine.plantedFault = .joinNotListed
+    @Test("that lists no later members hides a chat from them until a restore")
+    func joinNotListed() throws {
+        var group = try TestGroup(users: [1])
+        try PlantedFault.plant(.joinNotListed) {
             _ = try group.change(2, .join([ChatMember(user: UserID(2), role: .member)]))
             #expect(try group.list(of: 2, limit: 9).isEmpty)
-            #expect(try group.restored().list(of: 2, limit: 9).count == 1)
         }
+        #expect(try group.restored().list(of: 2, limit: 9).count == 1)
     }
-#endif
+}

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Messages
 
 /// A message group with its log: counts indexes, keeps the time, decodes replies.

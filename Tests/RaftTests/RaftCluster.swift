@@ -57,10 +57,6 @@ struct RaftCluster {
     /// another initial voter still has data of the group, which callers must ensure.
     var bootstrapsAgain = false
     private var lastReplica: UInt64 = 100
-    #if PLANTED_FAULTS
-        /// What every instance that starts from now on does wrong.
-        var plantedFault: PlantedRaftFault?
-    #endif
 
     /// - Parameters:
     ///   - count: nodes that are voters.
@@ -99,9 +95,6 @@ struct RaftCluster {
                 hardState: disk.hardState, snapshot: disk.snapshot?.position,
                 configuration: disk.configuration, entries: disk.entries),
             settings: settings, random: SeededRandom(seed: seeds.next()), now: now)
-        #if PLANTED_FAULTS
-            peers[place].instance?.plantedFault = plantedFault
-        #endif
         peers[place].applied = disk.snapshot?.position.index ?? .zero
         peers[place].digest = disk.snapshot?.digest ?? 0
     }

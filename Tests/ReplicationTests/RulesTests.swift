@@ -169,17 +169,17 @@ struct RulesTests {
         #expect(cluster.takeReplies(0) == [request: [.notLeader(leader: nil)]])
     }
 
-    #if PLANTED_FAULTS
-        @Test("replicas that follow their files although the log has rules have different states")
-        func findsPlantedFault() throws {
-            var cluster = try ReplicaCluster(3, limits: .different) {
-                $0.plantedFault = .limitsTakenFromFile
-            }
+    @Test(
+        "replicas that follow their files although the log has rules have different states",
+        .enabled(if: PlantedFault.isAvailable))
+    func findsPlantedFault() throws {
+        try PlantedFault.plant(.limitsTakenFromFile) {
+            var cluster = try ReplicaCluster(3, limits: .different)
             want(rules(1, scalars: 50), &cluster)
             cluster.elect(0)
             cluster.carryOut(["a"], at: 0)
             cluster.pass(.milliseconds(100))
             #expect(Set(cluster.members.map(\.replica.machine.digest)).count == 3)
         }
-    #endif
+    }
 }

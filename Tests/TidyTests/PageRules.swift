@@ -9,7 +9,7 @@ enum PageRules {
     /// `CSystem` explains itself by its one header, a program without a page by `--help`.
     static func pages(of modules: [Project.Module]) -> [Finding] {
         modules.filter { $0.name != "CSystem" }.flatMap { module -> [Finding] in
-            let folder = "Sources/\(module.name)/\(module.name).docc"
+            let folder = module.catalog
             let path = "\(folder)/\(module.name).md"
             guard Project.exists(path) else {
                 let isComplete = module.isProgram && !Project.exists(folder)
@@ -17,14 +17,14 @@ enum PageRules {
             }
             let text = Project.text(path)
             return page(path, module: module.name, text: text)
-                + articles(of: module.name, page: text)
+                + articles(of: module, page: text)
         }
     }
 
     /// Further pages of a module: each has a title and is linked from the module's page.
-    private static func articles(of module: String, page: String) -> [Finding] {
-        let folder = "Sources/\(module)/\(module).docc"
-        return Project.entries(folder).filter { $0.hasSuffix(".md") && $0 != "\(module).md" }
+    private static func articles(of module: Project.Module, page: String) -> [Finding] {
+        let folder = module.catalog
+        return Project.entries(folder).filter { $0.hasSuffix(".md") && $0 != "\(module.name).md" }
             .flatMap { name -> [Finding] in
                 let path = "\(folder)/\(name)"
                 return article(path, text: Project.text(path), page: page)
@@ -91,14 +91,14 @@ enum PageRules {
     static func missingPlaces(
         namedIn path: String, modules: [Project.Module]
     ) -> [Finding] {
-        let names = Set(modules.map(\.name))
-        return Project.text(path).components(separatedBy: "\n").enumerated().flatMap {
+        Project.text(path).components(separatedBy: "\n").enumerated().flatMap {
             index, line in
             MappingRules.quoted(in: line).filter { place in
                 let parts = place.split(separator: "/", omittingEmptySubsequences: false)
-                return parts.count > 1 && names.contains(String(parts[0]))
-                    && !Project.exists("Sources/\(place).swift")
-                    && !Project.exists("Sources/\(place)")
+                guard parts.count > 1, let module = modules.first(where: { $0.name == parts[0] })
+                else { return false }
+                let file = "\(module.folder)/../\(place)"
+                return !Project.exists(file + ".swift") && !Project.exists(file)
             }.map {
                 Finding(path: path, line: index + 1, rule: "names \($0), which is not there")
             }

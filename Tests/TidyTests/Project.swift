@@ -11,6 +11,9 @@ struct Project {
         let uses: [String]
 
         var isProgram: Bool { layer == "programs" }
+        var folder: String { "\(kind == "test" ? "ChaosTests" : "Sources")/\(name)" }
+        /// The folder of its pages.
+        var catalog: String { "\(folder)/\(name).docc" }
     }
 
     /// Where `Package.swift` lies.
@@ -47,8 +50,8 @@ struct Project {
 
     /// The manual, and all pages of all modules.
     var pages: [String] {
-        let folders = modules.map { "Sources/\($0.name)/\($0.name).docc" }
-        return (folders + ["Sources/chatnode/Manual"]).flatMap { folder in
+        let folders = modules.map(\.catalog)
+        return (folders + ["Sources/Manual"]).flatMap { folder in
             Self.entries(folder).filter { $0.hasSuffix(".md") }.map { "\(folder)/\($0)" }
         }
     }

@@ -15,7 +15,7 @@ struct SourceFile {
         code = CodeText.blanked(text).components(separatedBy: "\n")
     }
 
-    /// The folder below `Sources` or `Tests` that it lies in.
+    /// The folder below `Sources`, `ChaosTests` or `Tests` that it lies in.
     var module: String { path.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
     var folder: String { path.split(separator: "/").dropLast().joined(separator: "/") }
     var name: String { path.split(separator: "/").last.map(String.init) ?? "" }
@@ -23,7 +23,7 @@ struct SourceFile {
     var subject: String {
         String(name.dropLast(".swift".count).split(separator: "+").first ?? "")
     }
-    var isTest: Bool { !path.hasPrefix("Sources/") }
+    var isTest: Bool { path.hasPrefix("Tests/") }
 
     /// Modules that it imports, with their lines counted from 1.
     var imports: [(module: String, line: Int)] {

@@ -16,7 +16,7 @@ from harness.check import NETWORK_MESSAGES, PHONE, shared_browser
 from harness.settings import OUTPUT, ROOT
 from playwright.sync_api import expect
 
-sys.path.append(str(ROOT / "Tests/Ports"))
+sys.path.append(str(ROOT / "Tests/Nodes"))
 import monitored
 from nodes import User, free_ports, message
 

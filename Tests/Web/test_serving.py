@@ -14,7 +14,7 @@ from harness.settings import PAGE, ROOT
 from harness.users import PASSWORD
 from harness.waiting import wait_for
 
-LIBRARY_MANUAL = ROOT / "Sources/chatnode/Manual/javascript.md"
+LIBRARY_MANUAL = ROOT / "Sources/Manual/javascript.md"
 
 
 class Serving(Check):

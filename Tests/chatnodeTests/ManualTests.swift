@@ -8,7 +8,7 @@ import Testing
 @Suite struct ManualTests {
     private func file(_ name: String) -> URL {
         URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../Sources/chatnode/Manual/\(name).md")
+            .appending(path: "../../Sources/Manual/\(name).md")
     }
 
     private func page(_ name: String) throws -> String {

@@ -72,7 +72,7 @@ struct PlanCommandTests {
     @Test("the manual shows what the program prints, and its costs")
     func manual() throws {
         let root = Folder(#filePath).parent.parent.parent
-        let page = try #require(try root.read("Sources/chatnode/Manual/sizing.md").text)
+        let page = try #require(try root.read("Sources/Manual/sizing.md").text)
         #expect(page.contains(run("--users 500M --messages 40 --years 5")))
         let costs = try PlanCosts(from: try #require(try plan("")["costs"]))
         for cost in PlanCosts.Cost.allCases {

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 
 /// Responses of the nodes of a small cluster: group 1 for accounts, group 100 for messages.
 enum Scripts {

@@ -1,4 +1,5 @@
-public import Base
+import Base
+import ChatTypes
 
 /// A request about server keys, reports or the audit log.
 public enum AppRequest: Hashable, Sendable {

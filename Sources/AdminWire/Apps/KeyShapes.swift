@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// The body of `POST /admin/v1/keys`. The caller makes the secret, and no node ever stores it.
 public struct KeyCreation: AdminShape {

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A user's report as operators and hooks see it.
 public struct ReportStatus: AdminShape {

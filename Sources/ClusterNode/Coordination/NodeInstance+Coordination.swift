@@ -85,14 +85,12 @@ extension NodeInstance {
             _ = replicas.takeCoordinationEffects()
             coordination?.installationsCount = installations
             coordination?.appliedThrough = applied
-            #if PLANTED_FAULTS
-                if plan.settings.plantedFault == .installationGoesUntold {
-                    return callCoordination { service, machine, directives in
-                        service.applied(
-                            [], through: applied, machine: machine, at: moment, into: &directives)
-                    }
+            if isPlanted(.installationGoesUntold) {
+                return callCoordination { service, machine, directives in
+                    service.applied(
+                        [], through: applied, machine: machine, at: moment, into: &directives)
                 }
-            #endif
+            }
             callCoordination { service, machine, directives in
                 service.restored(
                     through: applied, machine: machine, at: moment, into: &directives)
@@ -118,11 +116,9 @@ extension NodeInstance {
         if leader == plan.node {
             return replicas.coordination?.isLeader == true ? .own(term) : .unknown
         }
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .brokenLinkGoesUnnoticed {
-                return .other(leader, term)
-            }
-        #endif
+        if isPlanted(.brokenLinkGoesUnnoticed) {
+            return .other(leader, term)
+        }
         // A broken connection may have lost commands, and none of the later ones may follow them.
         return peers.isOpen(leader, .bulk) ? .other(leader, term) : .unknown
     }
@@ -185,15 +181,13 @@ extension NodeInstance {
     }
 
     private mutating func askBarrier(_ barrier: CoordinationBarrier, at moment: Moment) {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .readServedWithoutBarrier {
-                let index = coordination?.appliedThrough ?? .zero
-                return callCoordination { service, machine, directives in
-                    service.readReached(
-                        barrier, at: index, machine: machine, at: moment, into: &directives)
-                }
+        if isPlanted(.readServedWithoutBarrier) {
+            let index = coordination?.appliedThrough ?? .zero
+            return callCoordination { service, machine, directives in
+                service.readReached(
+                    barrier, at: index, machine: machine, at: moment, into: &directives)
             }
-        #endif
+        }
         guard let index = replicas.coordination?.leaseReadIndex(at: moment.monotonic) else {
             submit(
                 Bytes(), to: GroupNumbers.coordination, as: .query, .harmless,

@@ -23,9 +23,7 @@ extension NodeInstance {
     }
 
     private var coordinationLearnersMaximum: Int {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .fewCoordinationLearners { return 7 }
-        #endif
+        if isPlanted(.fewCoordinationLearners) { return 7 }
         return storage.format < .rules
             ? RaftConfiguration.learnersMaximumInFirstFormat : RaftConfiguration.learnersMaximum
     }

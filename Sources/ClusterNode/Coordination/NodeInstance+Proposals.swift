@@ -83,9 +83,7 @@ extension NodeInstance {
 
     /// Whether this node refused an earlier command of the same client.
     private func isRefused(_ proposer: CoordinationServer.Proposer) -> Bool {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .refusedStreamGoesOn { return false }
-        #endif
+        if isPlanted(.refusedStreamGoesOn) { return false }
         return coordination?.refused.contains(proposer) ?? true
     }
 

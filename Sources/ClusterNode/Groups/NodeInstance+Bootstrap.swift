@@ -13,7 +13,8 @@ import Settings
 extension NodeInstance {
     /// The initial voters that count before this node has read the coordination tree.
     func votersAtStart(of group: GroupPlan) -> [NodeID] {
-        group.kind == .coordination || plan.coordinationGroup == nil || trustsFile
+        group.kind == .coordination || plan.coordinationGroup == nil
+            || isPlanted(.groupsCreatedFromFile)
             ? group.initialVoters : []
     }
 
@@ -39,14 +40,6 @@ extension NodeInstance {
         } else {
             createReplica(of: group, for: nil, at: moment)
         }
-    }
-
-    private var trustsFile: Bool {
-        #if PLANTED_FAULTS
-            plan.settings.plantedFault == .groupsCreatedFromFile
-        #else
-            false
-        #endif
     }
 }
 

@@ -134,7 +134,6 @@ extension NodeInstance {
         allowLeadership(of: group.id, at: moment)
         votersDidChange(of: group.id)
         tellRules(to: group.id, at: moment)
-        plantFaults()
     }
 
     /// The router tries the voters while it knows no leader.

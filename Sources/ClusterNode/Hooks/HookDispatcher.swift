@@ -29,9 +29,6 @@ struct HookDispatcher: Sendable {
     private var directives = DirectiveQueue<Directive>()
     /// The node takes them with the directives.
     var observations: [Observation] = []
-    #if PLANTED_FAULTS
-        var plantedFault: PlantedNodeFault?
-    #endif
 
     init(_ hooks: [HookSettings]) { self.hooks = hooks }
 
@@ -117,9 +114,6 @@ struct HookDispatcher: Sendable {
     }
 
     private mutating func advance(_ index: Int, _ event: HookReader.Event, at now: Moment) {
-        #if PLANTED_FAULTS
-            running[index].reader.plantedFault = plantedFault
-        #endif
         let step = running[index].reader.next(event, at: now)
         let (name, group) = (running[index].reader.hook.name, running[index].reader.group)
         observations += running[index].reader.observations.map { .hook(name, group, $0) }

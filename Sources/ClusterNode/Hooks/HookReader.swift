@@ -80,9 +80,6 @@ struct HookReader: Sendable {
     var notifications: NotificationRound?
     /// In the membership group, this does all the work.
     private var reports: ReportReader?
-    #if PLANTED_FAULTS
-        var plantedFault: PlantedNodeFault?
-    #endif
 
     init(of subject: Subject, in group: ReplicaGroupID, for hook: HookSettings) {
         self.subject = subject
@@ -149,9 +146,6 @@ struct HookReader: Sendable {
         (phase, spans, lastChat) = (.reading, found, last.chat)
         guard subject == .notifications else { return .ask(.groupQuery(.entries(found), group)) }
         notifications = NotificationRound(of: found, in: group)
-        #if PLANTED_FAULTS
-            notifications?.ignoresMutes = plantedFault == .mutedChatNotified
-        #endif
         return .ask(.groupQuery(.unread(found), group))
     }
 
@@ -204,9 +198,7 @@ struct HookReader: Sendable {
             retries.noteSuccess(in: first.chat)
             return finish(count, at: now)
         }
-        #if PLANTED_FAULTS
-            if plantedFault == .hookMovesBeforeAnswer { return move() }
-        #endif
+        if isPlanted(.hookMovesBeforeAnswer) { return move() }
         let wasParked = retries.parkedBy != nil
         let verdict = retries.noteFailure(answer, of: count, in: first.chat, at: now.monotonic)
         observations.append(

@@ -2,6 +2,7 @@ import Base
 import Gateway
 import Membership
 import Messages
+import Settings
 
 /// Turns spans of chats into push notifications: one for each device of each member who is not
 /// there, for the newest message.
@@ -44,9 +45,6 @@ struct NotificationRound: Sendable {
     private var remaining: ArraySlice<UnreadMessage>?
     private var notices: [Notice] = []
     private var lacksTotals = false
-    #if PLANTED_FAULTS
-        var ignoresMutes = false
-    #endif
 
     init(of spans: [ChatSpan], in group: ReplicaGroupID) {
         self.spans = spans
@@ -126,9 +124,7 @@ struct NotificationRound: Sendable {
     }
 
     private func isMuted(_ chat: ChatID, by recipient: PushRecipient) -> Bool {
-        #if PLANTED_FAULTS
-            if ignoresMutes { return false }
-        #endif
+        if isPlanted(.mutedChatNotified) { return false }
         return recipient.muted.contains(chat)
     }
 

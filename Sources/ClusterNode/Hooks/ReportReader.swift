@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import Gateway
 import Membership
 import Settings

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Membership
 import Messages
 import Placement
@@ -26,12 +27,10 @@ extension NodeInstance {
             case .reply(let result, let requester):
                 router.reply(result, to: requester, in: membership, at: moment.monotonic)
             case .awaitRevocation(let index, let result, let requester):
-                #if PLANTED_FAULTS
-                    if plan.settings.plantedFault == .revocationAnsweredAtOnce {
-                        router.reply(result, to: requester, in: membership, at: moment.monotonic)
-                        continue
-                    }
-                #endif
+                if isPlanted(.revocationAnsweredAtOnce) {
+                    router.reply(result, to: requester, in: membership, at: moment.monotonic)
+                    continue
+                }
                 revocations.await(index, result, for: requester, at: moment.monotonic)
             case .reportRefusal(let chat, let version, let reply):
                 observations.append(.outboxStuck(chat, version: version, what: reply))

@@ -13,9 +13,7 @@ import ZooKeeperWire
 extension NodeInstance {
     /// Whether the node is registered and knows which tokens were revoked. Others reject clients.
     public var acceptsClients: Bool {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .revocationsReadTooLate { return !isFenced }
-        #endif
+        if isPlanted(.revocationsReadTooLate) { return !isFenced }
         return !isFenced && (revocations.mayServe || plan.membershipGroup == nil)
     }
 

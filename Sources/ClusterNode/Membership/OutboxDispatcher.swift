@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Membership
 import Messages
 import Replication
@@ -70,9 +71,6 @@ package struct OutboxDispatcher: Sendable {
     private var callers: SortedMap<ChangeID, [Caller]> = SortedMap()
     private var retries = DeadlineQueue<ChatID>()
     private var directives = DirectiveQueue<Directive>()
-    #if PLANTED_FAULTS
-        var plantedFault: PlantedNodeFault?
-    #endif
 
     package init() {}
 
@@ -101,11 +99,9 @@ package struct OutboxDispatcher: Sendable {
             return directives.append(.reply(result, to: requester))
         }
         let caller = Caller(requester: requester, isNew: isNew)
-        #if PLANTED_FAULTS
-            if plantedFault == .removalAnsweredBeforeShard, !isNew, version > 1 {
-                return reply(to: caller, chat, version, seq: SequenceNumber(version))
-            }
-        #endif
+        if isPlanted(.removalAnsweredBeforeShard), !isNew, version > 1 {
+            return reply(to: caller, chat, version, seq: SequenceNumber(version))
+        }
         if !isLeading {
             // The new leader delivers the change, and answers a repeated request.
             directives.append(.reply(.unknown, to: requester))
@@ -139,9 +135,7 @@ package struct OutboxDispatcher: Sendable {
     /// - Parameter outbox: its first page.
     package mutating func leadershipBegan(outbox: [MembershipChange]) {
         isLeading = true
-        #if PLANTED_FAULTS
-            if plantedFault == .outboxRecordDroppedOnLeaderChange { return }
-        #endif
+        if isPlanted(.outboxRecordDroppedOnLeaderChange) { return }
         read(outbox)
     }
 

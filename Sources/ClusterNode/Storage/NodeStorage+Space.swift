@@ -28,9 +28,7 @@ extension NodeStorage {
     }
 
     package var level: SpaceLevel {
-        #if PLANTED_FAULTS
-            if plantedFault == .fullDiskIgnored { return .ample }
-        #endif
+        if isPlanted(.fullDiskIgnored) { return .ample }
         return log.isReserveInUse ? .full : isLow ? .low : .ample
     }
 

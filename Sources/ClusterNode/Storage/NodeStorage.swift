@@ -85,9 +85,6 @@ package struct NodeStorage: Sendable {
     /// Until then the disk counts as full, because it refused to write.
     var fullUntil: Instant?
     var postponed = PostponedSnapshots()
-    #if PLANTED_FAULTS
-        var plantedFault: PlantedNodeFault?
-    #endif
 
     package init(
         _ log: WriteAheadLog, startToken: StorageToken, cluster: UInt64, segmentBytes: Int,
@@ -124,9 +121,7 @@ package struct NodeStorage: Sendable {
         startToken = max(startToken, lastRecord)
         self.leftovers = leftovers
         self.leftFiles = leftFiles
-        #if PLANTED_FAULTS
-            if plantedFault == .leftoversRemovedTooEarly { removeLeftovers() }
-        #endif
+        if isPlanted(.leftoversRemovedTooEarly) { removeLeftovers() }
     }
 
     package mutating func restored(_ group: ReplicaGroupID, snapshot: FileName?) {
@@ -323,13 +318,11 @@ package struct NodeStorage: Sendable {
             if case .renames(token) = leaving { return directives.append(.logLeft) }
             guard let (material, replica) = saving.removeValue(forKey: token) else { return }
             let file = file(of: material).name
-            #if PLANTED_FAULTS
-                if plantedFault == .snapshotRemovedTooEarly,
-                    let before = snapshotFiles[material.group], before != file
-                {
-                    remove([before])
-                }
-            #endif
+            if isPlanted(.snapshotRemovedTooEarly),
+                let before = snapshotFiles[material.group], before != file
+            {
+                remove([before])
+            }
             directives.append(.snapshotSaved(material, replica, as: file))
         }
     }

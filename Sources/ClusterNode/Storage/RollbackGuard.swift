@@ -106,7 +106,7 @@ package struct RollbackGuard: Sendable {
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
         if let remembered = report.ofReceiver, remembered.incarnation != own {
             let isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
-            if mayLeave, isBehind, !isRollbackIgnored {
+            if mayLeave, isBehind, !isPlanted(.rollbackIgnored) {
                 phase = .leaving
                 directives.append(.leaveLog(remembered.mark, rememberedBy: node))
                 return
@@ -130,9 +130,7 @@ package struct RollbackGuard: Sendable {
     }
 
     private mutating func noteProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport) {
-        #if PLANTED_FAULTS
-            if plantedFault == .secondProcessRemembered { return }
-        #endif
+        if isPlanted(.secondProcessRemembered) { return }
         let isAnother = heard[node]?.incarnation != peer
         if report.hasActed {
             if let before = beforeNewProcess.removeValue(forKey: node), isAnother {
@@ -231,15 +229,4 @@ package struct RollbackGuard: Sendable {
     /// The disk had no space. A new log waits for its number.
     package mutating func couldNotSave(at now: Instant) { saveAt = now + Self.saveDelay }
 
-    #if PLANTED_FAULTS
-        var plantedFault: PlantedNodeFault?
-    #endif
-
-    private var isRollbackIgnored: Bool {
-        #if PLANTED_FAULTS
-            plantedFault == .rollbackIgnored
-        #else
-            false
-        #endif
-    }
 }

@@ -9,9 +9,7 @@ extension NodeInstance {
     /// Without a coordination group no node gives the arcs to others.
     private func shouldBeFenced(at now: Instant) -> Bool {
         guard coordination != nil else { return false }
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .fenceNeverUp, isFenced == false { return false }
-        #endif
+        if isPlanted(.fenceNeverUp), isFenced == false { return false }
         guard let until = coordination?.session.confirmedUntil else { return true }
         return now >= until
     }
@@ -31,9 +29,7 @@ extension NodeInstance {
     }
 
     var fenceDeadline: Instant? {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .fenceNeverUp { return nil }
-        #endif
+        if isPlanted(.fenceNeverUp) { return nil }
         return isFenced ? nil : coordination?.session.confirmedUntil
     }
 }

@@ -18,13 +18,11 @@ extension NodeInstance {
         else { return nil }
         let version = MachineRules.newestVersion(in: tables.format)
         let shardsCount = UInt16(tables.partitions.shardsCount)
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .leaderProposesItsFile {
-                return MachineRules(
-                    version: version, revision: replicas.latestRevision + 1,
-                    shardsCount: shardsCount, limits: plan.settings.limits)
-            }
-        #endif
+        if isPlanted(.leaderProposesItsFile) {
+            return MachineRules(
+                version: version, revision: replicas.latestRevision + 1,
+                shardsCount: shardsCount, limits: plan.settings.limits)
+        }
         return MachineRules(
             version: version, revision: settings.revision, shardsCount: shardsCount,
             limits: settings.limits)

@@ -40,9 +40,7 @@ extension NodeInstance {
     /// The configuration names another number of message groups than the cluster has. Following
     /// either would lose chats, so the node ends.
     mutating func refuse(shardsCount: Int) {
-        #if PLANTED_FAULTS
-            if plan.settings.plantedFault == .shardsTakenFromFile { return }
-        #endif
+        if isPlanted(.shardsTakenFromFile) { return }
         failure =
             "shards is \(plan.partitions.shardsCount) in the configuration, but this cluster has"
             + " \(shardsCount), which cannot change: set shards to \(shardsCount)"

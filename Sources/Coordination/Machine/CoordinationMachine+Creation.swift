@@ -57,16 +57,12 @@ extension CoordinationMachine {
 
     private func parent(at path: ZnodePath) throws(ZooKeeperError) -> UInt32 {
         if let slot = tree.slot(at: path) { return slot }
-        #if PLANTED_FAULTS
-            if plantedFault == .deletedParentAccepted { return ZnodeTree.root }
-        #endif
+        if isPlanted(.deletedParentAccepted) { return ZnodeTree.root }
         throw .noNode
     }
 
     private func counter(of parent: UInt32) -> Int32 {
-        #if PLANTED_FAULTS
-            if plantedFault == .sequenceNumberRepeats { return tree[parent].childrenCount }
-        #endif
+        if isPlanted(.sequenceNumberRepeats) { return tree[parent].childrenCount }
         return tree[parent].childrenCreated
     }
 

@@ -49,9 +49,7 @@ extension CoordinationMachine {
     }
 
     private mutating func rollBack() {
-        #if PLANTED_FAULTS
-            if plantedFault == .multiAppliesHalf { return }
-        #endif
+        if isPlanted(.multiAppliesHalf) { return }
         for undo in (journal ?? []).reversed() { carryOut(undo) }
     }
 

@@ -83,9 +83,7 @@ extension CoordinationMachine {
     }
 
     private func isUnchanged(_ state: SessionState, since attachment: Zxid) -> Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .expiryOfAReattachedSession { return true }
-        #endif
+        if isPlanted(.expiryOfAReattachedSession) { return true }
         return state.attachment == attachment
     }
 
@@ -117,9 +115,7 @@ extension CoordinationMachine {
         let owner = state.owner
         var slots = state.ephemerals.slots
         slots.sort { tree[$1].path < tree[$0].path }
-        #if PLANTED_FAULTS
-            if plantedFault == .ephemeralsOutliveTheirSession { slots = [] }
-        #endif
+        if isPlanted(.ephemeralsOutliveTheirSession) { slots = [] }
         sessions.update(id) { state in
             state.ephemerals.removeAll()
             state.closing = SessionState.Closing(remaining: slots, requester: requester)

@@ -45,9 +45,7 @@ extension CoordinationMachine {
         guard let session = sessions[requester.session], session.closing == nil else {
             throw .sessionExpired
         }
-        #if PLANTED_FAULTS
-            if plantedFault == .movedOwnerMayWrite { return }
-        #endif
+        if isPlanted(.movedOwnerMayWrite) { return }
         guard session.owner == requester.owner else { throw .sessionMoved }
     }
 
@@ -118,13 +116,9 @@ extension CoordinationMachine {
     ) throws(ZooKeeperError) -> ZnodeStat {
         let slot = try slot(at: request.path)
         try require(.write, on: slot, writing: request.path, for: context)
-        #if PLANTED_FAULTS
-            if plantedFault != .versionNotChecked {
-                try Self.require(request.version, tree[slot].version)
-            }
-        #else
+        if !isPlanted(.versionNotChecked) {
             try Self.require(request.version, tree[slot].version)
-        #endif
+        }
         let growth = (request.data?.count ?? 0) - (tree[slot].data?.count ?? 0)
         try requireQuota(for: SubtreeSize(count: 0, bytes: growth), at: slot, context)
         try requireSpace(for: growth, at: request.path)
@@ -143,9 +137,7 @@ extension CoordinationMachine {
         tree[slot].version = Znode.version(after: tree[slot].version)
         tree[slot].setBy = zxid
         tree[slot].setAt = time
-        #if PLANTED_FAULTS
-            if plantedFault == .watchChangeOmitted, journal != nil { return }
-        #endif
+        if isPlanted(.watchChangeOmitted), journal != nil { return }
         let parent = tree[slot].parent
         let access = tree[slot].access
         effects.append(
@@ -204,9 +196,7 @@ extension CoordinationMachine {
         _ permission: Permissions, on slot: UInt32, writing path: ZnodePath,
         for context: WriteContext
     ) throws(ZooKeeperError) {
-        #if PLANTED_FAULTS
-            if plantedFault == .permissionNotChecked, permission == .delete { return }
-        #endif
+        if isPlanted(.permissionNotChecked), permission == .delete { return }
         guard tree[slot].access.allows(permission, for: context.identities) else {
             throw .noAuth
         }
@@ -223,9 +213,7 @@ extension CoordinationMachine {
         for bytes: Int, znodes: Int = 0, at path: ZnodePath
     ) throws(ZooKeeperError) {
         guard bytes > 0 || znodes > 0, !ReservedPaths.isReservedForCluster(path) else { return }
-        #if PLANTED_FAULTS
-            if plantedFault == .fullTreeGrows { return }
-        #endif
+        if isPlanted(.fullTreeGrows) { return }
         guard tree.storedBytes + bytes <= limits.treeBytesMaximum,
             tree.count + znodes <= limits.znodesMaximum
         else { throw .treeIsFull }

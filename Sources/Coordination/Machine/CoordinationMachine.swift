@@ -22,10 +22,6 @@ public struct CoordinationMachine: ReplicatedMachine {
     private(set) var limits = MachineLimits()
     /// The position of the last command. Neither its index nor its time ever decreases.
     public internal(set) var applied: AppliedPosition
-    #if PLANTED_FAULTS
-        /// Set it again after a restore, since snapshots do not contain it.
-        public var plantedFault: PlantedCoordinationFault?
-    #endif
 
     public init(group: ReplicaGroupID) {
         self.init(group: group, tree: ZnodeTree())

@@ -61,10 +61,8 @@ struct RequestQueue: Sendable {
         return request
     }
 
-    #if PLANTED_FAULTS
-        /// Removes `next`, ahead of the requests before it.
-        mutating func removeNext() {
-            bytes -= requests.remove(at: head + proposedCount)?.bytes ?? 0
-        }
-    #endif
+    /// Removes `next`, ahead of the requests before it.
+    mutating func removeNext() {
+        bytes -= requests.remove(at: head + proposedCount)?.bytes ?? 0
+    }
 }

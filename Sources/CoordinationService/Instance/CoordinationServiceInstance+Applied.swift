@@ -20,20 +20,10 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         appliedThrough = max(appliedThrough, index)
-        #if PLANTED_FAULTS
-            if plantedFault == .watchAfterReply {
-                for effect in effects where !effect.isChange {
-                    handle(effect, machine, into: &directives)
-                }
-                for effect in effects where effect.isChange {
-                    handle(effect, machine, into: &directives)
-                }
-            } else {
-                for effect in effects { handle(effect, machine, into: &directives) }
-            }
-        #else
-            for effect in effects { handle(effect, machine, into: &directives) }
-        #endif
+        let effects =
+            isPlanted(.watchAfterReply)
+            ? effects.filter { !$0.isChange } + effects.filter(\.isChange) : effects
+        for effect in effects { handle(effect, machine, into: &directives) }
         tryWaitingHandshakes(into: &directives)
         advanceReady(machine, into: &directives)
         passBarriers(machine, into: &directives)
@@ -134,10 +124,8 @@ extension CoordinationServiceInstance {
     }
 }
 
-#if PLANTED_FAULTS
-    extension CoordinationEffect {
-        fileprivate var isChange: Bool {
-            if case .changed = self { true } else { false }
-        }
+extension CoordinationEffect {
+    fileprivate var isChange: Bool {
+        if case .changed = self { true } else { false }
     }
-#endif
+}

@@ -14,14 +14,12 @@ extension CoordinationServiceInstance {
             !passwords.isPassword(request.password, of: request.session)
         {
             directives.append(.observe(.wrongPassword(request.session)))
-            #if PLANTED_FAULTS
-                if plantedFault == .wrongPasswordKicksOwner {
-                    propose(
-                        .attachSession(
-                            request.session, timeoutMilliseconds: 4_000, owner: owner(of: slot)),
-                        slot, into: &directives)
-                }
-            #endif
+            if isPlanted(.wrongPasswordKicksOwner) {
+                propose(
+                    .attachSession(
+                        request.session, timeoutMilliseconds: 4_000, owner: owner(of: slot)),
+                    slot, into: &directives)
+            }
             // Leave the session alone: knowing its id is not enough to disturb it.
             return refuse(request, slot, into: &directives)
         }

@@ -161,11 +161,7 @@ extension CoordinationServiceInstance {
     /// Returns whether a read can be answered: every earlier request is answered, and its barrier
     /// is passed.
     private mutating func canServe(_ request: PendingRequest, _ slot: Int) -> Bool {
-        #if PLANTED_FAULTS
-            let isEager = plantedFault == .readBeforeEarlierWrite
-        #else
-            let isEager = false
-        #endif
+        let isEager = isPlanted(.readBeforeEarlierWrite)
         guard table[slot].queue.proposedCount == 0 || isEager else { return false }
         guard !table[slot].isBacklogged else { return false }
         guard !table[slot].isDirty || table[slot].output.count < settings.backlogBytesPausing
@@ -205,13 +201,11 @@ extension CoordinationServiceInstance {
 
     /// Removes a request that is answered now.
     private mutating func finish(_ request: PendingRequest, _ slot: Int) {
-        #if PLANTED_FAULTS
-            if plantedFault == .readBeforeEarlierWrite {
-                table[slot].queue.removeNext()
-                counters.outstanding -= 1
-                return
-            }
-        #endif
+        if isPlanted(.readBeforeEarlierWrite) {
+            table[slot].queue.removeNext()
+            counters.outstanding -= 1
+            return
+        }
         _ = table[slot].queue.popFirst()
         counters.outstanding -= 1
         recordLatency(of: request, slot)

@@ -140,13 +140,11 @@ extension CoordinationServiceInstance {
     }
 
     mutating func trackAll(_ machine: CoordinationMachine) {
-        #if PLANTED_FAULTS
-            if plantedFault == .newLeaderGivesNoTimeout {
-                let longAgo = Instant(nanoseconds: 0)
-                for session in machine.allSessions { tracker.track(session, at: longAgo) }
-                return
-            }
-        #endif
+        if isPlanted(.newLeaderGivesNoTimeout) {
+            let longAgo = Instant(nanoseconds: 0)
+            for session in machine.allSessions { tracker.track(session, at: longAgo) }
+            return
+        }
         for session in machine.allSessions { tracker.takeOver(session, at: now.monotonic) }
     }
 
@@ -156,9 +154,7 @@ extension CoordinationServiceInstance {
         into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
-        #if PLANTED_FAULTS
-            if plantedFault == .touchesOfOtherNodesIgnored { return }
-        #endif
+        if isPlanted(.touchesOfOtherNodesIgnored) { return }
         guard ownTerm != nil else { return }
         for session in sessions { tracker.touch(session, at: now.monotonic) }
     }
@@ -257,11 +253,9 @@ extension CoordinationServiceInstance {
         let overdue = tracker.overdue(
             at: now.monotonic, maximum: CoordinationBounds.sessionsExpiredPerEntryMaximum)
         guard !overdue.isEmpty else { return }
-        #if PLANTED_FAULTS
-            if plantedFault == .sessionExpiredWithoutProof {
-                return expire(overdue, term, into: &directives)
-            }
-        #endif
+        if isPlanted(.sessionExpiredWithoutProof) {
+            return expire(overdue, term, into: &directives)
+        }
         expiry = PendingExpiry(barrier: barriers.join(), term: term, sessions: overdue)
     }
 

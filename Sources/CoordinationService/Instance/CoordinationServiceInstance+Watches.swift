@@ -49,12 +49,10 @@ extension CoordinationServiceInstance {
     /// table.
     private mutating func consume(_ list: SlotList, _ kind: WatchKinds, at path: ZnodePath) {
         for slot in list.slots {
-            #if PLANTED_FAULTS
-                if plantedFault == .oneShotWatchFiresTwice {
-                    watches.insert(kind, at: path, for: slot)
-                    continue
-                }
-            #endif
+            if isPlanted(.oneShotWatchFiresTwice) {
+                watches.insert(kind, at: path, for: slot)
+                continue
+            }
             removeKind(kind, at: path, Int(slot))
         }
     }

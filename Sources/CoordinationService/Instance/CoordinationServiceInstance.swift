@@ -60,9 +60,6 @@ public struct CoordinationServiceInstance: Sendable {
     var readOnlySessions: Int64 = 0
     var nonces: UInt64 = 0
     var counters = ServiceCounters()
-    #if PLANTED_FAULTS
-        public var plantedFault: PlantedServiceFault?
-    #endif
 
     /// - Parameters:
     ///   - secret: the cluster's secret, from which session passwords are derived.

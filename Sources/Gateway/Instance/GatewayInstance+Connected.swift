@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import Settings
 
 // Who is connected where. Each node tells all others of its users, because the leaders of message
 // groups stream by this. A session begins when all of them know.
@@ -85,7 +86,9 @@ extension GatewayInstance {
         let change = other?.change ?? announce(user, isHere: true)
         sessions.add(ClientSession(id, of: identity, change: change), as: connection)
         announceSockets(of: user)
-        if hasAllStreams && change <= connected.knownThrough || welcomesTooEarly {
+        if hasAllStreams && change <= connected.knownThrough
+            || isPlanted(.welcomedBeforeAcknowledged)
+        {
             beginReceiving(connection)
         } else {
             sessions.waiting.append(connection)

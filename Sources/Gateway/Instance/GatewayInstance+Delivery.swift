@@ -2,13 +2,14 @@ import Base
 import ChatWire
 import Membership
 import Messages
+import Settings
 
 // Delivers committed entries and positions to the sessions of the members.
 extension GatewayInstance {
     mutating func deliver(_ delivery: Delivery) {
         switch delivery.event {
         case .appended(let chat, let entry, let readers, let removed):
-            if !missed.isEmpty || !uncertain.isEmpty, !omitsGapsBeforeEntries {
+            if !missed.isEmpty || !uncertain.isEmpty, !isPlanted(.entryBeforeGap) {
                 pushGaps(before: entry, of: chat, in: delivery.group, to: readers, removed)
             }
             if entry.kind == .join {

@@ -2,6 +2,7 @@ public import Base
 import ChatWire
 public import Membership
 import Messages
+import Settings
 
 /// The groups whose changes stream to every node.
 public struct StreamingGroups: Sendable {
@@ -51,7 +52,9 @@ extension GatewayInstance {
 
     /// Some groups did not answer with their part of a chat list. They are asked until they do.
     mutating func noteMissing(in found: ListedChats) {
-        guard !found.missing.isEmpty, sessions.isPresent(found.user), !forgetsMissingGroups else {
+        guard !found.missing.isEmpty, sessions.isPresent(found.user),
+            !isPlanted(.missingGroupForgotten)
+        else {
             return
         }
         for part in found.missing { missed.add(found.user, of: part.group, since: part.index) }
@@ -66,7 +69,7 @@ extension GatewayInstance {
                 continue
             }
             guard query.group != groups.accounts else {
-                if forgetsOwnChanges {
+                if isPlanted(.ownChangesForgotten) {
                     missed.finish(query.user, of: query.group)
                     continue
                 }

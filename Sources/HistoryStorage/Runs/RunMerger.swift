@@ -34,7 +34,8 @@ struct RunMerger: Sendable {
                 throw inputs[input].scanner.file.damage(
                     "\(chunk.chat):\(chunk.first) does not follow the run before")
             }
-            writer.append(chunk, beginsBlock: chunk.previousSeal > 0 && cutsAsInputs)
+            writer.append(
+                chunk, beginsBlock: chunk.previousSeal > 0 && isPlanted(.blocksCutAsInputs))
         }
         return writer.takePiece()
     }
@@ -63,14 +64,6 @@ struct RunMerger: Sendable {
             if best.map({ chat < $0.chat }) ?? true { best = (input, chat) }
         }
         return best?.input
-    }
-
-    private var cutsAsInputs: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .blocksCutAsInputs
-        #else
-            false
-        #endif
     }
 }
 

@@ -51,11 +51,9 @@ extension HistoryStore {
         switch event {
         case .worked(.merged(let merger, let piece)):
             let isLast = merger.writer.isFinished
-            #if PLANTED_FAULTS
-                if isLast, settings.plantedFault == .inputsRemovedTooEarly {
-                    remove(merging.inputs.map(\.name.file))
-                }
-            #endif
+            if isLast, isPlanted(.inputsRemovedTooEarly) {
+                remove(merging.inputs.map(\.name.file))
+            }
             merging.merger = isLast ? nil : merger
             let rate = settings.mergeBytesPerSecondMaximum / (isLogSlow ? Self.yieldFactor : 1)
             merging.nextStep = now + duration(ofBytes: piece.count, perSecond: rate)

@@ -62,7 +62,8 @@ extension HistoryStore {
             // Merges and repairs remove runs without waiting for readers.
             let hasOtherRuns = groups[reading.group]?.runs.readable ?? [] != reading.runs
             if hasOtherRuns, now < reading.deadline {
-                return givesUpRemovedRuns ? finish(job, reading, with: nil) : run(job, reading)
+                return isPlanted(.runRemovedDuringRead)
+                    ? finish(job, reading, with: nil) : run(job, reading)
             }
             if let damage { noteDamage(damage, at: now) }
             if let part = place.part { noteDamage(of: part, at: now) }
@@ -108,13 +109,5 @@ extension HistoryStore {
             let answer = HistoryMessage(job: question, bytes.map { .chunks($0) } ?? .nothing)
             directives.append(.answer(reading.group, answer, to: peer))
         }
-    }
-
-    private var givesUpRemovedRuns: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .runRemovedDuringRead
-        #else
-            false
-        #endif
     }
 }

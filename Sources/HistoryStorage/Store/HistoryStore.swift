@@ -146,11 +146,7 @@ public struct HistoryStore: Sendable {
     public mutating func open(
         _ group: ReplicaGroupID, at seal: Seal, _ contents: SealedContents = SealedContents()
     ) {
-        #if PLANTED_FAULTS
-            let trustsAll = settings.plantedFault == .otherLineageAccepted
-        #else
-            let trustsAll = false
-        #endif
+        let trustsAll = isPlanted(.otherLineageAccepted)
         groups[group, default: Group()].isOpen = true
         groups.update(group) {
             $0.runs.open(at: seal, trustsAll: trustsAll)
@@ -390,11 +386,7 @@ public struct HistoryStore: Sendable {
     mutating func write(
         _ piece: Bytes, isLast: Bool, to output: inout RunOutput, by job: HistoryJob
     ) {
-        #if PLANTED_FAULTS
-            let syncs = settings.plantedFault != .runNamedBeforeSync
-        #else
-            let syncs = true
-        #endif
+        let syncs = !isPlanted(.runNamedBeforeSync)
         var steps = piece.isEmpty ? [] : output.append(piece, syncBytes: settings.stepBytes)
         if isLast { steps += output.finish(syncs: syncs) }
         directives.append(.disk(steps + [.complete(job.token)]))

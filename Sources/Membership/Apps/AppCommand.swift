@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A command for the accounts and keys of apps, or for moderation. Since format 2.
 public enum AppCommand: Hashable, Sendable {

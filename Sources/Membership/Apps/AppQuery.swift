@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A question about the accounts and keys of apps, or about moderation.
 public enum AppQuery: Hashable, Sendable {

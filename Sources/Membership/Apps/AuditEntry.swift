@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// One thing that an operator, a server key or a moderator did.
 public struct AuditEntry: Hashable, Sendable {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The latest audit entries of each kind of actor.
 struct AuditLog: Sendable {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 // Server keys. Each is a device of its bot, so whatever revokes tokens revokes keys as well.
 extension MembershipMachine {

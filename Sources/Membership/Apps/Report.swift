@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// What a user tells the operator about another user, or about one of their messages.
 public struct Report: Hashable, Sendable {

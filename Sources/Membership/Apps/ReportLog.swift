@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The latest reports, and how far each hook has accepted them.
 struct ReportLog: Sendable {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A server key without its secret. It is a device of its bot, and valid as long as that is.
 public struct ServerKey: Hashable, Sendable {

@@ -1,4 +1,6 @@
 internal import Base
+internal import ChatTypes
+internal import Settings
 
 /// Finds the amendments of some messages of a chat.
 ///
@@ -25,9 +27,7 @@ struct AmendmentCursor {
         self.range = range
         let amendments = (end ?? history.end).amendments
         (unread, unreadThrough) = (amendments.count, amendments.last)
-        #if PLANTED_FAULTS
-            if history.hidesAmendments { unread = 0 }
-        #endif
+        if isPlanted(.pagesSkipSealedAmendments), history.hidesAmendments { unread = 0 }
     }
 
     /// The amendments of `target` that lie after `seq`, and perhaps earlier ones; the newest first.

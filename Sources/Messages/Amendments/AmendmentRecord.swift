@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// An amendment as the index of its chat has it: without the text of an edit.
 ///

@@ -1,4 +1,6 @@
 internal import Base
+internal import ChatTypes
+internal import Settings
 
 extension ChatState {
     /// The reply to an amendment that adds no entry: a refusal, or that it changes nothing.
@@ -18,7 +20,7 @@ extension ChatState {
         guard let author = target.author else { return .refused(.targetMissing) }
         let isAllowed =
             switch amendment.action {
-            case .edit: author == user || rules.letsAnybodyEdit
+            case .edit: author == user || isPlanted(.anybodyEdits)
             case .delete: author == user || isAdmin
             case .react: true
             case .pin: kind == .direct || isAdmin

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// Shows entries of one chat as later amendments have left them.
 struct PresentEntries {

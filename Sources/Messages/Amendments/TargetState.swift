@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// What decides about one user's amendment of an entry.
 struct TargetState: Hashable, Sendable {

@@ -1,5 +1,6 @@
 public import Base
-import Settings
+internal import ChatTypes
+internal import Settings
 
 /// Bytes of one part.
 struct PartReading: EntryReading {
@@ -51,11 +52,7 @@ extension MessageMachine {
         case .bytes(let id, let offset, let count):
             let part = attachments.records[id]?.parts.first { $0.range.contains(Int(offset)) }
             guard let part else { break }
-            #if PLANTED_FAULTS
-                let start = plantedFault == .partOffsetIgnored ? 0 : Int(offset - part.offset)
-            #else
-                let start = Int(offset - part.offset)
-            #endif
+            let start = isPlanted(.partOffsetIgnored) ? 0 : Int(offset - part.offset)
             let range = start..<min(start + Int(count), part.range.count)
             return .reading(
                 PartReading(part: part, bytes: attachments.unwritten[part], range: range))

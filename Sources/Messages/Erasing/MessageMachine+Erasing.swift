@@ -1,5 +1,6 @@
 public import Base
-import Settings
+internal import ChatTypes
+internal import Settings
 
 extension MessageMachine {
     /// When the first text was deleted that no ordered purge covers.
@@ -10,9 +11,7 @@ extension MessageMachine {
     /// Notes what the entry of a post, which was just added, means for attachments and purges.
     mutating func noteContent(of post: Post, at seq: SequenceNumber) {
         guard let amendment = post.extras?.amendment else {
-            #if PLANTED_FAULTS
-                if plantedFault == .attachmentUseForgotten { return }
-            #endif
+            if isPlanted(.attachmentUseForgotten) { return }
             // Programs of format 1 keep no such state, and no group has rules while they run.
             guard hasLoggedRules else { return }
             let ids = post.body.attachments.compactMap(AttachmentID.init(text:))
@@ -31,14 +30,6 @@ extension MessageMachine {
     }
 
     var purge: (any HistoryPurge)? {
-        #if PLANTED_FAULTS
-            if plantedFault == .purgeTakesNeighbour,
-                var purge = chats.erasures.purge as? MessagePurge
-            {
-                purge.takesNeighbours = true
-                return purge
-            }
-        #endif
         return chats.erasures.purge
     }
 }

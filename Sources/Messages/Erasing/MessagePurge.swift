@@ -1,4 +1,6 @@
 internal import Base
+internal import ChatTypes
+internal import Settings
 
 /// Replaces the content of deleted messages, of their edits and of erased users by its hash.
 struct MessagePurge: HistoryPurge {
@@ -7,9 +9,6 @@ struct MessagePurge: HistoryPurge {
     let deleted: SortedMap<UInt64, Bytes>
     /// Of `deleted`; the worker unpacks them at its first step. Only used for look-ups.
     var targets: [ChatID: Set<SequenceNumber>]?
-    #if PLANTED_FAULTS
-        var takesNeighbours = false
-    #endif
 
     mutating func purged(
         _ chunk: EntryChunk, cleanThrough seal: UInt64
@@ -34,9 +33,7 @@ struct MessagePurge: HistoryPurge {
                 let chat = ChatID(try reader.readVarint())
                 let seq = SequenceNumber(try reader.readVarint())
                 targets[chat, default: []].insert(seq)
-                #if PLANTED_FAULTS
-                    if takesNeighbours { targets[chat, default: []].insert(seq.next) }
-                #endif
+                if isPlanted(.purgeTakesNeighbour) { targets[chat, default: []].insert(seq.next) }
             }
         }
         return targets

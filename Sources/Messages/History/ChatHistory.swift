@@ -8,9 +8,8 @@ struct ChatHistory: Sendable {
     let older: [EntryLog]
     /// Their texts are withheld.
     let erased: SortedMap<UserID, UInt64>
-    #if PLANTED_FAULTS
-        var hidesAmendments = false
-    #endif
+    /// Only for a planted fault.
+    var hidesAmendments = false
 
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension ChatState {
     /// Adds entries up to the first one that is refused. All members have read them, and there are

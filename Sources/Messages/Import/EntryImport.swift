@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// Entries from another system, with their own times and authors. Since format 2.
 public struct EntryImport: Hashable, Sendable {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 extension Findings {
     /// What sealed entries say about one entry of an import.

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// A row is a chat without its entries, packed into varints.
 ///

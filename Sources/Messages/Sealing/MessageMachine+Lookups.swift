@@ -1,5 +1,6 @@
 public import Base
-import Settings
+internal import ChatTypes
+internal import Settings
 
 /// What the leader looks up in sealed entries before it proposes a command.
 ///
@@ -64,11 +65,7 @@ extension MessageMachine {
             guard id.time <= state.newestSealedID(of: post.sender, isOpen: isOpen) else {
                 return nil
             }
-            #if PLANTED_FAULTS
-                let ahead = plantedFault == .aheadIgnored ? 0 : state.aheadMilliseconds
-            #else
-                let ahead = state.aheadMilliseconds
-            #endif
+            let ahead = isPlanted(.aheadIgnored) ? 0 : state.aheadMilliseconds
             return Lookup.IDSearch(
                 key: key, post: post, history: chats.history(of: state),
                 since: id.time.advanced(byMilliseconds: -ahead))
@@ -100,11 +97,7 @@ extension MessageMachine {
             let sealed = isOpen ? state.entries.base : state.entries.end
             guard target > .zero, target <= sealed.head, state.memberIndex(of: post.sender) != nil
             else { return nil }
-            #if PLANTED_FAULTS
-                let end = plantedFault == .sealedAmendmentsIgnored ? ChatPosition() : sealed
-            #else
-                let end = sealed
-            #endif
+            let end = isPlanted(.sealedAmendmentsIgnored) ? ChatPosition() : sealed
             return SealedTarget(
                 seq: target, user: post.sender, history: chats.history(of: state), end: end)
         }

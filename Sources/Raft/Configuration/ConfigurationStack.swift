@@ -71,13 +71,11 @@ struct ConfigurationStack: Sendable {
         }
     }
 
-    #if PLANTED_FAULTS
-        mutating func forgetToTruncate(from index: LogIndex) {
-            let kept = inForce.configuration
-            guard truncate(from: index) else { return }
-            places[places.count - 1] = Place(index: inForce.index, configuration: kept)
-        }
-    #endif
+    mutating func forgetToTruncate(from index: LogIndex) {
+        let kept = inForce.configuration
+        guard truncate(from: index) else { return }
+        places[places.count - 1] = Place(index: inForce.index, configuration: kept)
+    }
 
     /// Replaces everything up to `index` with the configuration of a snapshot.
     mutating func rebase(on configuration: RaftConfiguration, at index: LogIndex) {

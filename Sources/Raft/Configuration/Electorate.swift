@@ -26,32 +26,14 @@ struct Electorate: Sendable {
         }
         invariant(members.count <= Positions.bitWidth, "\(members.count) replicas")
         self.members = members
-        incoming = bits(configuration.voters)
-        outgoing = bits(configuration.outgoing)
+        var (voters, former) = (bits(configuration.voters), bits(configuration.outgoing))
+        if isPlanted(.learnerCounted) { voters = Self.bit(members.count) &- 1 }
+        if isPlanted(.jointNeedsOnlyNewMajority) { former = 0 }
+        if isPlanted(.jointNeedsOnlyOldMajority), former != 0 { (voters, former) = (former, 0) }
+        incoming = voters
+        outgoing = former
         ownPosition = members.firstIndex(of: own)
     }
-
-    #if PLANTED_FAULTS
-        init(_ configuration: RaftConfiguration, own: RaftMember, fault: PlantedRaftFault?) {
-            let whole = Electorate(configuration, own: own)
-            members = whole.members
-            ownPosition = whole.ownPosition
-            switch fault {
-            case .learnerCounted:
-                incoming = Self.bit(members.count) &- 1
-                outgoing = whole.outgoing
-            case .jointNeedsOnlyNewMajority:
-                incoming = whole.incoming
-                outgoing = 0
-            case .jointNeedsOnlyOldMajority where whole.outgoing != 0:
-                incoming = whole.outgoing
-                outgoing = 0
-            default:
-                incoming = whole.incoming
-                outgoing = whole.outgoing
-            }
-        }
-    #endif
 
     var voters: Positions { incoming | outgoing }
     var votersCount: Int { voters.nonzeroBitCount }

@@ -88,14 +88,10 @@ extension RaftInstance {
     }
 
     var countedElectorate: Electorate {
-        #if PLANTED_FAULTS
-            if plantedFault == .configurationInForceWhenCommittedOnly {
-                return Electorate(configurations.committed.configuration, own: identity.member)
-            }
-            return Electorate(configuration, own: identity.member, fault: plantedFault)
-        #else
-            return Electorate(configuration, own: identity.member)
-        #endif
+        let countsCommitted = isPlanted(.configurationInForceWhenCommittedOnly)
+        return Electorate(
+            countsCommitted ? configurations.committed.configuration : configuration,
+            own: identity.member)
     }
 
     /// Moves follower progress and votes to the positions of the new configuration.
@@ -134,11 +130,9 @@ extension RaftInstance {
             }
             checkForRemoval(in: now, into: &directives)
             before = now
-            #if PLANTED_FAULTS
-                if plantedFault == .configurationInForceWhenCommittedOnly {
-                    configurationDidChange(at: Instant(nanoseconds: 0), into: &directives)
-                }
-            #endif
+            if isPlanted(.configurationInForceWhenCommittedOnly) {
+                configurationDidChange(at: Instant(nanoseconds: 0), into: &directives)
+            }
         }
     }
 

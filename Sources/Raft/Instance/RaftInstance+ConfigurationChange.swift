@@ -33,16 +33,12 @@ extension RaftInstance {
     }
 
     private var mayChangeInTerm: Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .changeBeforeOwnTermCommits { return true }
-        #endif
+        if isPlanted(.changeBeforeOwnTermCommits) { return true }
         return hasCommittedInTerm
     }
 
     private var isChangeRunning: Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .secondChangeAllowed { return false }
-        #endif
+        if isPlanted(.secondChangeAllowed) { return false }
         return !configurations.isCommitted || configuration.isJoint
     }
 

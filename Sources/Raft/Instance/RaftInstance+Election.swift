@@ -149,9 +149,7 @@ extension RaftInstance {
         electionDeadline = now + electionTimeout
         directives.append(.observe(.becameCandidate(term: term)))
         holdCandidacy()
-        #if PLANTED_FAULTS
-            if plantedFault == .candidateAsksBeforePersist { requestVotes(into: &directives) }
-        #endif
+        if isPlanted(.candidateAsksBeforePersist) { requestVotes(into: &directives) }
     }
 
     // Deviates: Raft /// A removed voter may campaign5.2 — the term may rise by more than one, see
@@ -248,9 +246,7 @@ extension RaftInstance {
     ) -> Bool {
         // The leader that holds the vote lease has released it, or is the candidate itself.
         if request.isTransfer { return false }
-        #if PLANTED_FAULTS
-            if plantedFault == .anyVotePassesThePromise { return false }
-        #endif
+        if isPlanted(.anyVotePassesThePromise) { return false }
         if now < votesWithheldUntil { return true }
         if role == .leader {
             return isQuorumResponding(within: settings.electionTimeoutMinimum, at: now)
@@ -265,11 +261,9 @@ extension RaftInstance {
         _ response: RaftMessage.VoteResponse, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        #if PLANTED_FAULTS
-            if plantedFault == .preVoteCountedAsVote, role == .candidate {
-                return receiveVoteResponse(response, from: sender, at: now, into: &directives)
-            }
-        #endif
+        if isPlanted(.preVoteCountedAsVote), role == .candidate {
+            return receiveVoteResponse(response, from: sender, at: now, into: &directives)
+        }
         guard role == .preCandidate, let position = electorate.position(of: sender) else { return }
         guard !response.isGranted || response.term == term.next else { return }
         ballot?.note(isGranted: response.isGranted, by: position)

@@ -34,11 +34,9 @@ extension RaftInstance {
             directives.append(.observe(.nonsense(from: sender.node)))
             return
         }
-        #if PLANTED_FAULTS
-            if plantedFault == .commitBeyondVerifiedMatch {
-                commit(through: min(request.commit, log.lastIndex))
-            }
-        #endif
+        if isPlanted(.commitBeyondVerifiedMatch) {
+            commit(through: min(request.commit, log.lastIndex))
+        }
         commit(through: min(request.commit, end))
         respond(.matched(end), to: request, from: sender, into: &directives)
     }
@@ -100,9 +98,7 @@ extension RaftInstance {
                 new += 1
             }
         }
-        #if PLANTED_FAULTS
-            if plantedFault == .matchingPrefixTruncated { new = entries.startIndex }
-        #endif
+        if isPlanted(.matchingPrefixTruncated) { new = entries.startIndex }
         guard new < entries.endIndex else { return true }
         guard let places = Self.configurations(in: entries[new...]) else { return false }
         let index = entries[new].index
@@ -111,11 +107,9 @@ extension RaftInstance {
             log.truncate(from: index)
             barrier.entriesWereTruncated(from: index)
             directives.append(.observe(.truncated(from: index)))
-            #if PLANTED_FAULTS
-                if plantedFault == .truncatedConfigurationKept {
-                    configurations.forgetToTruncate(from: index)
-                }
-            #endif
+            if isPlanted(.truncatedConfigurationKept) {
+                configurations.forgetToTruncate(from: index)
+            }
             if configurations.truncate(from: index) { isChanged = true }
         }
         log.append(entries[new...])

@@ -20,32 +20,26 @@ extension RaftInstance {
     }
 
     private var mayTrustCommit: Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .readBeforeOwnTermCommits { return role == .leader }
-        #endif
+        if isPlanted(.readBeforeOwnTermCommits) { return role == .leader }
         return hasCommittedInTerm
     }
 
     /// Some voter was told to campaign and may still do so.
     private func isTransferInDoubt(_ leadership: Leadership) -> Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .leaseKeptDuringTransfer { return false }
-        #endif
+        if isPlanted(.leaseKeptDuringTransfer) { return false }
         return leadership.transfer != nil || !leadership.unconfirmedTransfers.isEmpty
     }
 
     /// The start of the newest round that a quorum has confirmed (both quorums while joint). Each
     /// of these voters refuses other candidates for a while, counted from that moment or later.
     private func leaseStart(of leadership: Leadership, at now: Instant) -> Instant? {
-        #if PLANTED_FAULTS
-            if plantedFault == .leaseFromAnswerTime {
-                let own = electorate.ownPosition
-                let responding = electorate.reached {
-                    UInt64(($0 == own ? now : leadership.followers[$0].lastResponseAt).nanoseconds)
-                }
-                return Instant(nanoseconds: Int64(responding))
+        if isPlanted(.leaseFromAnswerTime) {
+            let own = electorate.ownPosition
+            let responding = electorate.reached {
+                UInt64(($0 == own ? now : leadership.followers[$0].lastResponseAt).nanoseconds)
             }
-        #endif
+            return Instant(nanoseconds: Int64(responding))
+        }
         return leadership.marks.start(
             ofLatestThrough: confirmedRound, after: leadership.leaseFloor)
     }

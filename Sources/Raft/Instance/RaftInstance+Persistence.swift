@@ -20,12 +20,10 @@ extension RaftInstance {
     mutating func sendWhenDurable(
         _ message: RaftMessage, to node: RaftMember, into directives: inout [RaftDirective]
     ) {
-        #if PLANTED_FAULTS
-            if plantedFault == .acknowledgementBeforeSync, case .appendResponse = message {
-                directives.append(.send(message, to: node))
-                return
-            }
-        #endif
+        if isPlanted(.acknowledgementBeforeSync), case .appendResponse = message {
+            directives.append(.send(message, to: node))
+            return
+        }
         if isDurable {
             release(.message(message, to: node), at: nil, into: &directives)
         } else {
@@ -52,9 +50,7 @@ extension RaftInstance {
     }
 
     private var hardStateToWrite: HardState {
-        #if PLANTED_FAULTS
-            if plantedFault == .voteNotPersisted { return HardState(term: term, vote: nil) }
-        #endif
+        if isPlanted(.voteNotPersisted) { return HardState(term: term, vote: nil) }
         return hardState
     }
 

@@ -218,9 +218,7 @@ extension RaftInstance {
 
     /// Entries of earlier terms are never committed by counting replicas (Raft §5.4.2, Figure 8).
     private func mayCommitByCounting(_ index: LogIndex, in leadership: Leadership) -> Bool {
-        #if PLANTED_FAULTS
-            if plantedFault == .oldTermCommittedByCounting { return true }
-        #endif
+        if isPlanted(.oldTermCommittedByCounting) { return true }
         return index >= leadership.firstIndex
     }
 

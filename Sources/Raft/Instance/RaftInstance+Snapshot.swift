@@ -56,11 +56,9 @@ extension RaftInstance {
         guard position.index > commitIndex else { return false }
         let inForce = configurations.inForce.configuration
         var configuration = configuration
-        #if PLANTED_FAULTS
-            if plantedFault == .snapshotWithoutConfiguration {
-                configuration = configurations.committed.configuration
-            }
-        #endif
+        if isPlanted(.snapshotWithoutConfiguration) {
+            configuration = configurations.committed.configuration
+        }
         if log.term(at: position.index) == position.term {
             // Keep the log entries behind the snapshot (Raft Fig. 13, step 6).
             snapshotPosition = position

@@ -76,10 +76,6 @@ public struct RaftInstance: Sendable {
     /// The entries last read from the log, kept for the next follower that needs the same.
     var recentEntries: (first: LogIndex, entries: [LogEntry])?
 
-    #if PLANTED_FAULTS
-        public var plantedFault: PlantedRaftFault? { didSet { electorate = countedElectorate } }
-    #endif
-
     /// Starts as a follower without a known leader. Everything in `recovery` is durable.
     ///
     /// - Parameter initialVoters: the nodes that create the group if it does not exist, 1 to
@@ -101,7 +97,10 @@ public struct RaftInstance: Sendable {
         appliedIndex = log.base.index
         configurations = Self.configurations(of: recovery, after: log.base.index)
         let inForce = configurations.inForce.configuration
-        electorate = Electorate(inForce, own: identity.member)
+        let countsCommitted = isPlanted(.configurationInForceWhenCommittedOnly)
+        electorate = Electorate(
+            countsCommitted ? configurations.committed.configuration : inForce, own: identity.member
+        )
         wasInConfiguration = recovery.configuration.contains(identity.member)
         // The disk stores the node that got the vote, not its replica id. Take the id from the
         // configuration if that node has a voter. Otherwise the vote is not given again.
@@ -197,12 +196,10 @@ public struct RaftInstance: Sendable {
     ) {
         var sender = sender
         var receiver = receiver
-        #if PLANTED_FAULTS
-            if plantedFault == .wipedDiskVotesAsOld {
-                sender = configuration.voter(on: sender.node) ?? sender
-                receiver = identity.replica
-            }
-        #endif
+        if isPlanted(.wipedDiskVotesAsOld) {
+            sender = configuration.voter(on: sender.node) ?? sender
+            receiver = identity.replica
+        }
         guard sender.node != identity.node else {
             directives.append(.observe(.nonsense(from: sender.node)))
             return

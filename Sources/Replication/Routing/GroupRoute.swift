@@ -193,7 +193,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     ) {
         for request in waiting.requests {
             guard let sent = waiting[request], case .sent = sent.state else { continue }
-            if sent.repetition == .harmful, !environment.sendsHarmfulAgain {
+            if sent.repetition == .harmful, !isPlanted(.harmfulRequestSentAgain) {
                 finish(request, .unknown, into: &directives)
             } else {
                 waiting.requeue(request, mayHaveHappened: true)
@@ -239,15 +239,5 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         }
         continueIfAnswered(environment, at: now, into: &directives)
         sendQueued(environment, at: now, into: &directives)
-    }
-}
-
-extension RoutingEnvironment {
-    fileprivate var sendsHarmfulAgain: Bool {
-        #if PLANTED_FAULTS
-            settings.plantedFault == .harmfulRequestSentAgain
-        #else
-            false
-        #endif
     }
 }

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 
 /// `clusterctl chat`
 struct ChatCommand: Command {

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 
 /// `clusterctl reports`
 struct ReportsCommand: Command {

@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = ROOT / "Sources/chatnode/Page"
+PAGE = ROOT / "Sources/WebClient/Page"
 OUTPUT = ROOT / ".build/web"
 PROGRAMS = Path(os.environ.get("ROOKERY_PROGRAMS", ROOT / ".build/release"))
 CHROMIUM = os.environ["ROOKERY_CHROMIUM"]

@@ -1,4 +1,5 @@
 import simulate
+import Settings
 import Testing
 
 @Suite("Runs of one node's log")
@@ -38,22 +39,23 @@ struct LogRunTests {
     }
 }
 
-#if PLANTED_FAULTS
-    @Suite("Planted faults of the log")
-    struct PlantedLogFaultTests {
-        @Test(
-            "are found, each of them",
-            arguments: [
-                "tornTailTakenForDamage", "damageTakenForTornTail", "oldReplicaIdKeptAfterDamage",
-                "recreatedGroupSeesOldRecords", "chainNotChecked", "checksumNotSeeded",
-                "segmentNameBeforeSync", "termForgottenInSalvage",
-            ])
-        func finds(mistake: String) {
-            for seed in 1...2_000 as ClosedRange<UInt64> {
-                var run = LogRun(seed: seed, planted: mistake)
-                if !run.run().violations.isEmpty { return }
+@Suite("Planted faults of the log", .enabled(if: PlantedFault.isAvailable))
+struct PlantedLogFaultTests {
+    @Test(
+        "are found, each of them",
+        arguments: [
+            PlantedFault.tornTailTakenForDamage, .damageTakenForTornTail,
+            .oldReplicaIdKeptAfterDamage, .recreatedGroupSeesOldRecords, .chainNotChecked,
+            .checksumNotSeeded, .segmentNameBeforeSync, .termForgottenInSalvage,
+        ])
+    func finds(fault: PlantedFault) {
+        for seed in 1...2_000 as ClosedRange<UInt64> {
+            let violations = PlantedFault.plant(fault) {
+                var run = LogRun(seed: seed)
+                return run.run().violations
             }
-            Issue.record("\(mistake) is not found")
+            if !violations.isEmpty { return }
         }
+        Issue.record("\(fault) is not found")
     }
-#endif
+}

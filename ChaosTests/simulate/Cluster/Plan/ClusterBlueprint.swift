@@ -1,0 +1,152 @@
+import Base
+import ClusterNode
+import CoordinationService
+import Gateway
+import LogStorage
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// The plan of every node in a run: the shape from the simulation plan, settings drawn from the
+/// seed.
+///
+/// Small limits make rare code paths frequent: segments of a few pages, a snapshot after a few
+/// entries, one entry per append.
+struct ClusterBlueprint: Sendable {
+    static let adminToken = "the-admin-token-of-a-simulated-run"
+    let plans: [NodePlan]
+    /// Those of the first nodes, before the others are in the configuration.
+    let firstPlans: [NodePlan]
+    let hasSmallLimits: Bool
+
+    init(plan: SimulationPlan, chance: Chance) {
+        var random = chance.stream(.settings)
+        hasSmallLimits = random.chance(plan.smallLimitsProbability)
+        var settings = Self.ordinarySettings()
+        if hasSmallLimits { Self.shrink(&settings, &random) }
+        if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
+        if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }
+        if plan.replicaGraceSeconds > 0 {
+            settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
+        }
+        if plan.amendPercent > 0 { settings.history.purgeDelay = .seconds(2) }
+        if plan.filePercent > 0 {
+            settings.history.unusedAttachmentLifetime = FilesAreWhole.unusedLifetime
+        }
+        if plan.isLive { settings.hooks = SimulatedHook.settings }
+        if isPlanted(.termUsedTwice) { settings.replica.raft.termsSkippedMaximum = 0 }
+        plans = Self.plans(plan, nodes: plan.nodes, settings)
+        firstPlans = Self.plans(plan, nodes: plan.nodes - plan.lateNodes, settings)
+    }
+
+    private static func plans(
+        _ plan: SimulationPlan, nodes count: Int, _ settings: NodeSettings
+    ) -> [NodePlan] {
+        let ids = (1...count).map { NodeID(UInt16($0)) }
+        let nodes = ids.map {
+            NodeDescription(
+                id: $0, clientURL: "http://\(Workload.address(ofNode: Int($0.rawValue) - 1))")
+        }
+        let groups = groups(plan, ids)
+        return ids.map { id in
+            NodePlan(
+                cluster: "simulated", node: id, nodes: nodes, groups: groups,
+                ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
+                partitions: PartitionMap.balanced(shardsCount: plan.shards),
+                secrets: NodeSecrets(
+                    cluster: "the cluster's secret of a run", tokens: "what signs a run's tokens",
+                    admin: Bytes(Self.adminToken)),
+                settings: Self.settings(settings, of: id))
+        }
+    }
+
+    private static func settings(_ shared: NodeSettings, of node: NodeID) -> NodeSettings {
+        // The fault shows only where configuration files differ.
+        if isPlanted(.limitsTakenFromFile) {
+            var own = shared
+            own.limits.textScalarsMaximum = 3 * Int(node.rawValue)
+            return own
+        }
+        return shared
+    }
+
+    private static func groups(_ plan: SimulationPlan, _ ids: [NodeID]) -> [GroupPlan] {
+        let shards = (0..<plan.shards).map { ShardID(UInt16($0)) }
+        let numbers =
+            [GroupNumbers.coordination, GroupNumbers.membership]
+            + shards.map { GroupNumbers.messages(of: $0) }
+        let placement = ReplicaPlacement(
+            groups: numbers,
+            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") }, replicas: 3)
+        return numbers.map { number in
+            let shard = GroupNumbers.shard(of: number)
+            let isCoordination = number == GroupNumbers.coordination
+            return GroupPlan(
+                id: number,
+                kind: isCoordination ? .coordination : shard == nil ? .membership : .messages,
+                shard: shard,
+                voters: placement.groups[number]?.voters ?? [],
+                preferredLeader: placement.groups[number]?.preferredLeader)
+        }
+    }
+
+    private static func ordinarySettings() -> NodeSettings {
+        var settings = NodeSettings()
+        settings.log.segmentBytes = 256 << 10
+        settings.log.batchBytesMaximum = 128 << 10
+        settings.gateway.messagesPerSecond = 0
+        settings.gateway.heartbeat = .seconds(5)
+        settings.drainTimeout = .milliseconds(300)
+        // Simulated consensus frames are lost silently, which no TCP connection would do.
+        settings.replica.snapshotAnswerTimeout = .seconds(2)
+        return settings
+    }
+
+    /// Sessions that expire within a run, and queues that fill up.
+    private static func hurryCoordination(_ settings: inout NodeSettings, _ chance: Chance) {
+        var random = chance.stream(.coordination)
+        let tick = random.choice(of: [200, 200, 400, 1_000])
+        settings.coordination.tick = .milliseconds(tick)
+        settings.coordination.sessionTimeoutMinimum = .milliseconds(max(tick, 500))
+        settings.coordination.outstandingMaximum = random.choice(of: [3, 16, 1_000])
+        settings.coordination.barriersMaximum = random.choice(of: [1, 4])
+        // Leaders that reject proposals at their limit.
+        if random.chance(0.4) {
+            settings.replica.raft.uncommittedEntriesMaximum = random.choice(of: [2, 6])
+        }
+        // A tree that is full at times. The cluster's own znodes count, too.
+        if random.chance(0.3) { settings.limits.znodesMaximum = random.within(20...60) }
+        if random.chance(0.1) { settings.limits.treeBytesMaximum = random.within(1_000...20_000) }
+    }
+
+    /// A seal after a few entries, so that every run has lookups, merges and fetches.
+    private static func shrinkHistory(_ settings: inout NodeSettings, _ chance: Chance) {
+        var random = chance.stream(.settings).stream(1)
+        settings.replica.sealBytes = random.choice(of: [400, 1 << 10, 2 << 10])
+        settings.history.runsMerged = random.choice(of: [2, 2, 3])
+        settings.history.blockBytes = random.choice(of: [64, 1 << 10])
+        settings.history.pageBlocks = random.choice(of: [1, 4])
+        settings.history.stepBytes = random.choice(of: [256, 64 << 10])
+        settings.history.scrubInterval = .seconds(random.choice(of: [3, 10]))
+        settings.history.answerTimeout = .milliseconds(500)
+    }
+
+    private static func shrink(_ settings: inout NodeSettings, _ random: inout SeededRandom) {
+        settings.log.segmentBytes = random.choice(of: [8 << 10, 16 << 10, 64 << 10])
+        settings.log.batchBytesMaximum = settings.log.segmentBytes / 2
+        settings.log.spareSegments = random.below(3)
+        settings.replica.snapshotLogEntries = random.choice(of: [5, 20, 100])
+        settings.replica.snapshotLogBytes = random.choice(of: [512, 4 << 10, 64 << 10])
+        settings.replica.keptEntries = random.choice(of: [0, 2, 50])
+        settings.replica.snapshotPartBytes = random.choice(of: [256, 4 << 10])
+        settings.replica.raft.appendEntriesMaximum = random.choice(of: [1, 2, 16])
+        settings.replica.raft.appendBytesMaximum = random.choice(of: [64, 1 << 10, 64 << 10])
+        settings.replica.raft.windowAppendsMaximum = random.choice(of: [1, 2, 8])
+        settings.replica.raft.applyEntriesMaximum = random.choice(of: [1, 3, 64])
+        settings.delivery.recentEffectsMaximum = random.choice(of: [8, 64, 1_024])
+        settings.delivery.batchEffectsMaximum = random.choice(of: [1, 16])
+        settings.frameBytesMaximum = random.choice(of: [1 << 10, 64 << 10])
+        settings.logSegmentsMaximum = random.within(2...4)
+    }
+}

@@ -1,0 +1,212 @@
+import Base
+import Settings
+
+/// One run from one seed: a cluster, its clients, faults, and checks during the run and at its end.
+///
+///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
+///
+/// During the faults only safety is checked. After them every operation must complete, every client
+/// must be able to write again, and all accepted messages must be there.
+public struct Simulation: Sendable {
+    enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
+
+    let plan: SimulationPlan
+    let seed: UInt64
+    var cluster: SimulatedCluster
+    var workload: Workload
+    var coordination: CoordinationWorkload
+    var nemesis: Nemesis
+    var phase = Phase.faults
+    private var phaseBegan = WorldTime.start
+    private var sweeps = 0
+
+    /// Interval between checks of all invariants.
+    private static let sweepInterval = 250 * Nanoseconds.millisecond
+    /// A run with more events than this counts as stuck.
+    private static let eventsMaximum = 60_000_000
+
+    public init(
+        plan: SimulationPlan, seed: UInt64, detail: Transcript.Detail = .hashOnly
+    ) {
+        self.plan = plan
+        self.seed = seed
+        let chance = Chance(seed: seed)
+        let blueprint = ClusterBlueprint(plan: plan, chance: chance)
+        cluster = SimulatedCluster(
+            plans: blueprint.firstPlans + blueprint.plans.dropFirst(blueprint.firstPlans.count),
+            plan: plan, chance: chance, detail: detail)
+        if plan.lateNodes > 0 {
+            cluster.growLater(blueprint.plans, firstCount: blueprint.firstPlans.count)
+        }
+        coordination = CoordinationWorkload(plan: plan, chance: chance)
+        nemesis = Nemesis(plan: plan, random: chance.stream(.nemesis))
+        workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
+        cluster.transcript.note(
+            .start,
+            "plan \(plan.name), small limits: \(blueprint.hasSmallLimits), nemeses: "
+                + nemesis.kinds.map(\.rawValue).joined(separator: " "))
+    }
+
+    /// Runs to the end or to the first violation.
+    public mutating func run() -> SimulationResult {
+        for node in cluster.nodes.indices.dropLast(plan.lateNodes) {
+            cluster.scheduleStart(node, after: 1)
+        }
+        workload.begin(&cluster)
+        coordination.begin(&cluster)
+        scheduleNemesis()
+        cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
+        var count = 0
+        while phase != .done, count < Self.eventsMaximum, let next = cluster.events.popFirst() {
+            cluster.now = next.time
+            handle(next.event)
+            workload.takeDeliveries(&cluster)
+            coordination.takeDeliveries(&cluster)
+            nemesis.isolateNewLeader(&cluster)
+            count += 1
+            if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
+            if !cluster.violations.isEmpty || !workload.violations.isEmpty { break }
+        }
+        return result(events: count)
+    }
+
+    private mutating func handle(_ event: WorldEvent) {
+        switch event {
+        case .client(let client): workload.run(client, &cluster)
+        case .coordinationClient(let client): coordination.run(client, &cluster)
+        case .nemesis:
+            nemesis.injectFault(&cluster)
+            scheduleNemesis()
+        case .faultEnds(let index): nemesis.endFault(index, &cluster)
+        case .sweep: sweep()
+        case .network, .turn, .disk, .work, .history, .start, .grow, .powerLoss, .secondTurn:
+            cluster.handle(event)
+        }
+    }
+
+    private mutating func scheduleNemesis() {
+        guard let time = nemesis.nextTime(after: cluster.now) else { return }
+        cluster.events.schedule(.nemesis, at: time)
+    }
+
+    // MARK: Phases
+
+    private mutating func sweep() {
+        sweeps += 1
+        if sweeps % 4 == 0, phase != .restored { cluster.sweep() }
+        cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
+        if plan.isLive, cluster.hook.since == nil, cluster.busyHookReadersCount != nil {
+            cluster.hook.since = cluster.now
+        }
+        let passed = cluster.now.nanoseconds - phaseBegan.nanoseconds
+        switch phase {
+        case .faults:
+            guard passed >= plan.faultSeconds * Nanoseconds.second else { return }
+            nemesis.heal(&cluster)
+            workload.finishOperations()
+            coordination.finishOperations(&cluster)
+            enter(.healing)
+        case .healing:
+            guard isQuiet, workload.hasCaughtUp, !cluster.network.hasStall(at: cluster.now) else {
+                return checkTimeLimit(passed, "to complete all operations")
+            }
+            // Before anybody writes again: a later message would make up for a missing push.
+            if let missing = workload.unshownMessage ?? workload.wrongPresence {
+                return checkTimeLimit(passed, "to show \(missing)")
+            }
+            workload.sendOnceMore(&cluster)
+            coordination.writeOnceMore(&cluster)
+            enter(.writing)
+        case .writing:
+            guard isQuiet else { return checkTimeLimit(passed, "to write once more") }
+            workload.readEverything(&cluster)
+            coordination.leave(&cluster)
+            enter(.reading)
+        case .reading:
+            guard isQuiet, workload.hasCaughtUp else {
+                return checkTimeLimit(passed, "to read everything")
+            }
+            if plan.isLive, cluster.busyHookReadersCount != 0 {
+                return checkTimeLimit(passed, "to post all events")
+            }
+            checkHistory()
+            guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
+            cluster.putBackBackups()
+            workload.beginAgain(&cluster)
+            enter(.restored)
+        case .restored:
+            if passed >= 12 * Nanoseconds.second { workload.finishOperations() }
+            guard passed >= 16 * Nanoseconds.second else { return }
+            if let violation = cluster.secondHistory { cluster.violations.append(violation) }
+            enter(.done)
+        case .done: return
+        }
+    }
+
+    private mutating func enter(_ phase: Phase) {
+        cluster.transcript.note(cluster.now, "phase: \(phase)")
+        self.phase = phase
+        phaseBegan = cluster.now
+    }
+
+    /// Whether all requests have responses and all replicas have applied the same entries.
+    private var isQuiet: Bool {
+        workload.isIdle && coordination.isIdle && cluster.second == nil && cluster.hasConverged
+    }
+
+    private mutating func checkTimeLimit(_ passed: Int64, _ what: String) {
+        guard passed > plan.healSeconds * Nanoseconds.second else { return }
+        cluster.violations.append(
+            Violation(
+                "WorkCompletes",
+                "\(plan.healSeconds) s without faults were not enough \(what): "
+                    + workload.unfinished + coordination.unfinished + cluster.unfinished))
+    }
+
+    private mutating func checkHistory() {
+        var violations: [Violation] = []
+        cluster.sweep()
+        cluster.checkCoordinationEnd()
+        cluster.checkLimits()
+        cluster.checkClientTimes()
+        workload.finishSessions()
+        HistoryChecker.check(workload.history, into: &violations)
+        HooksGetEverything.check(cluster.hook, workload.history, into: &violations)
+        cluster.violations += violations
+    }
+
+    private func result(events: Int) -> SimulationResult {
+        var violations = cluster.violations + workload.violations
+        if violations.isEmpty, phase != .done {
+            violations.append(Violation("WorkCompletes", "no end after \(events) events"))
+        }
+        let history = workload.history
+        return SimulationResult(
+            seed: seed, violations: violations, traceHash: cluster.transcript.hash,
+            simulated: cluster.now, eventsCount: events,
+            acceptedCount: history.sends.count { $0.acceptedAt != nil },
+            shownCount: history.showings.count, faultsCount: nemesis.count,
+            electionsCount: cluster.raft.elections.electionsCount,
+            coordination: coordination.counts, tail: cluster.transcript.tail)
+    }
+}
+
+/// The result of a run.
+public struct SimulationResult: Sendable {
+    public let seed: UInt64
+    public let violations: [Violation]
+    /// Equal for every run of this seed with this program.
+    public let traceHash: UInt64
+    /// Simulated duration.
+    public let simulated: WorldTime
+    public let eventsCount: Int
+    public let acceptedCount: Int
+    public let shownCount: Int
+    public let faultsCount: Int
+    public let electionsCount: Int
+    public let coordination: CoordinationCounters
+    /// The last lines of the transcript, if any were kept.
+    public let tail: [String]
+
+    public var isGood: Bool { violations.isEmpty }
+}

@@ -1,0 +1,48 @@
+import Base
+import ChatTypes
+import ChatWire
+
+/// Edits, deletions, reactions and pins.
+extension Workload {
+    /// Amends any message of the chat, whether or not the client may. Or reads a page of it.
+    mutating func amend(_ client: Int, _ chat: ChatID, at now: WorldTime) {
+        let targets = history.sends.filter { $0.chat == chat }.compactMap(\.acceptedAt)
+        guard let user = clients[client].user, !targets.isEmpty else { return }
+        // Half of them go to the same few, so that amendments meet each other across seals.
+        let count = clients[client].random.chance(0.5) ? 3 : targets.count
+        let target = clients[client].random.choice(of: Array(targets.prefix(count)))
+        let isOn = clients[client].random.chance(0.7)
+        let action: Amendment.Action
+        switch clients[client].random.below(20) {
+        case 0..<4:
+            let after = SequenceNumber(target.rawValue - 1)
+            return clients[client].queuedRequests.append(.read(chat, after: after))
+        case 4..<9: action = .edit
+        case 9: action = .delete
+        case 10..<12: action = .pin(isOn: isOn)
+        default: action = .react(emoji: clients[client].random.choice(of: ["+", "-"]), isOn: isOn)
+        }
+        let draft = MessageDraft(
+            clientID: clients[client].makeMessageID(at: now), Amendment(action, of: target),
+            text: Bytes("edit \(history.amendments.count)"))
+        clients[client].queuedRequests.append(
+            .amend(draft, in: chat, amendment: history.amendments.count))
+        history.amendments.append(MessagesAreCurrent.Request(user: user, chat: chat, draft: draft))
+    }
+
+    mutating func amended(
+        _ amendment: Int, _ attempt: RequestAttempt, _ status: Int, _ body: Bytes
+    ) throws(FrameFailure) {
+        guard (200..<300).contains(status) else {
+            if ![400, 403, 404, 409].contains(status) { reportViolation(attempt, status, body) }
+            return
+        }
+        // A node that repeats a request calls no recent answer a duplicate, so the answer alone
+        // does not say whether the amendment changed anything. The checker finds that out.
+        history.amendments[amendment].answeredAt = try SendReceipt(decoding: body).seq
+    }
+
+    mutating func notePage(_ page: EntryPage?, for user: UserID) {
+        if let page, amendPercent > 0 { history.pages.append((user, page)) }
+    }
+}

@@ -1,0 +1,176 @@
+import Settings
+
+/// The parsed command line.
+struct Options {
+    enum Mode {
+        case run
+        case table
+        case regressions
+        case help
+        case version
+        case list
+    }
+
+    /// What a run simulates.
+    enum Subject: Hashable {
+        case cluster
+        /// One Raft log with its replicas.
+        case raft
+        /// The write-ahead log of one node.
+        case log
+        /// The runs of one node.
+        case history
+
+        init(_ level: PlantedFault.Level) {
+            switch level {
+            case .raft: self = .raft
+            case .log: self = .log
+            case .history: self = .history
+            case .plan: self = .cluster
+            }
+        }
+
+        /// The options that select this subject, for reproducing a seed.
+        func options(plan: String) -> [String] {
+            switch self {
+            case .cluster: ["--plan", plan]
+            case .raft: ["--raft"]
+            case .log: ["--log"]
+            case .history: ["--history"]
+            }
+        }
+    }
+
+    var mode = Mode.run
+    var plan = "everything"
+    var subject = Subject.cluster
+    /// Whether `--plan` was given.
+    var hasPlan = false
+    var seeds: ClosedRange<UInt64> = 1...1
+    /// Distance between seeds, since workers share a range of seeds.
+    var stride: UInt64 = 1
+    var isVerbose = false
+    /// Whether each seed runs only once, without comparing two runs.
+    var isOnce = false
+    var keepsGoing = false
+    var planted: PlantedFault?
+    /// The faults for `--planted-faults`; all faults if empty.
+    var only: [PlantedFault] = []
+    var hasSeeds = false
+    /// Whether this process runs seeds for a supervisor.
+    var isWorker = false
+
+    static let usage = """
+        simulate: runs a whole cluster, one replicated log, or one node's log or runs, with a
+        virtual network, disk and clock, all from a seed.
+
+          --seed N           one seed, decimal or 0x...
+          --seeds A..B       all seeds from A to B, with two processes
+          --plan NAME|FILE   a plan of ChaosTests/Plans (default: everything), or a file
+          --raft             one replicated log in many configurations: faster, needs no plan
+          --log              one node's write-ahead log and its disk: faster still
+          --history          one node's runs, with a crash at every point of a scenario
+          --verbose          print every event
+          --once             run each seed once; by default twice, and both runs must be equal
+          --keep-going       continue after a failure
+          --regressions      run every seed of ChaosTests/Regressions; each has failed before
+          --plant FAULT      break a rule on purpose and print the seed that finds it
+          --planted-faults   do so for every planted fault and print a table; --seeds limits the
+                             search (default: 2,000 seeds for logs, 1,000 for clusters)
+          --only NAME        with --planted-faults: only this fault; repeat it for several
+          --list             print all nemeses and planted faults
+          --help             print this
+          --version          print the version
+
+        Planted faults need a build with ROOKERY_PLANTED_FAULTS=1 in its environment.
+        Exit code: 0 if all seeds passed (with --plant: if the fault was found), 1 if not, 2 for a
+        wrong command line.
+
+        Examples: simulate --plan everything --seeds 1..100
+                  simulate --raft --seeds 1..5000
+        """
+
+    init(_ arguments: [String]) throws(OptionsFailure) {
+        var rest = arguments[...]
+        while let argument = rest.popFirst() {
+            switch argument {
+            case "--seed":
+                let seed = try Self.number(rest.popFirst(), argument)
+                seeds = seed...seed
+                hasSeeds = true
+            case "--seeds":
+                seeds = try Self.range(rest.popFirst(), argument)
+                hasSeeds = true
+            case "--plan":
+                plan = try Self.value(rest.popFirst(), argument)
+                hasPlan = true
+            case "--raft": subject = .raft
+            case "--log": subject = .log
+            case "--history": subject = .history
+            case "--verbose": isVerbose = true
+            case "--once": isOnce = true
+            case "--keep-going": keepsGoing = true
+            case "--regressions": mode = .regressions
+            case "--plant":
+                let fault = try Self.fault(rest.popFirst(), argument)
+                planted = fault
+                subject = Subject(fault.search.level)
+                if case .plan(let name) = fault.search.level, !hasPlan { plan = name }
+            case "--planted-faults": mode = .table
+            case "--only": only.append(try Self.fault(rest.popFirst(), argument))
+            case "--list": mode = .list
+            case "--help", "-h": mode = .help
+            case "--version": mode = .version
+            case "--worker": isWorker = true
+            case "--stride": stride = max(1, try Self.number(rest.popFirst(), argument))
+            default: throw OptionsFailure(message: "unknown option \(argument); see --help")
+            }
+        }
+    }
+
+    private static func value(
+        _ text: String?, _ option: String
+    ) throws(OptionsFailure) -> String {
+        guard let text else { throw OptionsFailure(message: "\(option) needs a value") }
+        return text
+    }
+
+    static func number(_ text: String?, _ option: String) throws(OptionsFailure) -> UInt64 {
+        let text = try value(text, option)
+        let number = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
+        guard let number else {
+            throw OptionsFailure(message: "\(option): \(text) is not a number")
+        }
+        return number
+    }
+
+    private static func range(
+        _ text: String?, _ option: String
+    ) throws(OptionsFailure) -> ClosedRange<UInt64> {
+        let text = try value(text, option)
+        guard let dots = text.firstRange(of: "..") else {
+            throw OptionsFailure(message: "\(option) needs A..B, such as 1..100")
+        }
+        let first = try number(String(text[..<dots.lowerBound]), option)
+        let last = try number(String(text[dots.upperBound...]), option)
+        guard first <= last else { throw OptionsFailure(message: "\(option): \(first) > \(last)") }
+        return first...last
+    }
+
+    private static func fault(
+        _ text: String?, _ option: String
+    ) throws(OptionsFailure) -> PlantedFault {
+        let text = try value(text, option)
+        guard let fault = PlantedFault(rawValue: text) else {
+            let names = PlantedFault.allCases.map(\.rawValue).joined(separator: ", ")
+            throw OptionsFailure(
+                message: "unknown planted fault \(text); there are \(names)")
+        }
+        return fault
+    }
+}
+
+/// Why the command line is invalid.
+struct OptionsFailure: Error {
+    let message: String
+}

@@ -1,0 +1,198 @@
+import Settings
+
+extension PlantedFault {
+    /// The kind of run that finds a fault.
+    enum Level: Hashable, Sendable {
+        /// Runs of one replicated log.
+        case raft
+        /// Runs of one write-ahead log.
+        case log
+        /// Scenarios for one node's runs.
+        case history
+        /// Runs of a whole cluster, under the plan of this name.
+        case plan(String)
+    }
+
+    /// Where the simulator looks for the fault, and the rule that the fault breaks.
+    var search: (level: Level, rule: String) {
+        switch self {
+        case .voteNotPersisted: (.raft, "a vote is durable before it is sent")
+        case .acknowledgementBeforeSync: (.raft, "entries are durable before they are acknowledged")
+        case .oldTermCommittedByCounting: (.raft, "a leader counts only entries of its own term")
+        case .matchingPrefixTruncated: (.raft, "only a conflict truncates the log")
+        case .preVoteCountedAsVote: (.raft, "a pre-vote is not a vote")
+        case .candidateAsksBeforePersist:
+            (.raft, "a candidate's vote and log are durable before it requests votes")
+        case .commitBeyondVerifiedMatch: (.raft, "a follower commits only verified entries")
+        case .learnerCounted: (.raft, "learners do not count toward a quorum")
+        case .jointNeedsOnlyNewMajority:
+            (.raft, "a joint configuration needs the outgoing majority")
+        case .jointNeedsOnlyOldMajority:
+            (.raft, "a joint configuration needs the incoming majority")
+        case .configurationInForceWhenCommittedOnly:
+            (.raft, "a configuration applies when appended")
+        case .truncatedConfigurationKept: (.raft, "a truncated configuration no longer applies")
+        case .secondChangeAllowed: (.raft, "only one configuration change runs at a time")
+        case .changeBeforeOwnTermCommits:
+            (.raft, "no change before an entry of the leader's term commits")
+        case .snapshotWithoutConfiguration: (.raft, "a snapshot contains its configuration")
+        case .wipedDiskVotesAsOld: (.raft, "a replica with a wiped disk is a new voter")
+        case .leaseFromAnswerTime: (.raft, "a lease begins when its heartbeat round was sent")
+        case .leaseKeptDuringTransfer:
+            (.raft, "a leader ends its lease before a leadership transfer")
+        case .anyVotePassesThePromise:
+            (.raft, "a voter keeps its vote lease for the current leader")
+        case .readBeforeOwnTermCommits:
+            (.raft, "no read before an entry of the leader's term commits")
+        case .tornTailTakenForDamage: (.log, "recovery cuts a torn last batch")
+        case .damageTakenForTornTail: (.log, "recovery never cuts damaged acknowledged data")
+        case .oldReplicaIdKeptAfterDamage: (.log, "a damaged replica returns as a new voter")
+        case .recreatedGroupSeesOldRecords:
+            (.log, "a new replica ignores records of the previous one")
+        case .chainNotChecked: (.log, "each batch follows the previous one")
+        case .checksumNotSeeded: (.log, "checksums include segment and offset")
+        case .segmentNameBeforeSync: (.log, "a segment gets its name after its content is durable")
+        case .termForgottenInSalvage: (.log, "recovery keeps terms found after the damage")
+        case .inputsRemovedTooEarly:
+            (.history, "the inputs of a merge stay until its output has its name")
+        case .blocksCutAsInputs: (.history, "same name, same bytes, however the run was merged")
+        case .runNamedBeforeSync: (.history, "a run with its name is complete")
+        case .runRemovedDuringRead: (.history, "a reading outlasts a merge")
+        case .holeTakenForEmpty: (.history, "a missing run is not an empty one")
+        case .otherLineageAccepted: (.history, "runs of another history are never read")
+        case .sealedIDsForgotten:
+            (.plan("history"), "the leader looks for a repeated id among sealed entries")
+        case .aheadIgnored:
+            (.plan("history"), "a lookup reaches back to entries that are older than their ids")
+        case .leaverForgotten:
+            (.plan("history"), "a member who returns cannot send an old message again")
+        case .changeMadeAgain: (.plan("everything"), "a membership change takes effect once")
+        case .joinNotListed: (.plan("everything"), "a chat list has all chats of its user")
+        case .mentionOfAllUncounted: (.plan("live"), "mentions are counted exactly")
+        case .anybodyEdits: (.plan("conversations"), "only its author edits a message")
+        case .sealedAmendmentsIgnored:
+            (.plan("conversations"), "the leader looks up the sealed amendments of a message")
+        case .pagesSkipSealedAmendments:
+            (.plan("conversations"), "a page shows messages with all their amendments")
+        case .attachmentUseForgotten:
+            (.plan("conversations"), "an attachment stays while a message has it")
+        case .partOffsetIgnored:
+            (.plan("conversations"), "a download has the bytes that were asked for")
+        case .purgeTakesNeighbour: (.plan("conversations"), "a purge takes only deleted texts")
+        case .appliedTwiceAfterRestart: (.plan("everything"), "each entry is applied once")
+        case .readAnsweredWithoutRound:
+            (.plan("everything"), "only a confirmed leader answers reads")
+        case .entriesTakenDuringInstallation:
+            (.plan("tiny_limits"), "a replica appends nothing while it installs a snapshot")
+        case .limitsTakenFromFile: (.plan("everything"), "limits come from the log")
+        case .logTimeNeverSetBack:
+            (.plan("clocks_ahead"), "log time is not far ahead of the voters' clocks")
+        case .termUsedTwice:
+            (.plan("copied_folders"), "voters that may be restored from backups use no term twice")
+        case .commandPassesSeal:
+            (.plan("history"), "no command is proposed while a seal is in flight")
+        case .snapshotBeforeRun:
+            (.plan("history"), "a snapshot counts only seals whose runs are durable")
+        case .installedWithoutRuns:
+            (.plan("history"), "a received snapshot is installed only with its runs")
+        case .installedWithoutParts:
+            (.plan("conversations"), "a received snapshot is installed only with its attachments")
+        case .harmfulRequestSentAgain:
+            (
+                .plan("late_copies"),
+                "a request that must not run twice is not repeated after an unknown outcome"
+            )
+        case .noWayAround:
+            (
+                .plan("broken_link"),
+                "two nodes that cannot reach each other connect through a third one"
+            )
+        case .dialNeverEnds: (.plan("torn_network"), "a dial without an answer ends after a second")
+        case .secondProcessAdmitted:
+            (.plan("copied_folders"), "a node's first process keeps its place while it lives")
+        case .removalAnsweredBeforeShard:
+            (.plan("everything"), "a removal is acknowledged after the chat's group has applied it")
+        case .outboxRecordDroppedOnLeaderChange:
+            (.plan("everything"), "a new leader delivers the outbox")
+        case .leftoversRemovedTooEarly:
+            (.plan("second_crashes"), "unused snapshots are deleted after the log is durable again")
+        case .requestNumbersStartOver:
+            (.plan("earlier_lives"), "request numbers differ between incarnations")
+        case .rollbackIgnored:
+            (.plan("restored_disks"), "a node whose disk was rolled back gets new replicas")
+        case .takesPartBeforeReady:
+            (.plan("second_crashes"), "a replica participates after its log is durable again")
+        case .snapshotRemovedTooEarly:
+            (.plan("power_cuts"), "a snapshot is deleted after the log names the next one")
+        case .fenceNeverUp:
+            (.plan("fencing"), "a node without a confirmed registration rejects clients")
+        case .failedSyncIgnored: (.plan("everything"), "a failed sync ends the process")
+        case .refusedStreamGoesOn:
+            (.plan("coordination_streams"), "a rejected command ends its stream")
+        case .brokenLinkGoesUnnoticed:
+            (.plan("coordination_streams"), "a lost command ends its stream")
+        case .readServedWithoutBarrier: (.plan("coordination"), "a read waits for a barrier")
+        case .fullDiskIgnored: (.plan("full_disks"), "a node with a full disk takes no commands")
+        case .installationGoesUntold:
+            (.plan("coordination"), "installing a snapshot closes connections with watches")
+        case .leaderProposesItsFile:
+            (.plan("changed_files"), "no configuration file changes a limit")
+        case .shardsTakenFromFile:
+            (.plan("changed_files"), "no configuration file changes the number of shards")
+        case .groupsCreatedFromFile: (.plan("growing"), "a group is created once")
+        case .strayReplicasWait:
+            (
+                .plan("long_absences"),
+                "a node finds the leader of a group that has moved, and gives up its replica"
+            )
+        case .fewCoordinationLearners:
+            (.plan("thirty_nodes"), "every node gets a replica of the coordination tree")
+        case .clientsToldOwnTime:
+            (.plan("one_wrong_clock"), "clients are told the time on which the nodes agree")
+        case .welcomedBeforeAcknowledged:
+            (.plan("slow_streams"), "a session begins when all nodes know of it")
+        case .entryBeforeGap: (.plan("tiny_limits"), "a gap comes before later entries of its chat")
+        case .missingGroupForgotten:
+            (.plan("lost_quorum"), "chats that a list leaves out follow when their group is back")
+        case .ownRepeatCalledDuplicate:
+            (.plan("leader_kills"), "a duplicate is a repeat by the client")
+        case .revocationAnsweredAtOnce:
+            (.plan("people"), "a revocation is acknowledged after all nodes know of it")
+        case .revocationsReadTooLate:
+            (.plan("people"), "a node knows the revoked tokens before it serves clients")
+        case .ownChangesForgotten:
+            (.plan("slow_streams"), "devices hear of each change that concerns their user")
+        case .secondProcessRemembered:
+            (.plan("copied_folders"), "a second process does not make the first look restored")
+        case .hookMovesBeforeAnswer:
+            (.plan("live"), "a hook's position moves after the hook has accepted")
+        case .resumedWithoutPushes:
+            (.plan("slow_streams"), "a resumed session gets the pushes that it has missed")
+        case .mutedChatNotified: (.plan("live"), "muted chats cause no notifications")
+        case .ephemeralsOutliveTheirSession:
+            (.plan("coordination"), "ephemeral znodes are deleted with their session")
+        case .multiAppliesHalf: (.plan("coordination"), "a multi applies all operations or none")
+        case .sequenceNumberRepeats:
+            (.plan("coordination"), "a parent gives each sequence number once")
+        case .versionNotChecked: (.plan("coordination"), "a write needs the version that it names")
+        case .movedOwnerMayWrite: (.plan("coordination"), "only the session's current owner writes")
+        case .expiryOfAReattachedSession:
+            (.plan("coordination"), "a session that was attached again does not expire")
+        case .deletedParentAccepted: (.plan("coordination"), "a znode has a parent")
+        case .watchChangeOmitted: (.plan("coordination"), "every change is reported")
+        case .permissionNotChecked: (.plan("coordination"), "an ACL is enforced")
+        case .fullTreeGrows: (.plan("coordination"), "the tree has a limit")
+        case .watchAfterReply:
+            (.plan("coordination"), "a watch event precedes replies that show its change")
+        case .sessionExpiredWithoutProof:
+            (.plan("coordination"), "only a confirmed leader expires sessions")
+        case .readBeforeEarlierWrite: (.plan("coordination"), "requests are answered in order")
+        case .wrongPasswordKicksOwner: (.plan("coordination"), "a wrong password changes nothing")
+        case .touchesOfOtherNodesIgnored:
+            (.plan("coordination"), "contact with any node keeps a session alive")
+        case .oneShotWatchFiresTwice: (.plan("coordination"), "a one-shot watch fires once")
+        case .newLeaderGivesNoTimeout:
+            (.plan("coordination"), "a new leader gives every session a full timeout")
+        }
+    }
+}

@@ -1,0 +1,206 @@
+import Base
+import HistoryStorage
+import LogStorage
+import Settings
+
+/// One scenario for the runs of one node, with a crash at every point of it.
+///
+/// The node seals, keeps snapshots, merges and reads. Before each directive of its disk, copies of
+/// the world are killed or lose power, start again, and must reach the same end.
+public struct HistoryRun: Sendable {
+    /// What happens besides, after some seals.
+    enum Incident: CaseIterable, Sendable {
+        case nothing
+        /// The node receives a snapshot of the whole history.
+        case snapshot
+        case flippedBit
+        case lostFile
+        case fullDisk
+    }
+
+    private static let stepsMaximum = 20_000
+
+    private var host: HistoryHost
+    /// An intact replica that has merged after each seal.
+    private var peer: HistoryHost
+    /// The bytes of each run that was seen anywhere.
+    private var known = SortedMap<FileName, Bytes>()
+    private var incident: Incident
+    private let incidentAt: UInt64
+    /// Whether the node has lost something through no fault of its own.
+    private var isHarmed = false
+    private var isScrubbed = false
+    private var random: SeededRandom
+    private var transcript: Transcript
+    private var stepsCount = 0
+
+    public init(seed: UInt64, detail: Transcript.Detail = .hashOnly) {
+        random = Chance(seed: seed).stream(.disk)
+        transcript = Transcript(detail: detail)
+        var settings = HistorySettings()
+        settings.runsMerged = random.choice(of: [2, 2, 3])
+        settings.blockBytes = random.choice(of: [64, 300])
+        settings.pageBlocks = random.choice(of: [1, 3])
+        settings.stepBytes = random.choice(of: [300, 2_000])
+        var model = SealedModel()
+        model.grow(to: random.within(4...10), random: &random)
+        incident = Incident.allCases[Int(seed % UInt64(Incident.allCases.count))]
+        incidentAt = UInt64(random.within(1...model.sealings.count - 1))
+        // The disk may hold runs of an earlier replica, whose history has branched off.
+        var branch = model.prefix(random.below(3))
+        branch.grow(to: random.chance(0.5) ? 0 : random.within(2...6), random: &random)
+        let disk = Self.replica(of: branch, settings, known: &known).disk
+        peer = Self.replica(of: model, settings, known: &known)
+        host = HistoryHost(model, settings, on: disk)
+    }
+
+    private static func replica(
+        of model: SealedModel, _ settings: HistorySettings, known: inout SortedMap<FileName, Bytes>
+    ) -> HistoryHost {
+        var host = HistoryHost(model, settings, on: VirtualDisk())
+        for count in 0..<model.count {
+            host.applySeal()
+            host.settle()
+            for (name, bytes) in host.disk.contents { known[name] = bytes }
+            host.keep(count + 1)
+            host.settle()
+        }
+        for (name, bytes) in host.disk.contents { known[name] = bytes }
+        return host
+    }
+
+    /// Runs to the end, or to the first violation. Its faults are the crashes.
+    public mutating func run() -> LogRunResult {
+        var crashesCount = 0
+        var violations: [Violation] = []
+        var lastPoint: StorageDirective?
+        while violations.isEmpty, step() {
+            guard let point = host.lane.first, point != lastPoint else { continue }
+            lastPoint = point
+            for outcome in [nil] + PowerLossOutcome.allCases where violations.isEmpty {
+                transcript.note(
+                    time, "crash (\(outcome.map { "\($0)" } ?? "killed")) before \(point)")
+                var copy = self
+                violations = copy.crash(outcome)
+                transcript.mix(UInt64(copy.stepsCount), UInt64(copy.host.disk.usedBytes))
+                crashesCount += 1
+            }
+        }
+        if violations.isEmpty { violations = check() }
+        return LogRunResult(
+            violations: violations, traceHash: transcript.hash, stepsCount: stepsCount,
+            writesCount: Int(host.model.count), livesCount: crashesCount + 1,
+            faultsCount: crashesCount, tail: transcript.tail)
+    }
+
+    private var time: WorldTime { WorldTime(nanoseconds: Int64(stepsCount)) }
+
+    /// - Parameter outcome: nil if the process is killed and the power stays.
+    private mutating func crash(_ outcome: PowerLossOutcome?) -> [Violation] {
+        var disk = host.disk
+        if let outcome { disk.losePower(outcome, random: &random) }
+        host = HistoryHost(host.model, host.settings, on: disk, kept: host.kept)
+        if !isHarmed {
+            if let hole = host.store.missingSeals(of: HistoryHost.group).first {
+                return [Violation("RunsCoverSnapshot", "no run has the seals \(hole)")]
+            }
+            if let difference = difference() { return [difference] }
+        }
+        isScrubbed = false
+        while step() {}
+        return check()
+    }
+
+    // MARK: Steps
+
+    /// Returns false at the end.
+    private mutating func step() -> Bool {
+        stepsCount += 1
+        defer { host.takeDirectives() }
+        guard host.violations.isEmpty, stepsCount < Self.stepsMaximum else { return false }
+        switch random.below(12) {
+        case 0...4 where !host.lane.isEmpty: host.performDirective()
+        case 5...6 where !host.works.isEmpty: host.performWork(random.below(host.works.count))
+        case 7 where !host.outbox.isEmpty: askPeer()
+        case 8 where host.applied < host.model.count && host.readings.count < 2:
+            host.read(random.choice(of: SealedModel.chats))
+        case 9: advanceReplica()
+        case 10 where !host.isBusy:
+            if host.kept == host.model.count, host.store.isIdle {
+                guard !isScrubbed else { return false }
+                isScrubbed = true
+                host.store.beginScrub(at: host.now)
+            }
+            host.passTime()
+        default: break
+        }
+        return true
+    }
+
+    private mutating func advanceReplica() {
+        guard !host.isAwaiting, !host.isKeeping else { return }
+        if host.written > host.kept, host.written == host.model.count || random.chance(0.1) {
+            return host.keep(host.written)
+        }
+        guard host.applied == host.written, host.applied < host.model.count else { return }
+        guard host.written >= incidentAt, incident != .nothing else { return host.applySeal() }
+        let runs = host.store.runs(of: HistoryHost.group)
+        switch incident {
+        case .snapshot:
+            host.isAwaiting = true
+            // It comes again after a crash.
+            return host.store.expect(
+                host.model.seal(host.model.count), of: HistoryHost.group, at: host.now)
+        case .flippedBit: host.disk.flipBit(in: random.choice(of: runs).name.file, random: &random)
+        case .lostFile: host.disk.perform(.remove(random.choice(of: runs).name.file))
+        case .fullDisk: host.refusalsLeft = random.within(1...3)
+        case .nothing: break
+        }
+        (isHarmed, incident) = (incident != .fullDisk, .nothing)
+    }
+
+    private mutating func askPeer() {
+        let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
+        peer.store.receive(
+            host.outbox.removeFirst(), of: HistoryHost.group, from: other, at: peer.now)
+        peer.settle()
+        while let answer = peer.outbox.popLast() {
+            host.store.receive(answer, of: HistoryHost.group, from: other, at: host.now)
+        }
+    }
+
+    // MARK: Checks
+
+    /// A run that the node would read, and that has other bytes than elsewhere.
+    private func difference() -> Violation? {
+        let contents = host.disk.contents
+        for name in host.store.runs(of: HistoryHost.group).map(\.name) {
+            guard name.last.number <= host.model.count,
+                name.last == host.model.seal(name.last.number)
+            else { return Violation("RunsAreOwn", "\(name) is of another history") }
+            if let bytes = known[name.file], contents[name.file] != bytes {
+                return Violation("RunsAreEqual", "\(name) has other bytes than on the peer")
+            }
+        }
+        return nil
+    }
+
+    /// In the end the node has the same files as its peer, and reads everything from them.
+    private mutating func check() -> [Violation] {
+        guard host.violations.isEmpty else { return host.violations }
+        guard stepsCount < Self.stepsMaximum else {
+            return [Violation("WorkCompletes", "no end with \(host.disk.contents.keys)")]
+        }
+        if let difference = difference() { return [difference] }
+        // A run of a longer history that branched off stays until its seals are written.
+        let own = host.disk.contents.keys.filter { RunName($0)?.first ?? 0 <= host.model.count }
+        let expected = peer.disk.contents.keys
+        guard own == expected else {
+            return [Violation("RunsAreEqual", "the files are \(own) instead of \(expected)")]
+        }
+        for chat in SealedModel.chats { host.read(chat) }
+        host.settle()
+        return host.readings.isEmpty
+            ? host.violations : [Violation("PagesAreRight", "a reading needs the peer")]
+    }
+}

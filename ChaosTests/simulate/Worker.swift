@@ -1,0 +1,76 @@
+import Glibc
+import Settings
+
+/// Runs seeds one after the other and prints a line for each result, which the supervisor reads.
+struct Worker {
+    let options: Options
+    let plan: SimulationPlan
+
+    /// - Returns: whether all seeds passed.
+    func run() -> Bool {
+        var isGood = true
+        var seed = options.seeds.lowerBound
+        while seed <= options.seeds.upperBound {
+            report("begin \(seed)")
+            if !run(seed: seed) {
+                isGood = false
+                if !options.keepsGoing { return false }
+            }
+            let (next, hasOverflowed) = seed.addingReportingOverflow(options.stride)
+            if hasOverflowed { break }
+            seed = next
+        }
+        return isGood
+    }
+
+    private func run(seed: UInt64) -> Bool {
+        let result = simulate(seed, options.isVerbose ? .everything : .hashOnly)
+        if !options.isOnce, result.violations.isEmpty {
+            let again = simulate(seed, .hashOnly)
+            if again.traceHash != result.traceHash {
+                let hashes = "\(result.traceHash) and \(again.traceHash)"
+                report("bad \(seed) RunsAreEqual: two runs of the seed have the traces \(hashes)")
+                return false
+            }
+        }
+        guard result.violations.isEmpty else {
+            for violation in result.violations.prefix(5) { report("bad \(seed) \(violation)") }
+            if !options.isVerbose, options.planted == nil { reportTail(seed) }
+            report("end \(seed)")
+            return false
+        }
+        report("good \(seed) \(result.numbers) \(result.traceHash)")
+        return true
+    }
+
+    /// Runs the seed again to print its last events.
+    private func reportTail(_ seed: UInt64) {
+        for line in simulate(seed, .tail(40)).tail { report("tail \(seed) \(line)") }
+    }
+
+    private func simulate(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {
+        PlantedFault.plant(options.planted) { runSubject(seed, detail) }
+    }
+
+    private func runSubject(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {
+        switch options.subject {
+        case .raft:
+            var run = RaftRun(seed: seed, detail: detail)
+            return SeedReport(run.run())
+        case .log:
+            var run = LogRun(seed: seed, detail: detail)
+            return SeedReport(run.run())
+        case .history:
+            var run = HistoryRun(seed: seed, detail: detail)
+            return SeedReport(run.run())
+        case .cluster:
+            var simulation = Simulation(plan: plan, seed: seed, detail: detail)
+            return SeedReport(simulation.run())
+        }
+    }
+
+    private func report(_ line: String) {
+        print(line)
+        fflush(nil)
+    }
+}

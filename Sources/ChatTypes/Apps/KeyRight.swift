@@ -1,0 +1,23 @@
+public import Base
+
+/// What a server key may do on behalf of users.
+public enum KeyRight: UInt8, Hashable, JSONNamed, ByteCodable {
+    case read = 0
+    /// Messages, positions and reports.
+    case write = 1
+    /// Chats, their members and invites.
+    case members = 2
+    /// Accounts, profiles, devices, friends and blocks.
+    case users = 3
+    case `import` = 4
+
+    public var jsonName: String {
+        switch self {
+        case .read: "read"
+        case .write: "write"
+        case .members: "members"
+        case .users: "users"
+        case .import: "import"
+        }
+    }
+}

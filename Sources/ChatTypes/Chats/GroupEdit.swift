@@ -1,0 +1,85 @@
+public import Base
+
+/// A new title and new settings for a group. Nil keeps a value, an empty value clears it.
+public struct GroupEdit: Hashable, Sendable {
+    public static let titleBytesMaximum = 1_024
+    public static let avatarBytesMaximum = 64
+    public static let aboutBytesMaximum = 1_024
+    public static let slowSecondsMaximum: UInt32 = 86_400
+
+    public var title: String?
+    public var settings: GroupSettings
+
+    public init(title: String? = nil, settings: GroupSettings = GroupSettings()) {
+        self.title = title
+        self.settings = settings
+    }
+
+    /// The first value that is out of bounds, by its name in the client protocol.
+    public var invalidField: (name: String, reason: String)? {
+        if let title, title.utf8.count > Self.titleBytesMaximum {
+            return ("title", "must have \(Self.titleBytesMaximum) bytes at most")
+        }
+        if let avatar = settings.avatar?.utf8,
+            avatar.count > Self.avatarBytesMaximum || !avatar.allSatisfy(Self.isSafe)
+        {
+            return ("avatar", "must be up to \(Self.avatarBytesMaximum) letters, digits, - or _")
+        }
+        if let about = settings.about, about.utf8.count > Self.aboutBytesMaximum {
+            return ("about", "must have \(Self.aboutBytesMaximum) bytes at most")
+        }
+        if let seconds = settings.slowSeconds, seconds > Self.slowSecondsMaximum {
+            return ("slow_s", "must be \(Self.slowSecondsMaximum) at most")
+        }
+        return nil
+    }
+
+    /// Clients put an avatar into the path of a URL.
+    private static func isSafe(_ byte: UInt8) -> Bool {
+        switch byte {
+        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "_"):
+            true
+        default: false
+        }
+    }
+}
+
+extension GroupEdit: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.writeOptional(title) { $0.writeCounted($1) }
+        writer.write(settings)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        title = try reader.readBool() ? try reader.readCountedText() : nil
+        settings = try reader.read()
+    }
+}
+
+// The settings of a group itself are nil where they have their usual values.
+extension GroupSettings {
+    /// Takes the values of a change. Returns those that differ from the ones before.
+    @discardableResult
+    public mutating func apply(_ change: GroupSettings) -> GroupSettings {
+        var changed = GroupSettings()
+        // Whether two strings are equal depends on the version of Unicode, so bytes are compared.
+        if let new = change.avatar, !new.utf8.elementsEqual((avatar ?? "").utf8) {
+            changed.avatar = new
+            avatar = new.isEmpty ? nil : new
+        }
+        if let new = change.about, !new.utf8.elementsEqual((about ?? "").utf8) {
+            changed.about = new
+            about = new.isEmpty ? nil : new
+        }
+        if let new = change.posting, new != posting ?? .all {
+            changed.posting = new
+            posting = new == .all ? nil : new
+        }
+        if let new = change.slowSeconds, new != slowSeconds ?? 0 {
+            changed.slowSeconds = new
+            slowSeconds = new == 0 ? nil : new
+        }
+        return changed
+    }
+}

@@ -1,0 +1,19 @@
+public import Base
+
+/// What new members of a group may read of the time before they joined.
+public enum HistoryAccess: UInt8, Hashable, Sendable {
+    case all = 0
+    /// Only entries from their latest join on.
+    case joined = 1
+}
+
+extension HistoryAccess: ByteCodable {}
+
+extension HistoryAccess: JSONNamed {
+    public var jsonName: String {
+        switch self {
+        case .all: "all"
+        case .joined: "joined"
+        }
+    }
+}

@@ -1,0 +1,133 @@
+public import Base
+
+/// One change of a chat's members or settings. `Membership` decides it, the chat's message group
+/// applies it.
+///
+/// The versions of one chat are 1, 2, 3, ...; the message group applies each once and in order.
+public struct MembershipChange: Hashable, Sendable {
+    public enum Action: Hashable, Sendable {
+        /// Creates the chat with its first members. Since format 2, an import can give it an
+        /// earlier `time`.
+        case create(
+            kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember],
+            time: WallTime? = nil)
+        case join([ChatMember])
+        case leave(UserID)
+        case role(UserID, ChatRole)
+        /// Whether a member of a direct chat may write. It adds no entry. Since format 2.
+        case mayWrite(UserID, Bool)
+        /// Since format 2, like the cases below.
+        case title(String)
+        /// Those that change.
+        case settings(GroupSettings)
+        /// Time 0 ends a silence.
+        case silence(UserID, until: WallTime)
+        /// A member is removed, and cannot return through an invite.
+        case ban(UserID)
+
+        /// The user who is no member after it.
+        public var leaver: UserID? {
+            switch self {
+            case .leave(let user), .ban(let user): user
+            case .create, .join, .role, .mayWrite, .title, .settings, .silence: nil
+            }
+        }
+    }
+
+    public var chat: ChatID
+    public var version: UInt64
+    /// The user who made the change.
+    public var actor: UserID
+    public var action: Action
+
+    public init(chat: ChatID, version: UInt64, actor: UserID, action: Action) {
+        self.chat = chat
+        self.version = version
+        self.actor = actor
+        self.action = action
+    }
+}
+
+extension MembershipChange: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat)
+        writer.write(version)
+        writer.write(actor)
+        writer.write(action)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            chat: try reader.read(), version: try reader.read(), actor: try reader.read(),
+            action: try reader.read())
+    }
+}
+
+/// These are the bytes of commands. The outbox of `Membership` writes `create` differently.
+extension MembershipChange.Action: ByteCodable {
+    public enum Tag {
+        public static let create: UInt8 = 0
+        static let join: UInt8 = 1
+        static let leave: UInt8 = 2
+        static let role: UInt8 = 3
+        static let mayWrite: UInt8 = 4
+        static let createEarlier: UInt8 = 5
+        static let title: UInt8 = 64
+        static let settings: UInt8 = 65
+        static let silence: UInt8 = 66
+        static let ban: UInt8 = 67
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .create(let kind, let history, let title, let members, let time):
+            writer.write(time == nil ? Tag.create : Tag.createEarlier)
+            writer.write(kind)
+            writer.write(history)
+            writer.writeCounted(title)
+            writer.write(list: members)
+            if let time { writer.write(time) }
+        case .join(let members):
+            writer.write(Tag.join)
+            writer.write(list: members)
+        case .leave(let user):
+            writer.write(Tag.leave)
+            writer.write(user)
+        case .role(let user, let role):
+            writer.write(Tag.role)
+            writer.write(user)
+            writer.write(role)
+        case .mayWrite(let user, let mayWrite):
+            writer.write(Tag.mayWrite)
+            writer.write(user)
+            writer.write(mayWrite)
+        case .title(let title):
+            writer.write(Tag.title)
+            writer.writeCounted(title)
+        case .settings(let settings): writer.write(tag: Tag.settings, then: settings)
+        case .silence(let user, let time):
+            writer.write(tag: Tag.silence, then: user)
+            writer.write(time)
+        case .ban(let user): writer.write(tag: Tag.ban, then: user)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case let tag where tag == Tag.create || tag == Tag.createEarlier:
+            self = .create(
+                kind: try reader.read(), history: try reader.read(),
+                title: try reader.readCountedText(), members: try reader.readList(),
+                time: tag == Tag.create ? nil : try WallTime(from: &reader))
+        case Tag.join: self = .join(try reader.readList())
+        case Tag.leave: self = .leave(try reader.read())
+        case Tag.role: self = .role(try reader.read(), try reader.read())
+        case Tag.mayWrite: self = .mayWrite(try reader.read(), try reader.readBool())
+        case Tag.title: self = .title(try reader.readCountedText())
+        case Tag.settings: self = .settings(try reader.read())
+        case Tag.silence: self = .silence(try reader.read(), until: try reader.read())
+        case Tag.ban: self = .ban(try reader.read())
+        case let tag: throw reader.unknown("membership change", tag: tag)
+        }
+    }
+}

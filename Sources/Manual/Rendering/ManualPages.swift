@@ -1,0 +1,63 @@
+public import Base
+
+/// Each file `NAME.md` as HTML at `/docs/NAME`, and as plain text at `/docs/NAME.md`.
+///
+/// All links are relative, because a proxy may serve the node below a path.
+public struct ManualPages {
+    private let index: MarkdownPage
+
+    public init() { index = MarkdownPage(Self.source(of: "index")) }
+
+    /// By the paths under which nodes serve them.
+    public var files: [String: Bytes] {
+        var files = ["/docs/": page("index"), "/docs": page("index", base: "docs/")]
+        for file in embeddedTexts.keys.sorted() {
+            let name = String(file.dropLast(".md".count))
+            files["/docs/\(name)"] = page(name)
+            files["/docs/\(file)"] = Bytes(Self.source(of: name))
+        }
+        return files
+    }
+
+    private static func source(of name: String) -> [UInt8] {
+        guard let text = embeddedTexts["\(name).md"] else {
+            unreachable("\(name).md is not compiled in")
+        }
+        return Array(text.utf8)
+    }
+
+    private func page(_ name: String, base: String = "./") -> Bytes {
+        let page = MarkdownPage(Self.source(of: name), base: base)
+        let html = """
+            <!doctype html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>\(page.title) · Rookery</title>
+            <link rel="icon" href="\(base)../icon.svg">
+            <link rel="stylesheet" href="\(base)manual.css">
+            <header>
+            <a href="\(base)"><img src="\(base)../icon.svg" alt="">Rookery \(Release.version)</a>
+            <a href="#all.pages">Pages</a>
+            <a href="\(base)\(name).md">Plain text</a>
+            </header>
+            <main>
+            \(page.html)</main>
+            <nav id="all.pages" aria-label="Pages">\(navigation(from: name, page, base: base))</nav>
+            </html>
+
+            """
+        return Bytes(html)
+    }
+
+    /// The pages in the order of the index, and the sections of the current one.
+    private func navigation(from name: String, _ page: MarkdownPage, base: String) -> String {
+        index.links.map { link in
+            let opening = "<a href=\"\(base)\(link.target)\""
+            guard link.target == name else { return "\(opening)>\(link.label)</a>" }
+            let sections = page.sections.map { "<a href=\"#\($0.target)\">\($0.label)</a>" }
+            return "\(opening) aria-current=\"page\">\(link.label)</a>"
+                + "<div>\(sections.joined())</div>"
+        }.joined(separator: "\n")
+    }
+}

@@ -1,0 +1,231 @@
+/// A rule broken on purpose, to show that a suite notices. Code asks for one with `isPlanted`.
+public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
+    // MARK: Raft
+
+    case voteNotPersisted
+    case acknowledgementBeforeSync
+    case oldTermCommittedByCounting
+    case matchingPrefixTruncated
+    case preVoteCountedAsVote
+    case candidateAsksBeforePersist
+    case commitBeyondVerifiedMatch
+    case learnerCounted
+    case jointNeedsOnlyNewMajority
+    case jointNeedsOnlyOldMajority
+    case configurationInForceWhenCommittedOnly
+    case truncatedConfigurationKept
+    case secondChangeAllowed
+    case changeBeforeOwnTermCommits
+    case snapshotWithoutConfiguration
+    case wipedDiskVotesAsOld
+    case leaseFromAnswerTime
+    case leaseKeptDuringTransfer
+    case anyVotePassesThePromise
+    case readBeforeOwnTermCommits
+
+    // MARK: The write-ahead log
+
+    /// A torn last batch is reported as damage.
+    case tornTailTakenForDamage
+    /// Damage to acknowledged batches is truncated like a torn tail, so they are lost.
+    case damageTakenForTornTail
+    /// A damaged replica continues as the same voter.
+    case oldReplicaIdKeptAfterDamage
+    /// A replica that is created again starts from the log records of the previous one.
+    case recreatedGroupSeesOldRecords
+    /// Frames are not checked to follow their predecessor, so gaps go unnoticed.
+    case chainNotChecked
+    /// A frame's checksum does not depend on its segment and offset, so recycled and misplaced
+    /// bytes are valid.
+    case checksumNotSeeded
+    /// A segment gets its name before its content is durable.
+    case segmentNameBeforeSync
+    /// A damaged replica returns without the terms that were recorded behind the damage.
+    case termForgottenInSalvage
+
+    // MARK: History on disk
+
+    /// The inputs of a merge are removed before its output has its name.
+    case inputsRemovedTooEarly
+    /// A merge cuts its blocks where its inputs ended.
+    case blocksCutAsInputs
+    /// A run gets its name before its content is durable.
+    case runNamedBeforeSync
+    /// A reading whose run was merged away meanwhile is given up.
+    case runRemovedDuringRead
+    /// A seal without a run counts as one without entries.
+    case holeTakenForEmpty
+    /// Runs that a snapshot does not cover are trusted, whatever history they are of.
+    case otherLineageAccepted
+
+    // MARK: Message groups
+
+    /// A repeated message is not looked for among the sealed entries.
+    case sealedIDsForgotten
+    /// A lookup ignores that an id may be ahead of its entry.
+    case aheadIgnored
+    /// The ids of a member who has left are forgotten.
+    case leaverForgotten
+    /// A repeated membership change is applied again.
+    case changeMadeAgain
+    /// A chat is missing in the lists of members who were added after its creation.
+    case joinNotListed
+    /// A mention of all members is not counted.
+    case mentionOfAllUncounted
+    /// A member may edit the messages of others.
+    case anybodyEdits
+    /// An amendment is decided as if its message had no sealed ones.
+    case sealedAmendmentsIgnored
+    /// Pages show sealed messages as they were sent.
+    case pagesSkipSealedAmendments
+    /// A group does not note which attachments its messages have.
+    case attachmentUseForgotten
+    /// A download begins where its part does, and not at the offset that was asked for.
+    case partOffsetIgnored
+    /// A purge also takes the text of the message after a deleted one.
+    case purgeTakesNeighbour
+
+    // MARK: Replicas
+
+    /// The first command after a start is applied twice.
+    case appliedTwiceAfterRestart
+    /// A leader answers reads without checking that it still leads.
+    case readAnsweredWithoutRound
+    /// Entries are accepted between the record of a snapshot and its installation.
+    case entriesTakenDuringInstallation
+    /// Replicas follow the limits of their own configuration files, whatever the log says.
+    case limitsTakenFromFile
+    /// Log time that ran ahead with wrong clocks stays there when they are right again.
+    case logTimeNeverSetBack
+    /// Voters that start from old copies of their disks use the next term a second time.
+    case termUsedTwice
+    /// Commands go into the log behind a seal that the leader has not applied yet.
+    case commandPassesSeal
+    /// A snapshot counts a seal whose run is not written yet.
+    case snapshotBeforeRun
+    /// A received snapshot is installed before its runs are here.
+    case installedWithoutRuns
+    /// A received snapshot is installed before its attachments are here.
+    case installedWithoutParts
+
+    // MARK: The request router
+
+    /// A request with an unknown outcome is sent again even if a repetition does harm.
+    case harmfulRequestSentAgain
+
+    // MARK: Links between nodes
+
+    /// Two nodes that cannot reach each other stay apart, although a third one reaches both.
+    case noWayAround
+    /// A dial without an answer goes on until the kernel gives up.
+    case dialNeverEnds
+    /// A second process of a node takes the place of the first one, which still lives.
+    case secondProcessAdmitted
+
+    // MARK: The node and its gateway
+
+    /// A removal is answered before the chat's message group has applied it.
+    case removalAnsweredBeforeShard
+    /// A new leader of the membership group ignores the outbox.
+    case outboxRecordDroppedOnLeaderChange
+    /// Snapshots that the recovered log does not name are removed before that log is durable.
+    case leftoversRemovedTooEarly
+    /// Request numbers start at 1 in each incarnation.
+    case requestNumbersStartOver
+    /// A node takes part although peers remember more of its log than it has.
+    case rollbackIgnored
+    /// A replica sends and receives messages before its recovered log is durable.
+    case takesPartBeforeReady
+    /// A snapshot is removed when the next one is saved, before the log names the next one.
+    case snapshotRemovedTooEarly
+    /// A node that is cut off still serves clients.
+    case fenceNeverUp
+    /// A failed sync counts as successful.
+    case failedSyncIgnored
+    /// A coordination client's command is accepted although an earlier one was rejected.
+    case refusedStreamGoesOn
+    /// A coordination client's commands continue over a new connection although the old one may
+    /// have lost some.
+    case brokenLinkGoesUnnoticed
+    /// Reads of the coordination tree do not wait for a read barrier.
+    case readServedWithoutBarrier
+    /// A full disk takes commands until the log has no reserve left.
+    case fullDiskIgnored
+    /// Coordination clients do not learn that a snapshot has replaced the tree.
+    case installationGoesUntold
+    /// A leader proposes the limits of its configuration file instead of the cluster's.
+    case leaderProposesItsFile
+    /// A node follows the number of shards in its configuration file, whatever the cluster has.
+    case shardsTakenFromFile
+    /// A node creates the groups for which its configuration file names it, whatever exists.
+    case groupsCreatedFromFile
+    /// A replica that its group does not contain waits for the leader to write to it.
+    case strayReplicasWait
+    /// The coordination group takes only 7 learners.
+    case fewCoordinationLearners
+    /// A node tells clients the time of its own clock.
+    case clientsToldOwnTime
+    /// A client is welcomed before other nodes know of it.
+    case welcomedBeforeAcknowledged
+    /// After an interruption, entries may come before the `gap`.
+    case entryBeforeGap
+    /// A list without a group's chats is never completed.
+    case missingGroupForgotten
+    /// A message that the router has sent twice is called a duplicate.
+    case ownRepeatCalledDuplicate
+    /// A call that revokes tokens is answered when its group has stored it.
+    case revocationAnsweredAtOnce
+    /// A node serves clients before it has read which tokens were revoked.
+    case revocationsReadTooLate
+    /// After an interruption, nobody asks what has changed for the users themselves.
+    case ownChangesForgotten
+    /// What a second process of a node has told is held against the first one.
+    case secondProcessRemembered
+    /// A hook's position moves although its request has failed.
+    case hookMovesBeforeAnswer
+    /// A resumed session does not get the pushes that were lost with its connection.
+    case resumedWithoutPushes
+    /// Members get notifications of chats that they have muted.
+    case mutedChatNotified
+
+    // MARK: The coordination tree
+
+    /// A session is closed, but its ephemeral znodes stay.
+    case ephemeralsOutliveTheirSession
+    /// The operations of a multi before the failed one are not undone.
+    case multiAppliesHalf
+    /// Sequential znodes are numbered by the current number of children, not by all ever
+    /// created.
+    case sequenceNumberRepeats
+    /// Data is set regardless of the requested version.
+    case versionNotChecked
+    /// A connection can still write after its session has moved to another one.
+    case movedOwnerMayWrite
+    /// A session expires although its client reconnected after the silence.
+    case expiryOfAReattachedSession
+    /// A znode is created although its parent is gone.
+    case deletedParentAccepted
+    /// Watches do not fire for data that a multi has set.
+    case watchChangeOmitted
+    /// A znode is deleted although its ACL forbids it.
+    case permissionNotChecked
+    /// The tree grows beyond the limits in the rules.
+    case fullTreeGrows
+
+    // MARK: The coordination service
+
+    /// A watch event is sent after the reply that shows the change.
+    case watchAfterReply
+    /// A leader expires sessions without checking that it still leads.
+    case sessionExpiredWithoutProof
+    /// A read does not wait for earlier writes of its connection.
+    case readBeforeEarlierWrite
+    /// A session moves to a client that knows its id but not its password.
+    case wrongPasswordKicksOwner
+    /// A leader expires sessions whose clients are active on other nodes.
+    case touchesOfOtherNodesIgnored
+    /// A one-shot watch fires more than once.
+    case oneShotWatchFiresTwice
+    /// A new leader assumes that all sessions have been silent for long.
+    case newLeaderGivesNoTimeout
+}

@@ -1,0 +1,31 @@
+public import Base
+
+/// The files that nodes give to browsers, by the paths under which they serve them.
+public enum WebFiles {
+    /// For the chat port: the web client, the JavaScript library and the manual's style sheet.
+    public static func forClients() -> [String: Bytes] {
+        let page = EmbeddedFolder("Page")
+        func joined(_ name: String, with folder: String) -> Bytes {
+            PageJoiner(parts: EmbeddedFolder("Page/\(folder)").files).join(page[name])
+        }
+        return [
+            "/": Bytes(page["index.html"]),
+            "/style.css": joined("style.css", with: "styles"),
+            "/app.js": joined("app.js", with: "page"),
+            "/client.js": joined("client.js", with: "client"),
+            "/worker.js": Bytes(page["worker.js"]),
+            "/icon.svg": Bytes(page["icon.svg"]),
+            "/manifest.json": Bytes(page["manifest.json"]),
+            "/docs/manual.css": joined("manual.css", with: "styles"),
+        ]
+    }
+
+    /// For the admin port: the operator's page.
+    public static func forOperators() -> [String: Bytes] {
+        var files = ["/icon.svg": Bytes(EmbeddedFolder("Page")["icon.svg"])]
+        for (name, body) in EmbeddedFolder("OperatorPage").files.sorted(by: { $0.key < $1.key }) {
+            files[name == "ops.html" ? "/" : "/" + name] = Bytes(body)
+        }
+        return files
+    }
+}

@@ -1,0 +1,31 @@
+import Base
+import Gateway
+import Manual
+import SystemIO
+import WebClient
+
+/// The files of `WebClient` and `Manual`, compressed and with their content types.
+enum ServedPages {
+    /// Joins and compresses the files on a thread, while the node reads its log.
+    final class Preparation: ThreadBody {
+        func run() { _ = ServedPages.forClients }
+    }
+
+    static let forClients: [StaticPage] = pages(WebFiles.forClients()) + pages(ManualPages().files)
+    static let forOperators: [StaticPage] = pages(WebFiles.forOperators())
+
+    private static func pages(_ files: [String: Bytes]) -> [StaticPage] {
+        files.map { StaticPage(path: $0.key, contentType: contentType(of: $0.key), body: $0.value) }
+    }
+
+    private static func contentType(of path: String) -> String {
+        switch path.split(separator: ".").last {
+        case "svg": "image/svg+xml"
+        case "json": "application/manifest+json"
+        case "css": "text/css; charset=utf-8"
+        case "js": "text/javascript; charset=utf-8"
+        case "md": "text/plain; charset=utf-8"
+        default: "text/html; charset=utf-8"
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import Base
+import Testing
+import WebClient
+
+@Suite("Joined files")
+struct PageJoinerTests {
+    private func join(_ file: String, _ parts: [String: String]) -> String? {
+        PageJoiner(parts: parts.mapValues { Array($0.utf8) }).join(Array(file.utf8)).text
+    }
+
+    @Test("have each part once, before its first use, and only their own exports")
+    func order() {
+        let parts = [
+            "a.js": "import { b } from \"./b.js\";\nexport const a = b;",
+            "b.js": "export const b = \"ü\";",
+        ]
+        let file = """
+            import { a } from "./parts/a.js";
+            import { b } from "./parts/b.js";
+            export { a };
+            """
+        #expect(join(file, parts) == "const b = \"ü\";\nconst a = b;\nexport { a };")
+    }
+
+    @Test("keep imports of other files, and those in comments")
+    func otherImports() {
+        let file = "// import { a } from \"./a.js\";\n\nimport { c } from \"./client.js\";\n"
+        #expect(join(file, ["a.js": "export const a = 1;"]) == file)
+    }
+
+    @Test("may be style sheets, also ones that import each other")
+    func cycle() {
+        let parts = ["a.css": "@import \"./b.css\";\na {}", "b.css": "@import \"./a.css\";\nb {}"]
+        #expect(join("@import \"./styles/a.css\";", parts) == "b {}\na {}")
+    }
+}
