@@ -115,7 +115,8 @@ private struct CreateAppUser: RunningOperation {
 }
 
 struct FindExternalUser: Operation {
-    static let endpoint = Endpoint("GET /v1/users", .user, requiring: "external")
+    static let endpoint = Endpoint(
+        "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "external")
     private let external: Bytes
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -138,7 +139,7 @@ struct FindExternalUser: Operation {
 
 /// Reads the message as the user sees it, and stores the report with a copy.
 struct CreateReport: Operation {
-    static let endpoint = Endpoint("POST /v1/reports", .user)
+    static let endpoint = Endpoint("POST /v1/reports", .user, onBehalf: .needs(.write))
     private let user: UserID
     private let body: ReportRequest
 

@@ -56,7 +56,8 @@ extension AuditEntry {
 
     /// The entry for a call, without its result. Nil for reads, messages and users' own affairs.
     init?(_ endpoint: Endpoint, _ request: OperationRequest, at time: WallTime) {
-        guard !endpoint.method.equals("GET"), let right = endpoint.right, right != .write,
+        guard !endpoint.method.equals("GET"), case .needs(let right) = endpoint.onBehalf,
+            right != .write,
             request.serverKey != nil || right == .members && Self.moderates(endpoint, request)
         else { return nil }
         let path = Self.path(of: endpoint, request)

@@ -102,7 +102,7 @@ extension GatewayInstance {
     private static func checkRights(
         of key: ServerKey, for endpoint: Endpoint, _ subject: KeySubject
     ) throws(ErrorReport) {
-        guard let right = endpoint.right else {
+        guard case .needs(let right) = endpoint.onBehalf else {
             throw ErrorReport(.notAllowed, "no key may make this call on behalf of a user")
         }
         guard key.rights.contains(right) else { throw .lacking(right) }

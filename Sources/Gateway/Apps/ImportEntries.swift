@@ -5,7 +5,7 @@ import Messages
 
 /// Adds the history of a chat from another system, with one command.
 struct ImportEntries: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/import", .user)
+    static let endpoint = Endpoint("POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import))
     /// Leaves room in a log entry for what the leader looks up.
     private static let batchBytesMaximum = Limits.commandBytesMaximum / 16 * 13
 

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Membership
 import Messages
@@ -11,7 +12,7 @@ extension OperationTable {
 }
 
 struct CreateAttachment: Operation {
-    static let endpoint = Endpoint("POST /v1/attachments", .user)
+    static let endpoint = Endpoint("POST /v1/attachments", .user, onBehalf: .needs(.write))
     private let upload: Upload
     private let quotaBytes: UInt64
     private var id = AttachmentID(0)
@@ -53,7 +54,7 @@ struct CreateAttachment: Operation {
 
 /// Stores a chunk as parts of equal size, one after the other.
 struct PutChunk: Operation {
-    static let endpoint = Endpoint("PUT /v1/attachments/{key}", .user)
+    static let endpoint = Endpoint("PUT /v1/attachments/{key}", .user, onBehalf: .needs(.write))
     private let user: UserID
     private let id: AttachmentID
     private let partBytes: Int
@@ -89,7 +90,7 @@ struct PutChunk: Operation {
 }
 
 struct GetAttachment: Operation {
-    static let endpoint = Endpoint("GET /v1/attachments/{key}", .user)
+    static let endpoint = Endpoint("GET /v1/attachments/{key}", .user, onBehalf: .needs(.read))
     private var access: AttachmentAccess
     private let range: String?
 

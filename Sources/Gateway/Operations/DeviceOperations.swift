@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Credentials
 import Membership
@@ -12,7 +13,7 @@ extension OperationTable {
 
 /// Exchanges a refresh token for a new pair of tokens.
 struct RefreshSession: Operation {
-    static let endpoint = Endpoint("POST /v1/sessions/refresh", .anyone)
+    static let endpoint = Endpoint("POST /v1/sessions/refresh", .anyone, onBehalf: .never)
     private let text: Bytes
     private let isCookie: Bool
     private var token: RefreshToken?
@@ -49,7 +50,7 @@ struct RefreshSession: Operation {
 }
 
 struct LogOut: Operation {
-    static let endpoint = Endpoint("DELETE /v1/sessions/current", .user)
+    static let endpoint = Endpoint("DELETE /v1/sessions/current", .user, onBehalf: .never)
     private let command: AccountCommand
 
     init(_ request: OperationRequest) {
@@ -61,7 +62,7 @@ struct LogOut: Operation {
 }
 
 struct ListDevices: Operation {
-    static let endpoint = Endpoint("GET /v1/devices", .user)
+    static let endpoint = Endpoint("GET /v1/devices", .user, onBehalf: .needs(.read))
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.devices(of: user))) }
@@ -80,7 +81,7 @@ struct ListDevices: Operation {
 }
 
 struct RemoveDevice: Operation {
-    static let endpoint = Endpoint("DELETE /v1/devices/{id}", .user)
+    static let endpoint = Endpoint("DELETE /v1/devices/{id}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -92,7 +93,7 @@ struct RemoveDevice: Operation {
 }
 
 struct SetPush: Operation {
-    static let endpoint = Endpoint("PUT /v1/devices/{id}/push", .user)
+    static let endpoint = Endpoint("PUT /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -106,7 +107,7 @@ struct SetPush: Operation {
 }
 
 struct RemovePush: Operation {
-    static let endpoint = Endpoint("DELETE /v1/devices/{id}/push", .user)
+    static let endpoint = Endpoint("DELETE /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Membership
 
@@ -10,7 +11,7 @@ extension OperationTable {
 }
 
 struct ListFriends: Operation {
-    static let endpoint = Endpoint("GET /v1/friends", .user)
+    static let endpoint = Endpoint("GET /v1/friends", .user, onBehalf: .needs(.read))
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.friends(of: user))) }
@@ -38,7 +39,7 @@ extension FriendsAnswer.Relation {
 }
 
 struct RequestFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends", .user)
+    static let endpoint = Endpoint("POST /v1/friends", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -52,7 +53,7 @@ struct RequestFriend: Operation {
 }
 
 struct AcceptFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends/{id}/accept", .user)
+    static let endpoint = Endpoint("POST /v1/friends/{id}/accept", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -64,7 +65,7 @@ struct AcceptFriend: Operation {
 }
 
 struct DeclineFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends/{id}/decline", .user)
+    static let endpoint = Endpoint("POST /v1/friends/{id}/decline", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -76,7 +77,7 @@ struct DeclineFriend: Operation {
 }
 
 struct RemoveFriend: Operation {
-    static let endpoint = Endpoint("DELETE /v1/friends/{id}", .user)
+    static let endpoint = Endpoint("DELETE /v1/friends/{id}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -88,7 +89,7 @@ struct RemoveFriend: Operation {
 }
 
 struct ListBlocks: Operation {
-    static let endpoint = Endpoint("GET /v1/blocks", .user)
+    static let endpoint = Endpoint("GET /v1/blocks", .user, onBehalf: .needs(.read))
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.blocked(by: user))) }
@@ -101,7 +102,7 @@ struct ListBlocks: Operation {
 
 /// Answered when the blocked user can no longer write in the direct chat of the two.
 struct Block: Operation {
-    static let endpoint = Endpoint("PUT /v1/blocks/{id}", .user)
+    static let endpoint = Endpoint("PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -113,7 +114,7 @@ struct Block: Operation {
 }
 
 struct Unblock: Operation {
-    static let endpoint = Endpoint("DELETE /v1/blocks/{id}", .user)
+    static let endpoint = Endpoint("DELETE /v1/blocks/{id}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

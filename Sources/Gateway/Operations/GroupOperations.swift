@@ -12,7 +12,7 @@ extension OperationTable {
 }
 
 struct EditGroup: Operation {
-    static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user)
+    static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
     private let command: GroupCommand
     private var claims: AttachmentClaims
 
@@ -33,7 +33,7 @@ struct EditGroup: Operation {
 }
 
 struct CreateInvite: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user)
+    static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
     private let user: UserID
     private let chat: ChatID
     private let terms: InviteTerms
@@ -68,7 +68,8 @@ struct CreateInvite: Operation {
 }
 
 struct ListInvites: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user)
+    // The codes let anybody join, so a key needs more than `read`.
+    static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
     private let query: InviteQuery
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -90,7 +91,7 @@ struct ListInvites: Operation {
 }
 
 struct ShowInvite: Operation {
-    static let endpoint = Endpoint("GET /v1/invites/{key}", .user)
+    static let endpoint = Endpoint("GET /v1/invites/{key}", .user, onBehalf: .needs(.members))
     private let query: InviteQuery
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -112,7 +113,7 @@ struct ShowInvite: Operation {
 }
 
 struct JoinGroup: Operation {
-    static let endpoint = Endpoint("POST /v1/invites/{key}", .user)
+    static let endpoint = Endpoint("POST /v1/invites/{key}", .user, onBehalf: .needs(.members))
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -131,7 +132,7 @@ struct JoinGroup: Operation {
 }
 
 struct RevokeInvite: Operation {
-    static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user)
+    static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user, onBehalf: .needs(.members))
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

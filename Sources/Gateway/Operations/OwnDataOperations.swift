@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Membership
 
@@ -10,7 +11,7 @@ extension OperationTable {
 
 /// Changes how the user sees a chat.
 struct PutSettings: Operation {
-    static let endpoint = Endpoint("PUT /v1/chats/{id}/settings", .user)
+    static let endpoint = Endpoint("PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -29,7 +30,7 @@ struct PutSettings: Operation {
 }
 
 struct ListValues: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me/data", .user)
+    static let endpoint = Endpoint("GET /v1/users/me/data", .user, onBehalf: .needs(.read))
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.data(of: user, key: nil))) }
@@ -43,7 +44,7 @@ struct ListValues: Operation {
 }
 
 struct ShowValue: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me/data/{key}", .user)
+    static let endpoint = Endpoint("GET /v1/users/me/data/{key}", .user, onBehalf: .needs(.read))
     private let user: UserID
     private let key: String
 
@@ -69,7 +70,7 @@ struct ShowValue: Operation {
 }
 
 struct PutValue: Operation {
-    static let endpoint = Endpoint("PUT /v1/users/me/data/{key}", .user)
+    static let endpoint = Endpoint("PUT /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -88,7 +89,8 @@ struct PutValue: Operation {
 }
 
 struct RemoveValue: Operation {
-    static let endpoint = Endpoint("DELETE /v1/users/me/data/{key}", .user)
+    static let endpoint = Endpoint(
+        "DELETE /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

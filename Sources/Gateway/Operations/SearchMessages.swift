@@ -1,10 +1,11 @@
 import Base
+import ChatTypes
 import ChatWire
 import Membership
 import Messages
 
 struct SearchMessages: Operation {
-    static let endpoint = Endpoint("GET /v1/search", .user)
+    static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read))
     /// So many previews fit a page.
     private static let hitsMaximum = 30
     private static let invalidWords = ErrorReport.invalidField(

@@ -28,7 +28,8 @@ struct PollRequest: Sendable {
 }
 
 struct BeginPolling: Operation {
-    static let endpoint = Endpoint("POST /v1/poll", .user)
+    // A polled session belongs to the caller's own device, and a key has none of the user's.
+    static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never)
     private let step: Step
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -46,7 +47,7 @@ struct BeginPolling: Operation {
 }
 
 struct ReceiveFrames: Operation {
-    static let endpoint = Endpoint("GET /v1/poll/{id}", .user)
+    static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never)
     /// Proxies often end a request after 30 seconds.
     private static let waitMillisecondsMaximum: UInt64 = 25_000
     private let request: PollRequest
@@ -61,7 +62,7 @@ struct ReceiveFrames: Operation {
 }
 
 struct PostFrames: Operation {
-    static let endpoint = Endpoint("POST /v1/poll/{id}", .user)
+    static let endpoint = Endpoint("POST /v1/poll/{id}", .user, onBehalf: .never)
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -72,7 +73,7 @@ struct PostFrames: Operation {
 }
 
 struct EndPolling: Operation {
-    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user)
+    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never)
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -3,28 +3,6 @@ import ChatTypes
 import ChatWire
 import Membership
 
-extension Endpoint {
-    /// What a server key needs to make this call on behalf of a user; nil if no key may.
-    ///
-    /// It follows from the method and the path. A path that is not named here allows only `GET`.
-    var right: KeyRight? {
-        let names = segments.map { $0.text ?? "" }
-        let area = names.count > 2 && names[0] == "chats" ? names[2] : names[0]
-        switch area {
-        // These concern the caller's own device, or would give the key a user's tokens.
-        case "sessions", "poll": return nil
-        // The codes let anybody join, so reading them is more than reading.
-        case "invites": return .members
-        case _ where method.equals("GET"): return .read
-        case "messages", "marks", "settings", "reports", "attachments": return .write
-        case "chats", "members": return .members
-        case "users", "devices", "friends", "blocks": return .users
-        case "import": return .import
-        default: return nil
-        }
-    }
-}
-
 extension OperationRequest {
     /// Whether the caller is a server key with this right, as its bot or on behalf of a user.
     func isKey(with right: KeyRight) -> Bool { serverKey?.rights.contains(right) == true }

@@ -1,0 +1,57 @@
+import Base
+import ChatTypes
+import ChatWire
+
+/// The method and the path of an operation, and who may use it.
+struct Endpoint: Sendable {
+    enum Access: Sendable { case anyone, user }
+
+    /// Whether a server key may make the call on behalf of a user.
+    enum KeyAccess: Sendable {
+        case never
+        /// The right also decides whether the call is audited, and whether a key may make it for a
+        /// disabled user.
+        case needs(KeyRight)
+    }
+
+    /// As declared, such as `PUT /v1/chats/{id}/members/{id}`.
+    let route: String
+    let method: Bytes
+    /// The parts of the path after `/v1/`. `{id}` matches a number, `{key}` any text.
+    let segments: [Bytes]
+    let access: Access
+    let onBehalf: KeyAccess
+    /// Without this parameter in the query, the endpoint does not match.
+    let requiredParameter: StaticString?
+
+    /// `onBehalf` has no default, so that each new endpoint must say what a key needs.
+    init(
+        _ route: String, _ access: Access, onBehalf: KeyAccess,
+        requiring requiredParameter: StaticString? = nil
+    ) {
+        self.route = route
+        let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
+        method = parts[0]
+        segments = parts[1].split(at: UInt8(ascii: "/"), maximum: 8).dropFirst(2).map(\.self)
+        self.access = access
+        self.onBehalf = onBehalf
+        self.requiredParameter = requiredParameter
+    }
+
+    /// The route, with the parameter that the query must have.
+    var description: String { route + (requiredParameter.map { "?\($0)=" } ?? "") }
+
+    /// The ids and keys in the path; nil if the path does not match.
+    func match(_ path: [Bytes]) -> [Bytes]? {
+        guard path.count == segments.count else { return nil }
+        var ids: [Bytes] = []
+        for (segment, given) in zip(segments, path) {
+            if segment.equals("{id}") || segment.equals("{key}") {
+                ids.append(given)
+            } else if segment != given {
+                return nil
+            }
+        }
+        return ids
+    }
+}
