@@ -31,12 +31,3 @@ extension InviteCode {
         chat = ChatID(number)
     }
 }
-
-extension GatewayInstance {
-    /// Clients see numbers of `random` in their tokens and could calculate the next ones. So the
-    /// numbers only make the secret unique, and the key of the tokens makes it unguessable.
-    mutating func newInviteSecret() -> InviteSecret {
-        let secret = tokens.secret(from: TokenNonce(high: random.next(), low: random.next()))
-        return InviteSecret(high: secret.high, low: secret.low)
-    }
-}

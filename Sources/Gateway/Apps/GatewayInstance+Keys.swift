@@ -32,7 +32,6 @@ extension GatewayInstance {
     static let onBehalfOf = "On-Behalf-Of"
     /// How long requests with the same head need no new look-up, unless tokens are revoked.
     private static let keyCheckLifetime: Duration = .seconds(60)
-    private static let knownKeysMaximum = 1_024
 
     func serverKey(of request: HTTPRequest) -> ServerKeyToken? {
         // Most requests have a user's token, which is longer and need not be copied here.
@@ -40,15 +39,6 @@ extension GatewayInstance {
             return nil
         }
         return request.bearerToken.flatMap { ServerKeyToken(text: Bytes($0)) }
-    }
-
-    /// Whether the request has a key that was valid at its last use. That is enough to be allowed a
-    /// large body.
-    func hasKnownKey(_ request: HTTPRequest) -> Bool {
-        guard let key = serverKey(of: request), let identity = knownKeys[key.hash] else {
-            return false
-        }
-        return revoked.accepts(identity)
     }
 
     // MARK: - HTTP
@@ -65,7 +55,7 @@ extension GatewayInstance {
                     idempotencyKey: try Self.idempotencyKey(of: request).get(),
                     range: request.headers["Range"]),
                 body: request.body, user: try Self.subject(of: request), context: context,
-                revocations: revoked.count)
+                revocations: logIns.revocationsCount)
             check(key, for: call.user, .call(call))
             return nil
         } catch {
@@ -138,7 +128,7 @@ extension GatewayInstance {
         switch check.purpose {
         case .call(let waiting):
             do throws(ErrorReport) {
-                let (key, subject) = try validKey(in: answer, hash: check.hash)
+                let (key, subject) = try logIns.validKey(in: answer, hash: check.hash)
                 let call = try authorize(waiting, key, subject)
                 exchanges[waiting.context.connection]?.remember(call)
                 guard let result = start(call, waiting.body, for: waiting.context) else { return }
@@ -149,7 +139,7 @@ extension GatewayInstance {
         case .hello(let hello, let connection):
             guard sockets.contains(connection) else { return }
             do throws(ErrorReport) {
-                let (key, _) = try validKey(in: answer, hash: check.hash)
+                let (key, _) = try logIns.validKey(in: answer, hash: check.hash)
                 greet(connection, hello, with: AccessToken(key))
             } catch {
                 let isWrong = error.code == .unauthenticated
@@ -159,27 +149,6 @@ extension GatewayInstance {
             }
         }
     }
-
-    private mutating func validKey(
-        in answer: ClusterResponse, hash: Bytes
-    ) throws(ErrorReport) -> (ServerKey, KeySubject) {
-        if case .found(.refused) = answer {
-            knownKeys[hash] = nil
-            throw Self.unauthenticated
-        }
-        guard case .found(.app(.key(let key, let subject))) = answer else {
-            throw ErrorReport(answer)
-        }
-        // A revocation that has overtaken the answer would not close a session that begins now.
-        guard revoked.accepts(Identity(key)) else { throw Self.tokenRevoked }
-        if knownKeys.count >= Self.knownKeysMaximum { knownKeys = SortedMap() }
-        knownKeys[hash] = Identity(key)
-        return (key, subject)
-    }
-}
-
-extension Identity {
-    fileprivate init(_ key: ServerKey) { self.init(user: key.bot, device: key.id) }
 }
 
 extension AccessToken {

@@ -56,8 +56,10 @@ extension GatewayInstance {
             exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > Self.anonymousBytesMaximum,
             let exchange = exchanges[connection], !exchange.isAuthenticated
         else { return }
-        if let request = exchange.partialRequest, case .success = identify(request) { return }
-        if let request = exchange.partialRequest, hasKnownKey(request) { return }
+        if let request = exchange.partialRequest {
+            if case .success = logIns.verify(request, at: now.wall) { return }
+            if let key = serverKey(of: request), logIns.knows(key) { return }
+        }
         largeAnonymous = largeAnonymous.filter {
             $0 != connection && exchanges[$0]?.unfinishedBytes ?? 0 > Self.anonymousBytesMaximum
         }

@@ -1,0 +1,33 @@
+import Base
+import ChatWire
+import Placement
+
+// The addresses that clients are told: of their home node, and of others to fall back on.
+extension GatewayInstance {
+    /// The user's home node, for `GET /v1/gateway` and log-ins.
+    func homeNodeAnswer(for user: UserID) -> HomeNodeAnswer {
+        let home = ring.owner(of: user)
+        var answer = HomeNodeAnswer(
+            node: home, url: urls[home] ?? "", ringEpoch: ring.epoch,
+            afterMilliseconds: admission.wait(at: now.monotonic))
+        answer.others = otherURLs(than: answer.url, for: user)
+        return answer
+    }
+
+    /// Some addresses of other nodes, beginning with another one for each user.
+    func otherURLs(than url: String, for user: UserID) -> [String] {
+        var others: [String] = []
+        let nodes = ring.nodes
+        guard nodes.count > 1 else { return [] }
+        let start = Int(user.rawValue % UInt64(nodes.count))
+        for node in nodes[start...] + nodes[..<start] {
+            guard let other = urls[node], !other.isEmpty, other != url, !others.contains(other)
+            else { continue }
+            others.append(other)
+            if others.count == Self.otherURLsMaximum { break }
+        }
+        return others
+    }
+
+    private static let otherURLsMaximum = 5
+}

@@ -1,0 +1,61 @@
+public import Base
+import ChatWire
+public import Membership
+import Settings
+
+// Carries out what `LogIns` decides: runs password jobs, and closes the sockets of revoked tokens.
+extension GatewayInstance {
+    /// From now on no token that these revoke gives access, and the sockets opened with one are
+    /// closed. The node may tell the membership group so.
+    public mutating func revoke(
+        _ revocations: [Revocation], at now: Moment, into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        for revocation in revocations where logIns.revoke(revocation, at: now) {
+            for connection in sessions.connections(of: revocation.user) {
+                guard let identity = sessions[connection]?.identity, !logIns.accepts(identity)
+                else { continue }
+                if revocation.isDisabled {
+                    closeSocket(connection, .accountDisabled)
+                } else {
+                    closeSocket(connection, .authenticationFailed, after: .tokenRevoked)
+                }
+            }
+        }
+        end(&directives)
+    }
+
+    /// Starts or queues `work`, or returns an error if too much waits.
+    mutating func start(
+        _ work: GatewayWork, of operation: any RunningOperation, for context: RequestContext
+    ) -> OperationResult? {
+        // Nobody waits for the answer any more.
+        guard let client = clients[context.connection] else { return nil }
+        let request = remember(.operation(operation, context))
+        let job = PasswordQueue.Job(
+            request: request, work: work, connection: context.connection, network: client.network)
+        if let dropped = logIns.queue(job, maximum: settings.passwordJobsMaximum) {
+            counters.limited += 1
+            if dropped == request {
+                pending.removeValue(forKey: request)
+                return .refused(ErrorReport(GatewayFailure.overloaded))
+            }
+        }
+        startPasswords()
+        return nil
+    }
+
+    mutating func startPasswords() {
+        let skipped = logIns.startJobs(of: clients, into: &directives)
+        for request in skipped { pending.removeValue(forKey: request) }
+    }
+
+    /// Answers those whose jobs had to make room. Their next requests may do the same to others.
+    mutating func refuseDroppedJobs() {
+        while let request = logIns.takeDroppedJob() {
+            if let operation = pending.removeValue(forKey: request) {
+                resume(operation, with: .failed)
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+import Base
+import Credentials
+import Membership
+
+/// The user and the device that a token names.
+struct Identity: Hashable, Sendable {
+    let user: UserID
+    let device: DeviceID
+    /// Tokens of a device lose their validity when its generation rises.
+    var generation: UInt32 = 0
+
+    /// For operations that are open to anyone.
+    static let nobody = Identity(user: UserID(0), device: DeviceID(0))
+}
+
+extension Identity {
+    init(_ token: AccessToken) {
+        self.init(user: token.user, device: token.device, generation: token.generation)
+    }
+
+    init(_ key: ServerKey) { self.init(user: key.bot, device: key.id) }
+}

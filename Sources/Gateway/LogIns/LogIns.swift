@@ -1,0 +1,231 @@
+import Base
+import ChatWire
+import Credentials
+import HTTPWire
+import Membership
+import Settings
+
+/// Decides who a client is: by a password, a token or a server key.
+struct LogIns: Sendable {
+    private static let spreadMilliseconds = 250
+    private static let knownKeysMaximum = 1_024
+
+    private let tokens: TokenSigner
+    private var delays: LogInDelays
+    private var passwords: PasswordQueue
+    /// Password jobs that made room for others and are refused at the end of the turn.
+    private var droppedJobs: [RequestID] = []
+    private var revoked = RevokedTokens()
+    /// Server keys that were valid at their last use, by their hashes.
+    private var knownKeys: SortedMap<Bytes, Identity> = SortedMap()
+
+    /// - Parameter seed: a secret, so that clients cannot choose where their guesses are counted.
+    init(tokens: TokenSigner, seed: UInt64, workersCount: Int) {
+        self.tokens = tokens
+        delays = LogInDelays(seed: seed)
+        passwords = PasswordQueue(workersCount: workersCount)
+    }
+
+    // MARK: - Wrong guesses
+
+    /// Returns the error for a log-in that has to wait.
+    mutating func delay(
+        logInTo name: String, from client: ClientAddress, at now: Instant,
+        random: inout SeededRandom
+    ) -> ErrorReport? {
+        let attempt = delays.attempt(at: AccountName(name), from: client)
+        guard let wait = delays.begin(attempt, at: now) else { return nil }
+        var report = ErrorReport(.rateLimited, "too many wrong passwords")
+        // Clients that wait for the same moment should not return together.
+        report.afterMilliseconds =
+            Int(wait.nanoseconds / 1_000_000) + 1 + random.below(Self.spreadMilliseconds)
+        return report
+    }
+
+    mutating func guessedWrong(
+        for name: String, from client: ClientAddress, at now: Instant
+    ) -> GatewayObservation {
+        let account = AccountName(name)
+        delays.guessedWrong(delays.attempt(at: account, from: client), at: now)
+        return .logInRejected(account: account?.text, from: client.host)
+    }
+
+    mutating func loggedIn(to name: String, from client: ClientAddress, at now: Instant) {
+        delays.loggedIn(delays.attempt(at: AccountName(name), from: client), at: now)
+    }
+
+    // MARK: - Hashing
+
+    /// Queues a job. If that makes more than `maximum`, returns the one that is dropped. The caller
+    /// refuses its own at once, and gets any other from `takeDroppedJob`.
+    mutating func queue(_ job: PasswordQueue.Job, maximum: Int) -> RequestID? {
+        passwords.add(job)
+        guard passwords.count > maximum, let last = passwords.dropLast() else { return nil }
+        if last.request != job.request { droppedJobs.append(last.request) }
+        return last.request
+    }
+
+    mutating func takeDroppedJob() -> RequestID? { droppedJobs.popLast() }
+
+    /// Gives waiting jobs to free workers. Returns those it skipped because the client has gone.
+    mutating func startJobs(
+        of clients: HashTable<ConnectionID, ClientAddress>,
+        into directives: inout [GatewayDirective]
+    ) -> [RequestID] {
+        var skipped: [RequestID] = []
+        while let job = passwords.next() {
+            if clients[job.connection] == nil {
+                skipped.append(job.request)
+                passwords.finished()
+            } else {
+                directives.append(.work(job.request, job.work))
+            }
+        }
+        return skipped
+    }
+
+    mutating func jobFinished() { passwords.finished() }
+
+    // MARK: - New tokens
+
+    /// The answer to a log-in, with new tokens.
+    func openSession(
+        _ logIn: NewLogIn, home: HomeNodeAnswer, _ settings: GatewaySettings, at now: WallTime,
+        random: inout SeededRandom
+    ) -> OperationResult {
+        let (access, refresh) = issueTokens(
+            to: logIn.identity, logIn: random.next(), serial: 0, settings, at: now, random: &random)
+        let answer = SessionAnswer(
+            token: access.text, refresh: logIn.wantsCookie ? nil : refresh,
+            user: logIn.identity.user, device: logIn.identity.device, expires: access.expires,
+            gateway: home)
+        return .signedIn(status: 201, answer.encoded(), cookie: logIn.wantsCookie ? refresh : nil)
+    }
+
+    /// The answer to a refresh token, with the next pair.
+    func renewSession(
+        _ used: RefreshToken, serial: UInt32, asCookie: Bool, _ settings: GatewaySettings,
+        at now: WallTime, random: inout SeededRandom
+    ) -> OperationResult {
+        let identity = Identity(user: used.user, device: used.device, generation: used.generation)
+        let (access, refresh) = issueTokens(
+            to: identity, logIn: used.logIn, serial: serial, settings, at: now, random: &random)
+        let answer = RefreshAnswer(
+            token: access.text, refresh: asCookie ? nil : refresh, expires: access.expires)
+        return .signedIn(status: 200, answer.encoded(), cookie: asCookie ? refresh : nil)
+    }
+
+    private func issueTokens(
+        to identity: Identity, logIn: UInt64, serial: UInt32, _ settings: GatewaySettings,
+        at now: WallTime, random: inout SeededRandom
+    ) -> (access: (text: Bytes, expires: WallTime), refresh: Bytes) {
+        let access = AccessToken(
+            user: identity.user, device: identity.device, generation: identity.generation,
+            issued: now, expires: now.advanced(by: settings.tokenLifetime),
+            nonce: TokenNonce(high: random.next(), low: random.next()))
+        let refresh = RefreshToken(
+            user: identity.user, device: identity.device, generation: identity.generation,
+            logIn: logIn, serial: serial, issued: now,
+            expires: now.advanced(by: settings.refreshLifetime))
+        return ((Bytes(tokens.issue(access)), access.expires), Bytes(tokens.issue(refresh)))
+    }
+
+    /// Clients see numbers of `random` in their tokens and could calculate the next ones. So the
+    /// numbers only make the secret unique, and the key of the tokens makes it unguessable.
+    func newInviteSecret(random: inout SeededRandom) -> InviteSecret {
+        let secret = tokens.secret(from: TokenNonce(high: random.next(), low: random.next()))
+        return InviteSecret(high: secret.high, low: secret.low)
+    }
+
+    // MARK: - Checking tokens
+
+    /// Returns the decoded token of the request, or the error to send.
+    func verify(_ request: HTTPRequest, at now: WallTime) -> Result<AccessToken, ErrorReport> {
+        guard let token = request.bearerToken else { return .failure(.tokenRequired) }
+        return verify(Bytes(token), at: now)
+    }
+
+    /// Returns the decoded token, or the error to send.
+    func verify(_ token: Bytes, at now: WallTime) -> Result<AccessToken, ErrorReport> {
+        guard token.count == TokenSigner.textBytes, let text = token.text else {
+            return .failure(.tokenRequired)
+        }
+        do throws(TokenFailure) {
+            let token = try tokens.verify(text, at: now)
+            return accepts(Identity(token)) ? .success(token) : .failure(.tokenRevoked)
+        } catch {
+            switch error {
+            case .expired: return .failure(ErrorReport(.tokenExpired, "the token has expired"))
+            case .malformed, .forged: return .failure(.tokenRequired)
+            }
+        }
+    }
+
+    /// Returns the claims of a refresh token, or the error to send.
+    func verifyRefresh(_ token: Bytes, at now: WallTime) -> Result<RefreshToken, ErrorReport> {
+        guard token.count == TokenSigner.textBytes, let text = token.text else {
+            return .failure(.tokenRequired)
+        }
+        do throws(TokenFailure) {
+            return .success(try tokens.verifyRefresh(text, at: now))
+        } catch {
+            return .failure(ErrorReport(.unauthenticated, "the refresh token is not valid: log in"))
+        }
+    }
+
+    // MARK: - Revocations
+
+    /// A check of a token or a key holds only until this number changes.
+    var revocationsCount: UInt64 { revoked.count }
+
+    /// Returns false if a later revocation of the user is known.
+    mutating func revoke(_ revocation: Revocation, at now: Moment) -> Bool {
+        revoked.add(revocation, at: now)
+    }
+
+    func accepts(_ identity: Identity) -> Bool { revoked.accepts(identity) }
+
+    // MARK: - Server keys
+
+    /// Whether the key was valid at its last use. That is enough to be allowed a large body.
+    func knows(_ key: ServerKeyToken) -> Bool { knownKeys[key.hash].map(accepts) ?? false }
+
+    /// Reads what the membership group says of the key with this hash.
+    mutating func validKey(
+        in answer: ClusterResponse, hash: Bytes
+    ) throws(ErrorReport) -> (ServerKey, KeySubject) {
+        if case .found(.refused) = answer {
+            knownKeys[hash] = nil
+            throw .tokenRequired
+        }
+        guard case .found(.app(.key(let key, let subject))) = answer else {
+            throw ErrorReport(answer)
+        }
+        // A revocation that has overtaken the answer would not close a session that begins now.
+        guard accepts(Identity(key)) else { throw .tokenRevoked }
+        if knownKeys.count >= Self.knownKeysMaximum { knownKeys = SortedMap() }
+        knownKeys[hash] = Identity(key)
+        return (key, subject)
+    }
+}
+
+/// A log-in that the membership group has accepted.
+struct NewLogIn: Sendable {
+    let identity: Identity
+    /// Put the refresh token into a cookie.
+    let wantsCookie: Bool
+}
+
+extension ErrorReport {
+    static let tokenRequired = ErrorReport(.unauthenticated, "valid token required")
+    static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
+}
+
+extension WallTime {
+    /// Returns the largest time instead of overflowing.
+    func advanced(by duration: Duration) -> WallTime {
+        let (sum, overflows) = milliseconds.addingReportingOverflow(
+            duration.nanoseconds / 1_000_000)
+        return WallTime(milliseconds: overflows ? .max : sum)
+    }
+}
