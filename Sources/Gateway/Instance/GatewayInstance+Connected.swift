@@ -25,7 +25,7 @@ extension GatewayInstance {
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        recent.add(ofLostNode: connected.users(on: peer), at: self.now)
+        presence.nodeLost(with: connected.users(on: peer), at: self.now)
         connected.lost(peer)
         continueKnown()
         end(&directives)
@@ -39,7 +39,7 @@ extension GatewayInstance {
         switch message {
         case .everybody(let change, let users, let suspended):
             connected.replace(users, suspended: suspended, on: peer)
-            for user in users { notePresence(of: user, isConnected: true) }
+            for user in users { presence.socketChanged(of: user, isOpen: true, at: self.now) }
             tell(peer, .acknowledged(change: change))
         case .changed(let change, let user, let isHere):
             noteSocket(of: user, on: peer, isOpen: isHere)
@@ -59,7 +59,7 @@ extension GatewayInstance {
     private mutating func noteSocket(of user: UserID, on node: NodeID, isOpen: Bool) {
         guard connected.isConnected(user, to: node) != isOpen else { return }
         connected.set(user, on: node, hasSocket: isOpen)
-        notePresence(of: user, isConnected: isOpen)
+        presence.socketChanged(of: user, isOpen: isOpen, at: now)
     }
 
     /// Tells each other node about those of `users` who have a socket there.
@@ -96,10 +96,10 @@ extension GatewayInstance {
     }
 
     mutating func removeSession(_ connection: ConnectionID) {
-        watches.remove(connection)
+        presence.endWatch(on: connection)
         guard let user = sessions.remove(connection)?.user else { return }
         guard !sessions.isPresent(user) else { return announceSockets(of: user) }
-        probes[user] = nil
+        presence.endProbes(of: user)
         _ = announce(user, isHere: false)
     }
 

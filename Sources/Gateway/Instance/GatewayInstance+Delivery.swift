@@ -18,7 +18,7 @@ extension GatewayInstance {
             push(entry, of: chat, to: readers)
             if let removed { push(.removed(from: chat), to: removed) }
         case .marked(let mark, let left, let others, let membersCount):
-            receipts.add(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
+            presence.marked(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
             guard let read = mark.read else { return }
             if !missed.isEmpty { missed.noteMark(of: mark.user, in: mark.chat, of: delivery.group) }
             push(.read(mark.chat, through: read, left: left), to: mark.user)

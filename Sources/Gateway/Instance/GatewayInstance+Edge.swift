@@ -180,7 +180,6 @@ extension GatewayInstance {
         sendDueGoaways()
         askForMissed()
         continuePresence()
-        continueReceipts()
     }
 
     private mutating func handleDeadline(of connection: ConnectionID) {

@@ -74,7 +74,7 @@ extension GatewayInstance {
                     continue
                 }
                 // A block by somebody else is not among the user's own changes.
-                checkWatches(of: query.user)
+                presence.checkWatches(of: query.user, in: sessions)
                 ask(
                     .lookUp(.updates(of: query.user, since: query.since)),
                     .accountUpdates(query.user, query.group))
@@ -122,8 +122,8 @@ extension GatewayInstance {
             missed.noteUpdate(update.subject, of: user, in: accounts)
         }
         if case .friend(let other, _) = update {
-            checkWatches(of: user, for: other)
-            checkWatches(of: other, for: user)
+            presence.checkWatches(of: user, for: other, in: sessions)
+            presence.checkWatches(of: other, for: user, in: sessions)
         }
         // The message group tells of the end of a membership, in its place among the entries.
         if case .left = update {} else { push(.change(UserChange(update)), to: user) }

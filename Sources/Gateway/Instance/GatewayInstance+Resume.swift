@@ -19,7 +19,7 @@ extension GatewayInstance {
         if others.count >= Self.suspendedMaximum { removeSession(others[0]) }
         sessions.suspended.set(
             connection, atNanoseconds: (now.monotonic + Self.suspensionTimeout).nanoseconds)
-        watches.remove(connection)
+        presence.endWatch(on: connection)
         announceSockets(of: user)
     }
 

@@ -1,0 +1,141 @@
+import Base
+import ChatWire
+import Membership
+import Messages
+
+/// What users learn about each other: who is online, who answers a ping, and how far each member
+/// has read. Every node knows who is connected where, so it answers its own sessions.
+struct PresenceTracker: Sendable {
+    private var recent = RecentUsers()
+    private var watches = PresenceWatches()
+    private var receipts = ReceiptQueue()
+    /// The nodes that want to know when a user answers a ping.
+    private var probes = HashTable<UserID, [NodeID]>()
+
+    var nextDeadline: Instant? {
+        Instant.earliest(recent.nextDeadline, watches.nextDeadline, receipts.nextDeadline)
+    }
+
+    // MARK: - Who is online
+
+    /// A user's first socket on some node has opened, or the last one there has closed.
+    mutating func socketChanged(of user: UserID, isOpen: Bool, at now: Moment) {
+        if isOpen {
+            watches.changed(Presence(user, .online))
+        } else {
+            recent.add(user, at: now)
+        }
+    }
+
+    mutating func nodeLost(with users: HashTable<UserID, Bool>, at now: Moment) {
+        recent.add(ofLostNode: users, at: now)
+    }
+
+    /// Returns some users who have not come back in time, and tells their watchers.
+    mutating func takeOffline(_ connected: ConnectedUsers, at now: Instant) -> [LastSeen] {
+        let gone = recent.takeSettled(at: now).filter { state(of: $0.user, connected) == .offline }
+        for seen in gone { watches.changed(Presence(seen.user, .offline, lastSeen: seen.time)) }
+        return gone
+    }
+
+    /// Adds the presence of friends. A request for a friendship gives no right to see it.
+    func addingStates(to list: FriendsAnswer, _ connected: ConnectedUsers) -> FriendsAnswer {
+        var list = list
+        for (index, friend) in list.friends.enumerated() where friend.relation == .friend {
+            list.friends[index].state = state(of: friend.user, connected)
+        }
+        return list
+    }
+
+    private func state(of user: UserID, _ connected: ConnectedUsers) -> Presence.State {
+        connected.isConnected(user) || recent.contains(user) ? .online : .offline
+    }
+
+    // MARK: - Watches
+
+    mutating func watch(_ users: [UserID], on connection: ConnectionID, at now: Instant) {
+        watches.replace(users, of: connection, at: now)
+    }
+
+    mutating func endWatch(on connection: ConnectionID) { watches.remove(connection) }
+
+    /// The right of `watcher` to see `user`, or anybody, may have changed.
+    mutating func checkWatches(
+        of watcher: UserID, for user: UserID? = nil, in sessions: SessionTable
+    ) {
+        for connection in sessions.connections(of: watcher) {
+            watches.checkAgain(connection, for: user)
+        }
+    }
+
+    /// The next session that is due. Call `step` for it, or `postpone` if its socket is full.
+    mutating func takeDueWatch(at now: Instant) -> ConnectionID? { watches.popDue(at: now) }
+
+    mutating func step(of connection: ConnectionID, at now: Instant) -> PresenceWatches.Step? {
+        watches.step(of: connection, at: now)
+    }
+
+    mutating func postpone(_ connection: ConnectionID, at now: Instant) {
+        watches.postpone(connection, at: now)
+    }
+
+    mutating func visibleUsersFound(
+        _ answer: ClusterResponse, for connection: ConnectionID, _ connected: ConnectedUsers,
+        at now: Instant
+    ) {
+        var visible: [Presence]?
+        if case .found(.visible(let list)) = answer {
+            visible = list.map { seen in
+                let state = state(of: seen.user, connected)
+                return Presence(seen.user, state, lastSeen: state == .offline ? seen.time : nil)
+            }
+        }
+        watches.checked(connection, visible: visible, at: now)
+    }
+
+    // MARK: - Probes
+
+    mutating func addProbe(of user: UserID, for asking: NodeID) {
+        if probes[user]?.contains(asking) != true { probes[user, default: []].append(asking) }
+    }
+
+    /// The user has answered a ping, or has left. Returns the nodes that asked.
+    @discardableResult
+    mutating func endProbes(of user: UserID) -> [NodeID] { probes.removeValue(forKey: user) ?? [] }
+
+    // MARK: - Receipts
+
+    mutating func marked(_ mark: Mark, for others: [UserID], membersCount: Int, at now: Instant) {
+        receipts.add(mark, for: others, membersCount: membersCount, at: now)
+    }
+
+    /// Begins a batch if one is due. Pass the answer to this request to `endReceipts`.
+    mutating func beginReceipts(at now: Instant) -> ClusterRequest? {
+        receipts.beginBatch(at: now).map { .lookUp(.privateReaders(among: $0)) }
+    }
+
+    /// Returns the frames of the batch. Without an answer anybody may be a private reader, so
+    /// nobody gets `read`.
+    mutating func endReceipts(_ answer: ClusterResponse) -> [(text: Bytes, users: [UserID])] {
+        let privateReaders = answer.privateReaders
+        func shares(_ user: UserID) -> Bool { privateReaders?.contains(user) == false }
+        var frames: [(text: Bytes, users: [UserID])] = []
+        for waiting in receipts.endBatch() {
+            var (receipt, rest) = (waiting.receipt, waiting.recipients)
+            if shares(receipt.user) {
+                frames.append((ServerFrame.receipt(receipt).encoded(), rest.filter(shares)))
+                rest.removeAll(where: shares)
+            }
+            guard receipt.delivered != nil, !rest.isEmpty else { continue }
+            receipt.read = nil
+            frames.append((ServerFrame.receipt(receipt).encoded(), rest))
+        }
+        return frames
+    }
+}
+
+extension ClusterResponse {
+    var privateReaders: Set<UserID>? {
+        if case .found(.privateReaders(let users)) = self { Set(users) } else { nil }
+    }
+}
