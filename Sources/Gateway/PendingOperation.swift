@@ -20,8 +20,6 @@ enum PendingOperation: Sendable {
     case join(ConnectionID)
     /// What a user may have missed of a group.
     case updates(UserID, ReplicaGroupID)
-    /// What may have changed for a user in the membership group.
-    case accountUpdates(UserID, ReplicaGroupID)
 
     // What may be lost.
     /// Whose presence a session may see.

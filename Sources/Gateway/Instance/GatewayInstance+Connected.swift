@@ -86,7 +86,7 @@ extension GatewayInstance {
         let change = other?.change ?? announce(user, isHere: true)
         sessions.add(ClientSession(id, of: identity, change: change), as: connection)
         announceSockets(of: user)
-        if hasAllStreams && change <= connected.knownThrough
+        if gaps.hasAllStreams && change <= connected.knownThrough
             || isPlanted(.welcomedBeforeAcknowledged)
         {
             beginReceiving(connection)
@@ -125,17 +125,9 @@ extension GatewayInstance {
     /// Continues with what waited until other nodes know of the users here.
     mutating func continueKnown() {
         let known = connected.knownThrough
-        while let first = uncertain.first, first.change <= known {
-            uncertain.removeFirst()
-            if uncertainHeads[first.user]?.change == first.change {
-                uncertainHeads[first.user] = nil
-            }
-            for (group, index) in first.positions {
-                missed.add(first.user, of: group, since: index)
-            }
-        }
+        gaps.endUncertain(through: known)
         askForMissed()
-        guard hasAllStreams, !sessions.waiting.isEmpty else { return }
+        guard gaps.hasAllStreams, !sessions.waiting.isEmpty else { return }
         let ready = sessions.waiting.prefix { (sessions[$0]?.change ?? 0) <= known }
         sessions.waiting.removeFirst(ready.count)
         for connection in ready where sessions[connection]?.isReceiving == false {
@@ -143,25 +135,4 @@ extension GatewayInstance {
             reschedule(connection)
         }
     }
-
-    /// A node may still stream without the user: once all know, the user gets a `gap` for what has
-    /// changed since now. Until then, an entry that does not follow the last one gets a `gap`.
-    mutating func beginUncertain(_ connection: ConnectionID) {
-        guard let session = sessions[connection], !session.isReceiving else { return }
-        sessions[connection]?.beginReceiving()
-        guard session.change > connected.knownThrough else { return }
-        uncertainHeads[session.user] = (session.change, [:])
-        let place = uncertain.firstIndex { session.change < $0.change } ?? uncertain.count
-        uncertain.insert(
-            UncertainUser(user: session.user, change: session.change, positions: streams),
-            at: place)
-    }
-}
-
-/// A user who was welcomed before all nodes knew of the session.
-struct UncertainUser: Sendable {
-    let user: UserID
-    let change: UInt64
-    /// How far the groups' streams had come.
-    let positions: SortedMap<ReplicaGroupID, LogIndex>
 }

@@ -9,7 +9,7 @@ extension GatewayInstance {
     mutating func deliver(_ delivery: Delivery) {
         switch delivery.event {
         case .appended(let chat, let entry, let readers, let removed):
-            if !missed.isEmpty || !uncertain.isEmpty, !isPlanted(.entryBeforeGap) {
+            if !gaps.isEmpty, !isPlanted(.entryBeforeGap) {
                 pushGaps(before: entry, of: chat, in: delivery.group, to: readers, removed)
             }
             if entry.kind == .join {
@@ -20,7 +20,7 @@ extension GatewayInstance {
         case .marked(let mark, let left, let others, let membersCount):
             presence.marked(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
             guard let read = mark.read else { return }
-            if !missed.isEmpty { missed.noteMark(of: mark.user, in: mark.chat, of: delivery.group) }
+            gaps.noteMark(of: mark.user, in: mark.chat, of: delivery.group)
             push(.read(mark.chat, through: read, left: left), to: mark.user)
         }
     }
@@ -30,14 +30,11 @@ extension GatewayInstance {
         before entry: ChatEntry, of chat: ChatID, in group: ReplicaGroupID, to readers: [UserID],
         _ removed: UserID?
     ) {
-        if let removed { _ = missed.isFirstEntry(of: chat, in: group, for: removed) }
+        if let removed { gaps.noteRemoval(of: removed, from: chat, in: group) }
         for user in readers {
-            let isFirst = missed.isFirstEntry(of: chat, in: group, for: user)
-            let skips = uncertainHeads.update(user) {
-                $0.heads.updateValue(entry.seq, forKey: chat)?.next != entry.seq
+            if let gap = gaps.gap(before: entry.seq, of: chat, in: group, for: user) {
+                push(gap, to: user)
             }
-            guard isFirst || skips == true, entry.seq.rawValue > 1 else { continue }
-            push(.gap(chat: chat, head: SequenceNumber(entry.seq.rawValue - 1)), to: user)
         }
     }
 

@@ -45,7 +45,9 @@ extension GatewayInstance {
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
         if isAway(connection) { traffic.sessionsAway += 1 }
-        if socket.home != node, !connected.isLinked(socket.home) { tellRecent(to: user) }
+        if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user) {
+            gaps.homeLost(of: user)
+        }
         guard settings.goawayPerSecondMaximum > 0 else { return }
         switch socket.relocation {
         case .announced, .queued: return
@@ -57,19 +59,6 @@ extension GatewayInstance {
             }
         }
     }
-
-    /// The user's home node is gone. Nothing is missing, but programs written for the first release
-    /// fetch what is new when a `gap` arrives after that: they get one for each recent chat.
-    private mutating func tellRecent(to user: UserID) {
-        guard sessions.isReceiving(user) else { return }
-        for (group, index) in streams {
-            let recent = LogIndex(index.rawValue - min(index.rawValue, Self.recentEntriesCount))
-            missed.add(user, of: group, since: recent)
-        }
-    }
-
-    /// Of each message group.
-    private static let recentEntriesCount: UInt64 = 1_000
 
     private func canRelocate(_ connection: ConnectionID, _ socket: SocketSession) -> Bool {
         guard settings.goawayPerSecondMaximum > 0, !isDraining else { return false }

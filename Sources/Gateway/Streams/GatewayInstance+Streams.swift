@@ -1,0 +1,69 @@
+public import Base
+import ChatWire
+public import Membership
+
+// Tells `StreamGaps` what the streams do, asks its questions and pushes the answers.
+extension GatewayInstance {
+    /// The stream of a group has come to `index`: everything up to there was delivered, or
+    /// `deliveryInterrupted` was called.
+    public mutating func streamed(
+        _ group: ReplicaGroupID, through index: LogIndex, at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        guard gaps.streamed(group, through: index), gaps.hasAllStreams else { return }
+        begin(at: now, &directives)
+        continueKnown()
+        end(&directives)
+    }
+
+    /// Effects of a group after `index` were missed. Must be called after its stream has started
+    /// again, so that the group's answer covers the missing part. Each chat that has changed
+    /// becomes a `gap` for the sessions here.
+    public mutating func deliveryInterrupted(
+        _ group: ReplicaGroupID, since index: LogIndex, at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        gaps.interrupted(group, since: index, for: sessions)
+        askForMissed()
+        end(&directives)
+    }
+
+    /// The membership group has changed something for a user.
+    public mutating func delivered(
+        _ update: UserUpdate, to user: UserID, at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        gaps.note(update, of: user)
+        if case .friend(let other, _) = update {
+            presence.checkWatches(of: user, for: other, in: sessions)
+            presence.checkWatches(of: other, for: user, in: sessions)
+        }
+        // The message group tells of the end of a membership, in its place among the entries.
+        if case .left = update {} else { push(.change(UserChange(update)), to: user) }
+        end(&directives)
+    }
+
+    mutating func askForMissed() {
+        while let question = gaps.nextQuestion(for: sessions, at: now.monotonic) {
+            // A block by somebody else is not among the user's own changes.
+            if gaps.isMembershipGroup(question.group) {
+                presence.checkWatches(of: question.user, in: sessions)
+            }
+            ask(question.request, .updates(question.user, question.group))
+        }
+    }
+
+    mutating func updatesFound(
+        _ answer: ClusterResponse, for user: UserID, in group: ReplicaGroupID
+    ) {
+        switch gaps.answered(answer, for: user, in: group, at: now.monotonic) {
+        case .push(let pushes):
+            for next in pushes { push(next, to: user) }
+        case .closeSockets:
+            for connection in sessions.connections(of: user) { closeSocket(connection, .tooSlow) }
+        }
+        askForMissed()
+    }
+}

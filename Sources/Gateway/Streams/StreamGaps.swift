@@ -1,0 +1,196 @@
+import Base
+import ChatWire
+import Membership
+import Messages
+import Settings
+
+/// How far each group's stream has come, and what the users here may have missed of it.
+///
+/// It asks the groups what has changed, and turns the answers into pushes. An entry that arrives
+/// before the answer gets a `gap` in front of it.
+struct StreamGaps: Sendable {
+    /// A request for what a user has missed of a group. Pass its answer to `answered`.
+    struct Question: Sendable {
+        let request: ClusterRequest
+        let user: UserID
+        let group: ReplicaGroupID
+    }
+
+    /// What to do with the user's sessions after an answer.
+    enum Directive: Sendable {
+        case push([ClientSession.Push])
+        /// The group no longer knows what is missing. The next `sync` begins anew.
+        case closeSockets
+    }
+
+    /// A user who was welcomed before all nodes knew of the session.
+    private struct UncertainUser: Sendable {
+        let user: UserID
+        let change: UInt64
+        /// How far the groups' streams had come.
+        let positions: SortedMap<ReplicaGroupID, LogIndex>
+    }
+
+    /// Of each message group.
+    private static let recentEntriesCount: UInt64 = 1_000
+
+    private let groups: StreamingGroups
+    /// How far the stream of each group has come; without those that have not begun.
+    private var streams: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
+    /// In order of their changes.
+    private var uncertain: [UncertainUser] = []
+    /// The last entry of each chat that these users were pushed. Only used for look-ups.
+    private var uncertainHeads =
+        HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
+    private var missed = MissedUpdates()
+
+    init(_ groups: StreamingGroups) { self.groups = groups }
+
+    /// Whether each group has begun to stream.
+    var hasAllStreams: Bool { streams.count >= groups.count }
+
+    /// Whether no user can have missed anything, which is the usual case.
+    var isEmpty: Bool { missed.isEmpty && uncertain.isEmpty }
+
+    var nextDeadline: Instant? { missed.nextDeadline }
+
+    func isMembershipGroup(_ group: ReplicaGroupID) -> Bool { group == groups.accounts }
+
+    /// Returns true if the group's stream begins with this.
+    mutating func streamed(_ group: ReplicaGroupID, through index: LogIndex) -> Bool {
+        guard streams.update(group, { $0 = index }) == nil else { return false }
+        streams[group] = index
+        return true
+    }
+
+    // MARK: - Causes
+
+    /// The stream of a group could not continue after `index`.
+    mutating func interrupted(
+        _ group: ReplicaGroupID, since index: LogIndex, for sessions: SessionTable
+    ) {
+        for user in sessions.users where sessions.isReceiving(user) {
+            missed.add(user, of: group, since: index)
+        }
+    }
+
+    /// Some groups did not answer with their part of a chat list. They are asked until they do.
+    /// Returns whether there is anything new to ask.
+    mutating func noteMissing(in found: ListedChats, for sessions: SessionTable) -> Bool {
+        guard !found.missing.isEmpty, sessions.isPresent(found.user),
+            !isPlanted(.missingGroupForgotten)
+        else { return false }
+        for part in found.missing { missed.add(found.user, of: part.group, since: part.index) }
+        return true
+    }
+
+    /// The user's home node is gone. Nothing is missing, but programs written for the first release
+    /// fetch what is new when a `gap` arrives after that: they get one for each recent chat.
+    mutating func homeLost(of user: UserID) {
+        for (group, index) in streams {
+            let recent = LogIndex(index.rawValue - min(index.rawValue, Self.recentEntriesCount))
+            missed.add(user, of: group, since: recent)
+        }
+    }
+
+    /// A node may still stream without the user: once all know of `change`, the user gets a `gap`
+    /// for what has changed since now. Until then, an entry that does not follow the last one gets
+    /// a `gap`.
+    mutating func beginUncertain(_ user: UserID, until change: UInt64) {
+        uncertainHeads[user] = (change, [:])
+        let place = uncertain.firstIndex { change < $0.change } ?? uncertain.count
+        uncertain.insert(UncertainUser(user: user, change: change, positions: streams), at: place)
+    }
+
+    /// All linked nodes have acknowledged the changes up to `known`.
+    mutating func endUncertain(through known: UInt64) {
+        while let first = uncertain.first, first.change <= known {
+            uncertain.removeFirst()
+            if uncertainHeads[first.user]?.change == first.change {
+                uncertainHeads[first.user] = nil
+            }
+            for (group, index) in first.positions {
+                missed.add(first.user, of: group, since: index)
+            }
+        }
+    }
+
+    // MARK: - What the streams bring meanwhile
+
+    /// Notes that the user gets this entry, and returns the `gap` that must come before it.
+    mutating func gap(
+        before seq: SequenceNumber, of chat: ChatID, in group: ReplicaGroupID, for user: UserID
+    ) -> ClientSession.Push? {
+        let isFirst = missed.isFirstEntry(of: chat, in: group, for: user)
+        let skips = uncertainHeads.update(user) {
+            $0.heads.updateValue(seq, forKey: chat)?.next != seq
+        }
+        guard isFirst || skips == true, seq.rawValue > 1 else { return nil }
+        return .gap(chat: chat, head: SequenceNumber(seq.rawValue - 1))
+    }
+
+    mutating func noteRemoval(of user: UserID, from chat: ChatID, in group: ReplicaGroupID) {
+        _ = missed.isFirstEntry(of: chat, in: group, for: user)
+    }
+
+    mutating func noteMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
+        if !missed.isEmpty { missed.noteMark(of: user, in: chat, of: group) }
+    }
+
+    mutating func note(_ update: UserUpdate, of user: UserID) {
+        guard let accounts = groups.accounts, !missed.isEmpty else { return }
+        missed.noteUpdate(update.subject, of: user, in: accounts)
+    }
+
+    // MARK: - Asking the groups
+
+    /// Returns nil while enough questions are on their way. Forgets users who have left.
+    mutating func nextQuestion(for sessions: SessionTable, at now: Instant) -> Question? {
+        while let query = missed.next(at: now) {
+            let (user, group) = (query.user, query.group)
+            let isOwn = isMembershipGroup(group)
+            guard sessions.isPresent(user), !(isOwn && isPlanted(.ownChangesForgotten)) else {
+                missed.finish(user, of: group)
+                continue
+            }
+            let request: ClusterRequest =
+                isOwn
+                ? .lookUp(.updates(of: user, since: query.since))
+                : .groupQuery(.updates(user: user, since: query.since, after: query.after), group)
+            return Question(request: request, user: user, group: group)
+        }
+        return nil
+    }
+
+    mutating func answered(
+        _ answer: ClusterResponse, for user: UserID, in group: ReplicaGroupID, at now: Instant
+    ) -> Directive {
+        let isOwn = isMembershipGroup(group)
+        switch answer {
+        case .page(.updates(let updates, let isDone)) where !isOwn:
+            let unknown = missed.answered(user, of: group, updates, isDone: isDone)
+            return .push(unknown.flatMap(Self.pushes))
+        case .found(.updates(let list)) where isOwn:
+            guard list.isComplete else {
+                missed.finish(user, of: group)
+                return .closeSockets
+            }
+            let unknown = missed.answered(user, of: group, list.updates)
+            return .push(unknown.map { .change(UserChange($0)) })
+        case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
+        case .page, .list, .found, .failed, .membership, .message:
+            missed.fail(user, of: group, at: now)
+        }
+        return .push([])
+    }
+
+    private static func pushes(for update: ChatUpdate) -> [ClientSession.Push] {
+        switch update {
+        case .left(let chat): return [.removed(from: chat)]
+        case .changed(let chat, let head, let read):
+            var pushes: [ClientSession.Push] = head > .zero ? [.gap(chat: chat, head: head)] : []
+            if let read { pushes.append(.read(chat, through: read)) }
+            return pushes
+        }
+    }
+}
