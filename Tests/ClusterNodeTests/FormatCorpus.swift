@@ -5,21 +5,23 @@ import Settings
 
 /// Bytes that programs wrote in one format, in `Formats/<format>`.
 ///
-/// `values.txt` has a name and hexadecimal digits on each line, `log` the files of a small log, and
-/// `node` the data directory of a cluster of one node, in which people wrote to each other.
+/// Each `.txt` file has a name and hexadecimal digits on each line, `log` the files of a small log,
+/// and `node` the data directory of a cluster of one node, in which people wrote to each other.
 /// Those of format 1 were written by commit 66b1e09. With `REWRITE=1` tests write those of the
 /// newest format anew; commit only a difference that you can explain.
 struct FormatCorpus {
     static let isRewriting = ProcessInfo.processInfo.environment["REWRITE"] == "1"
 
     private let folder: URL
+    private let valuesFile: URL
     private(set) var values: [String: Bytes] = [:]
 
-    init(_ format: ClusterFormat) throws {
+    init(_ format: ClusterFormat, file: String = "values.txt") throws {
         folder = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "Formats/\(format.digits)")
+        valuesFile = folder.appending(path: file)
         if format == .newest, Self.isRewriting { return }
-        let text = try String(contentsOf: folder.appending(path: "values.txt"), encoding: .utf8)
+        let text = try String(contentsOf: valuesFile, encoding: .utf8)
         for line in text.split(separator: "\n") {
             let parts = line.split(separator: " ", omittingEmptySubsequences: false)
             values[String(parts[0])] = HexDigits.decode(parts[1])
@@ -44,12 +46,15 @@ struct FormatCorpus {
     ) throws {
         let log = folder.appending(path: "log")
         try FileManager.default.createDirectory(at: log, withIntermediateDirectories: true)
-        let lines = values.map { "\($0.name) \(HexDigits.encode($0.bytes))\n" }.joined()
-        try lines.write(
-            to: folder.appending(path: "values.txt"), atomically: true, encoding: .utf8)
+        try write(values)
         for (name, bytes) in files {
             try Data(bytes.array).write(to: log.appending(path: name.text))
         }
+    }
+
+    func write(_ values: [(name: String, bytes: Bytes)]) throws {
+        let lines = values.map { "\($0.name) \(HexDigits.encode($0.bytes))\n" }.joined()
+        try lines.write(to: valuesFile, atomically: true, encoding: .utf8)
     }
 
     // MARK: Logs
