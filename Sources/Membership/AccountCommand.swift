@@ -78,10 +78,7 @@ public struct RefreshUse: Hashable, Sendable {
 }
 
 extension AccountCommand: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(change)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(user, change) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(try reader.read(), try reader.read())
@@ -91,74 +88,40 @@ extension AccountCommand: ByteCodable {
 extension AccountCommand.Change: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .logIn(let device, let mark):
-            writer.write(UInt8(0))
-            writer.write(optional: device)
-            writer.write(mark)
-        case .refresh(let use):
-            writer.write(UInt8(1))
-            writer.write(use)
-        case .describeDevice(let device, let client):
-            writer.write(UInt8(2))
-            writer.write(device)
-            writer.write(client)
-        case .logOut(let device):
-            writer.write(UInt8(3))
-            writer.write(device)
-        case .removeDevice(let device):
-            writer.write(UInt8(4))
-            writer.write(device)
-        case .setPush(let device, let target):
-            writer.write(UInt8(5))
-            writer.write(device)
-            writer.write(optional: target)
+        case .logIn(let device, let mark): writer.write(tag: 0, device, mark)
+        case .refresh(let use): writer.write(tag: 1, use)
+        case .describeDevice(let device, let client): writer.write(tag: 2, device, client)
+        case .logOut(let device): writer.write(tag: 3, device)
+        case .removeDevice(let device): writer.write(tag: 4, device)
+        case .setPush(let device, let target): writer.write(tag: 5, device, target)
         case .setPassword(let hash, let replacing, let keeping):
-            writer.write(UInt8(6))
-            writer.writeCounted(hash)
-            writer.write(optional: replacing)
-            writer.write(optional: keeping)
-        case .setDisabled(let isDisabled):
-            writer.write(UInt8(7))
-            writer.write(isDisabled)
-        case .editProfile(let change):
-            writer.write(UInt8(8))
-            writer.write(change)
-        case .delete: writer.write(UInt8(9))
-        case .erase: writer.write(UInt8(20))
+            writer.write(tag: 6, hash, replacing, keeping)
+        case .setDisabled(let isDisabled): writer.write(tag: 7, isDisabled)
+        case .editProfile(let change): writer.write(tag: 8, change)
+        case .delete: writer.write(tag: 9)
+        case .erase: writer.write(tag: 20)
         case .requestFriend(let other): writer.write(tag: 10, other)
         case .acceptFriend(let other): writer.write(tag: 11, other)
         case .declineFriend(let other): writer.write(tag: 12, other)
         case .removeFriend(let other): writer.write(tag: 13, other)
         case .block(let other): writer.write(tag: 14, other)
         case .unblock(let other): writer.write(tag: 15, other)
-        case .setChat(let chat, let change):
-            writer.write(UInt8(16))
-            writer.write(chat)
-            writer.write(change)
-        case .setData(let key, let value, let version):
-            writer.write(UInt8(17))
-            writer.writeCounted(key)
-            writer.writeCounted(value)
-            writer.writeOptional(version) { $0.write($1) }
-        case .removeData(let key):
-            writer.write(UInt8(18))
-            writer.writeCounted(key)
-        case .removeDevices: writer.write(UInt8(19))
+        case .setChat(let chat, let change): writer.write(tag: 16, chat, change)
+        case .setData(let key, let value, let version): writer.write(tag: 17, key, value, version)
+        case .removeData(let key): writer.write(tag: 18, key)
+        case .removeDevices: writer.write(tag: 19)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .logIn(try reader.readOptional(), try reader.read())
+        case 0: self = try reader.readCase(Self.logIn)
         case 1: self = .refresh(try reader.read())
-        case 2: self = .describeDevice(try reader.read(), try reader.read())
+        case 2: self = try reader.readCase(Self.describeDevice)
         case 3: self = .logOut(try reader.read())
         case 4: self = .removeDevice(try reader.read())
-        case 5: self = .setPush(try reader.read(), try reader.readOptional())
-        case 6:
-            self = .setPassword(
-                hash: try reader.readCounted(), replacing: try reader.readOptional(),
-                keeping: try reader.readOptional())
+        case 5: self = try reader.readCase(Self.setPush)
+        case 6: self = try reader.readCase(Self.setPassword)
         case 7: self = .setDisabled(try reader.readBool())
         case 8: self = .editProfile(try reader.read())
         case 9: self = .delete
@@ -168,13 +131,8 @@ extension AccountCommand.Change: ByteCodable {
         case 13: self = .removeFriend(try reader.read())
         case 14: self = .block(try reader.read())
         case 15: self = .unblock(try reader.read())
-        case 16: self = .setChat(try reader.read(), try reader.read())
-        case 17:
-            self = .setData(
-                key: try reader.readCountedText(), value: try reader.readCounted(),
-                version: try reader.readOptional { (reader) throws(DecodeFailure) in
-                    try reader.read(UInt64.self)
-                })
+        case 16: self = try reader.readCase(Self.setChat)
+        case 17: self = try reader.readCase(Self.setData)
         case 18: self = .removeData(key: try reader.readCountedText())
         case 19: self = .removeDevices
         case 20: self = .erase
@@ -183,25 +141,12 @@ extension AccountCommand.Change: ByteCodable {
     }
 }
 
-extension ByteWriter {
-    fileprivate mutating func write(tag: UInt8, _ user: UserID) {
-        write(tag)
-        write(user)
-    }
-}
-
 extension RefreshUse: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(device)
-        writer.write(generation)
-        writer.write(logIn)
-        writer.write(serial)
-        writer.write(issued)
+        writer.write(device, generation, logIn, serial, issued)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            device: try reader.read(), generation: try reader.read(), logIn: try reader.read(),
-            serial: try reader.read(), issued: try reader.read())
+        (device, generation, logIn, serial, issued) = try reader.readFields()
     }
 }

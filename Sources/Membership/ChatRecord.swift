@@ -156,16 +156,11 @@ extension ChatRecord {
         if let extras = storedExtras.first { writer.write(tag: Self.extrasTag, then: extras) }
         writer.writeFlag(kind)
         writer.writeFlag(history)
-        writer.writeCounted(title)
-        writer.write(UInt32(members.count))
+        writer.write(title, UInt32(members.count))
         for member in members {
-            writer.write(member.user)
-            writer.write(member.role)
-            writer.write(member.joinVersion)
-            writer.write(member.roleVersion)
+            writer.write(member.user, member.role, member.joinVersion, member.roleVersion)
         }
-        writer.write(list: delivered)
-        writer.write(UInt32(pending.count))
+        writer.write(delivered, UInt32(pending.count))
         for change in pending {
             writer.write(change.actor)
             writer.writeStored(change.action)

@@ -38,40 +38,22 @@ public struct ChatSettingsChange: Hashable, Sendable {
 
 extension ChatSettings: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(mutedUntil)
-        writer.write(notifiesMentionsOnly)
-        writer.write(isPinned)
-        writer.write(isArchived)
-        writer.write(hiddenThrough)
+        writer.write(mutedUntil, notifiesMentionsOnly, isPinned, isArchived, hiddenThrough)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        mutedUntil = try reader.read()
-        notifiesMentionsOnly = try reader.readBool()
-        isPinned = try reader.readBool()
-        isArchived = try reader.readBool()
-        hiddenThrough = try reader.read()
+        (mutedUntil, notifiesMentionsOnly, isPinned) = try reader.readFields()
+        (isArchived, hiddenThrough) = try reader.readFields()
     }
 }
 
 extension ChatSettingsChange: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(optional: mutedUntil)
-        for flag in [notifiesMentionsOnly, isPinned, isArchived] {
-            writer.writeOptional(flag) { $0.write($1) }
-        }
-        writer.write(optional: hiddenThrough)
+        writer.write(mutedUntil, notifiesMentionsOnly, isPinned, isArchived, hiddenThrough)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        mutedUntil = try reader.readOptional()
-        notifiesMentionsOnly = try Self.flag(from: &reader)
-        isPinned = try Self.flag(from: &reader)
-        isArchived = try Self.flag(from: &reader)
-        hiddenThrough = try reader.readOptional()
-    }
-
-    private static func flag(from reader: inout ByteReader) throws(DecodeFailure) -> Bool? {
-        try reader.readOptional { (reader) throws(DecodeFailure) in try reader.readBool() }
+        (mutedUntil, notifiesMentionsOnly, isPinned) = try reader.readFields()
+        (isArchived, hiddenThrough) = try reader.readFields()
     }
 }

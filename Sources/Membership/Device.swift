@@ -116,31 +116,15 @@ struct Device: Sendable {
 
 extension Device {
     /// The part that format 1 has.
-    func encodeFirst(into writer: inout ByteWriter) {
-        writer.write(id)
-        writer.writeCounted(label)
-    }
+    func encodeFirst(into writer: inout ByteWriter) { writer.write(id, label) }
 
     func encodeRest(into writer: inout ByteWriter) {
-        writer.write(generation)
-        writer.write(lastSeenDay)
-        writer.write(optional: client)
-        writer.write(optional: push)
-        writer.write(forgottenThrough)
-        writer.writeList(logIns) { writer, logIn in
-            writer.write(logIn.id)
-            writer.write(logIn.issued)
-            writer.write(logIn.serial)
-            writer.write(logIn.usedAt)
-        }
+        writer.write(generation, lastSeenDay, client, push, forgottenThrough)
+        writer.writeList(logIns) { $0.write($1.id, $1.issued, $1.serial, $1.usedAt) }
     }
 
     mutating func readRest(from reader: inout ByteReader) throws(DecodeFailure) {
-        generation = try reader.read()
-        lastSeenDay = try reader.read()
-        client = try reader.readOptional()
-        push = try reader.readOptional()
-        forgottenThrough = try reader.read()
+        (generation, lastSeenDay, client, push, forgottenThrough) = try reader.readFields()
         logIns = try reader.readList { (reader) throws(DecodeFailure) in
             LogIn(
                 id: try reader.read(), issued: try reader.read(), serial: try reader.read(),
@@ -152,23 +136,17 @@ extension Device {
 }
 
 extension ClientDescription: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(name)
-        writer.writeCounted(version)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(name, version) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(name: try reader.readCountedText(), version: try reader.readCountedText())
+        (name, version) = try reader.readFields()
     }
 }
 
 extension PushTarget: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(provider)
-        writer.writeCounted(token)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(provider, token) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(provider: try reader.readCountedText(), token: try reader.readCountedText())
+        (provider, token) = try reader.readFields()
     }
 }

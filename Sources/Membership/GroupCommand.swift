@@ -27,33 +27,24 @@ public struct GroupCommand: Hashable, Sendable {
 
 extension GroupCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(actor)
-        writer.write(chat)
+        writer.write(actor, chat)
         switch change {
-        case .edit(let edit): writer.write(tag: 0, then: edit)
-        case .silence(let user, let time, let role):
-            writer.write(tag: 1, then: user)
-            writer.write(time)
-            writer.write(optional: role)
-        case .ban(let user): writer.write(tag: 2, then: user)
-        case .createInvite(let invite, let key):
-            writer.write(tag: 3, then: invite)
-            writer.writeCounted(key)
-        case .revokeInvite(let secret): writer.write(tag: 4, then: secret)
-        case .join(let secret): writer.write(tag: 5, then: secret)
+        case .edit(let edit): writer.write(tag: 0, edit)
+        case .silence(let user, let time, let role): writer.write(tag: 1, user, time, role)
+        case .ban(let user): writer.write(tag: 2, user)
+        case .createInvite(let invite, let key): writer.write(tag: 3, invite, key)
+        case .revokeInvite(let secret): writer.write(tag: 4, secret)
+        case .join(let secret): writer.write(tag: 5, secret)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        actor = try reader.read()
-        chat = try reader.read()
+        (actor, chat) = try reader.readFields()
         switch try reader.read(UInt8.self) {
         case 0: change = .edit(try reader.read())
-        case 1:
-            change = .silence(
-                try reader.read(), until: try reader.read(), role: try reader.readOptional())
+        case 1: change = try reader.readCase(Change.silence)
         case 2: change = .ban(try reader.read())
-        case 3: change = .createInvite(try reader.read(), key: try reader.readCounted())
+        case 3: change = try reader.readCase(Change.createInvite)
         case 4: change = .revokeInvite(try reader.read())
         case 5: change = .join(try reader.read())
         case let tag: throw reader.unknown("change of a group", tag: tag)

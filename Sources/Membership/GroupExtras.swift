@@ -53,31 +53,16 @@ struct GroupExtras: Sendable {
 
 extension GroupExtras: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.write(isRenamed)
-        writer.write(settings)
-        writer.write(bans)
-        writer.write(silences)
-        writer.write(list: invites)
-        writer.write(list: creations)
+        writer.write(isRenamed, settings, bans, silences, invites, creations)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        isRenamed = try reader.readBool()
-        settings = try reader.read()
-        bans = try reader.read()
-        silences = try reader.read()
-        invites = try reader.readList()
-        creations = try reader.readList()
+        (isRenamed, settings, bans, silences, invites, creations) = try reader.readFields()
     }
 }
 
 extension GroupExtras.Creation: ByteCodable {
-    func encode(into writer: inout ByteWriter) {
-        writer.write(actor)
-        writer.writeCounted(key)
-        writer.write(time)
-        writer.write(invite)
-    }
+    func encode(into writer: inout ByteWriter) { writer.write(actor, key, time, invite) }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(

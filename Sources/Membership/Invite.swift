@@ -68,55 +68,36 @@ public struct GroupPreview: Hashable, Sendable {
 }
 
 extension InviteSecret: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(high)
-        writer.write(low)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(high, low) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(high: try reader.read(), low: try reader.read())
+        (high, low) = try reader.readFields()
     }
 }
 
 extension Invite: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(secret)
-        writer.writeOptional(terms.uses) { $0.write($1) }
-        writer.write(optional: terms.expires)
+        writer.write(secret, terms.uses, terms.expires)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        secret = try reader.read()
-        let uses = try reader.readBool() ? try reader.read(UInt64.self) : nil
-        terms = InviteTerms(uses: uses, expires: try reader.readOptional())
+        terms = InviteTerms()
+        (secret, terms.uses, terms.expires) = try reader.readFields()
     }
 }
 
 extension InviteQuery: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(user)
-        writer.write(optional: secret)
-        writer.write(time)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, user, secret, time) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), user: try reader.read(), secret: try reader.readOptional(),
-            time: try reader.read())
+        (chat, user, secret, time) = try reader.readFields()
     }
 }
 
 extension GroupPreview: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(title)
-        writer.writeCounted(avatar)
-        writer.write(membersCount)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(title, avatar, membersCount) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            title: try reader.readCountedText(), avatar: try reader.readCountedText(),
-            membersCount: try reader.read())
+        (title, avatar, membersCount) = try reader.readFields()
     }
 }

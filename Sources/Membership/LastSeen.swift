@@ -24,10 +24,7 @@ public struct LastSeen: Hashable, Sendable {
 }
 
 extension LastSeen: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(minute)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(user, minute) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(try reader.read(), minute: try reader.read())

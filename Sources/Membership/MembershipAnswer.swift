@@ -148,61 +148,35 @@ public struct ListedChat: Hashable, Sendable {
 extension MembershipAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .app(let answer): writer.write(app: answer)
-        case .account(let account):
-            writer.write(UInt8(0))
-            writer.write(account)
-        case .chats(let position, let chats):
-            writer.write(UInt8(1))
-            writer.write(position)
-            writer.write(list: chats)
+        case .app(let answer): writer.write(tag: 80, answer)
+        case .account(let account): writer.write(tag: 0, account)
+        case .chats(let position, let chats): writer.write(tag: 1, position, chats)
         case .chat(let kind, let title, let version, let pending, let members):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.writeFlag(kind)
-            writer.writeCounted(title)
-            writer.write(version)
-            writer.write(pending)
-            writer.write(list: members)
-        case .invites(let invites): writer.write(invites, tag: 64)
-        case .preview(let group): writer.write(tag: 65, then: group)
+            writer.write(title, version, pending, members)
+        case .invites(let invites): writer.write(tag: 64, invites)
+        case .preview(let group): writer.write(tag: 65, group)
         case .outbox(let changes):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.writeList(changes) { $0.writeStored($1) }
-        case .counts(let users, let chats, let outbox):
-            writer.write(UInt8(4))
-            writer.write(users)
-            writer.write(chats)
-            writer.write(outbox)
-        case .refused(let refusal):
-            writer.write(UInt8(5))
-            writer.write(refusal)
-        case .chatList(let list):
-            writer.write(UInt8(6))
-            writer.write(list)
+        case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
+        case .refused(let refusal): writer.write(tag: 5, refusal)
+        case .chatList(let list): writer.write(tag: 6, list)
         case .revocations(let through, let isDone, let revocations):
-            writer.write(UInt8(7))
-            writer.write(through)
-            writer.write(isDone)
-            writer.write(list: revocations)
-        case .devices(let devices): writer.write(devices, tag: 8)
+            writer.write(tag: 7, through, isDone, revocations)
+        case .devices(let devices): writer.write(tag: 8, devices)
         case .friends(let users, let relations, let profiles):
-            writer.write(UInt8(9))
-            writer.write(list: users)
-            writer.write(list: relations)
-            writer.write(list: profiles)
-        case .blocked(let users): writer.write(users, tag: 10)
-        case .profiles(let profiles): writer.write(profiles, tag: 11)
-        case .data(let values): writer.write(values, tag: 12)
-        case .updates(let list):
-            writer.write(UInt8(13))
-            writer.write(list)
-        case .settings(let settings):
-            writer.write(UInt8(14))
-            writer.write(settings)
-        case .visible(let list): writer.write(list, tag: 15)
-        case .privateReaders(let users): writer.write(users, tag: 16)
-        case .blocks(let blocks): writer.write(blocks, tag: 17)
-        case .pushRecipients(let recipients): writer.write(recipients, tag: 18)
+            writer.write(tag: 9, users, relations, profiles)
+        case .blocked(let users): writer.write(tag: 10, users)
+        case .profiles(let profiles): writer.write(tag: 11, profiles)
+        case .data(let values): writer.write(tag: 12, values)
+        case .updates(let list): writer.write(tag: 13, list)
+        case .settings(let settings): writer.write(tag: 14, settings)
+        case .visible(let list): writer.write(tag: 15, list)
+        case .privateReaders(let users): writer.write(tag: 16, users)
+        case .blocks(let blocks): writer.write(tag: 17, blocks)
+        case .pushRecipients(let recipients): writer.write(tag: 18, recipients)
         }
     }
 
@@ -210,7 +184,7 @@ extension MembershipAnswer: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 80: self = .app(try reader.read())
         case 0: self = .account(try reader.read())
-        case 1: self = .chats(position: try reader.read(), try reader.readList())
+        case 1: self = try reader.readCase(Self.chats)
         case 2:
             self = .chat(
                 kind: try reader.readKindFlag(), title: try reader.readCountedText(),
@@ -223,18 +197,12 @@ extension MembershipAnswer: ByteCodable {
             let count = try reader.read(UInt32.self)
             for _ in 0..<count { changes.append(try reader.readStoredChange()) }
             self = .outbox(changes)
-        case 4:
-            self = .counts(
-                users: try reader.read(), chats: try reader.read(), outbox: try reader.read())
+        case 4: self = try reader.readCase(Self.counts)
         case 5: self = .refused(try reader.read())
         case 6: self = .chatList(try reader.read())
-        case 7:
-            self = .revocations(
-                through: try reader.read(), isDone: try reader.readBool(), try reader.readList())
+        case 7: self = try reader.readCase(Self.revocations)
         case 8: self = .devices(try reader.readList())
-        case 9:
-            self = .friends(
-                try reader.readList(), try reader.readList(), try reader.readList())
+        case 9: self = try reader.readCase(Self.friends)
         case 10: self = .blocked(try reader.readList())
         case 11: self = .profiles(try reader.readList())
         case 12: self = .data(try reader.readList())
@@ -249,41 +217,15 @@ extension MembershipAnswer: ByteCodable {
     }
 }
 
-extension ByteWriter {
-    /// An answer that is one list.
-    fileprivate mutating func write(_ list: [some ByteCodable], tag: UInt8) {
-        write(tag)
-        write(list: list)
-    }
-}
-
 extension Account: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.writeCounted(name)
-        writer.writeCounted(displayName)
-        writer.writeCounted(email)
-        writer.writeCounted(hash)
-        writer.write(list: devices)
-        writer.writeCounted(about)
-        writer.write(optional: status)
-        writer.write(isDisabled)
-        writer.write(isDeleted)
-        writer.write(sharesReads)
-        writer.write(app)
+        writer.write(user, name, displayName, email, hash, devices)
+        writer.write(about, status, isDisabled, isDeleted, sharesReads, app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            user: try reader.read(), name: try reader.readCountedText(),
-            displayName: try reader.readCountedText(), email: try reader.readCountedText(),
-            hash: try reader.readCounted(), devices: try reader.readList())
-        about = try reader.readCountedText()
-        status = try reader.readOptional()
-        isDisabled = try reader.readBool()
-        isDeleted = try reader.readBool()
-        sharesReads = try reader.readBool()
-        app = try reader.read()
+        (user, name, displayName, email, hash, devices) = try reader.readFields()
+        (about, status, isDisabled, isDeleted, sharesReads, app) = try reader.readFields()
     }
 }
 
@@ -291,8 +233,7 @@ extension ListedChat: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat)
         writer.writeFlag(kind)
-        writer.writeCounted(title)
-        writer.write(optional: peer)
+        writer.write(title, peer)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -304,62 +245,36 @@ extension ListedChat: ByteCodable {
 
 extension UserChatList: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(position)
-        writer.write(count)
-        writer.write(list: partitions)
-        writer.write(list: settings)
-        writer.write(list: values)
-        writer.write(updates)
+        writer.write(position, count, partitions, settings, values, updates)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            position: try reader.read(), count: try reader.read(),
-            partitions: try reader.readList(), settings: try reader.readList(),
-            values: try reader.readList(), updates: try reader.read())
+        (position, count, partitions, settings, values, updates) = try reader.readFields()
     }
 }
 
 extension UserUpdateList: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(through)
-        writer.write(list: updates)
-        writer.write(isComplete)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(through, updates, isComplete) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            through: try reader.read(), try reader.readList(), isComplete: try reader.readBool())
+        (through, updates, isComplete) = try reader.readFields()
     }
 }
 
 extension DeviceDescription: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(device)
-        writer.write(optional: client)
-        writer.write(optional: lastSeen)
-        writer.write(hasPush)
+        writer.write(device, client, lastSeen, hasPush)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            device: try reader.read(), client: try reader.readOptional(),
-            lastSeen: try reader.readOptional(), hasPush: try reader.readBool())
+        (device, client, lastSeen, hasPush) = try reader.readFields()
     }
 }
 
 extension OwnValue: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(key)
-        writer.write(version)
-        writer.writeOptional(value) { $0.writeCounted($1) }
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(key, version, value) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            key: try reader.readCountedText(), version: try reader.read(),
-            value: try reader.readOptional { (reader) throws(DecodeFailure) in
-                try reader.readCounted()
-            })
+        (key, version, value) = try reader.readFields()
     }
 }

@@ -44,19 +44,14 @@ extension MembershipMachine {
 extension MembershipEvent: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .updated(let user, let update):
-            writer.write(UInt8(0))
-            writer.write(user)
-            writer.write(update)
-        case .revoked(let revocation):
-            writer.write(UInt8(1))
-            writer.write(revocation)
+        case .updated(let user, let update): writer.write(tag: 0, user, update)
+        case .revoked(let revocation): writer.write(tag: 1, revocation)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .updated(try reader.read(), try reader.read())
+        case 0: self = try reader.readCase(Self.updated)
         case 1: self = .revoked(try reader.read())
         case let tag: throw reader.unknown("membership event", tag: tag)
         }

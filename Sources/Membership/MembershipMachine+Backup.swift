@@ -23,10 +23,7 @@ struct Restores: Sendable {
     func prefixing(_ state: some MachineSnapshot) -> any MachineSnapshot {
         guard index > .zero else { return state }
         var writer = ByteWriter()
-        writer.write(Self.tag)
-        writer.write(index)
-        writer.write(users)
-        writer.write(chats)
+        writer.write(Self.tag, index, users, chats)
         return PrefixedSnapshot(prefix: writer.take(), state: state)
     }
 }

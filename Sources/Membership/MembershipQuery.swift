@@ -38,71 +38,28 @@ public enum MembershipQuery: Hashable, Sendable {
 extension MembershipQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .app(let query): writer.write(app: query)
-        case .account(let name):
-            writer.write(UInt8(0))
-            writer.writeCounted(name)
-        case .user(let user):
-            writer.write(UInt8(1))
-            writer.write(user)
-        case .chats(let user):
-            writer.write(UInt8(2))
-            writer.write(user)
-        case .chat(let chat): writer.write(tag: 3, then: chat)
-        case .invites(let query): writer.write(tag: 64, then: query)
-        case .outbox(let chat, let limit):
-            writer.write(UInt8(4))
-            writer.write(chat)
-            writer.write(limit)
-        case .counts: writer.write(UInt8(5))
-        case .chatList(let user, let since):
-            writer.write(UInt8(6))
-            writer.write(user)
-            writer.write(since)
-        case .revocations(let index):
-            writer.write(UInt8(7))
-            writer.write(index)
-        case .devices(let user):
-            writer.write(UInt8(8))
-            writer.write(user)
-        case .friends(let user):
-            writer.write(UInt8(9))
-            writer.write(user)
-        case .blocked(let user):
-            writer.write(UInt8(10))
-            writer.write(user)
-        case .profiles(let users):
-            writer.write(UInt8(11))
-            writer.write(list: users)
-        case .data(let user, let key):
-            writer.write(UInt8(12))
-            writer.write(user)
-            writer.writeOptional(key) { $0.writeCounted($1) }
-        case .updates(let user, let since):
-            writer.write(UInt8(13))
-            writer.write(user)
-            writer.write(since)
-        case .settings(let user, let chat):
-            writer.write(UInt8(14))
-            writer.write(user)
-            writer.write(chat)
-        case .visible(let users, let watcher):
-            writer.write(UInt8(15))
-            writer.write(list: users)
-            writer.write(watcher)
-        case .privateReaders(let users):
-            writer.write(UInt8(16))
-            writer.write(list: users)
-        case .people(let users):
-            writer.write(UInt8(17))
-            writer.write(list: users)
-        case .blocks(let blocks):
-            writer.write(UInt8(18))
-            writer.write(list: blocks)
-        case .pushRecipients(let users, let time):
-            writer.write(UInt8(19))
-            writer.write(list: users)
-            writer.write(time)
+        case .app(let query): writer.write(tag: 80, query)
+        case .account(let name): writer.write(tag: 0, name)
+        case .user(let user): writer.write(tag: 1, user)
+        case .chats(let user): writer.write(tag: 2, user)
+        case .chat(let chat): writer.write(tag: 3, chat)
+        case .invites(let query): writer.write(tag: 64, query)
+        case .outbox(let chat, let limit): writer.write(tag: 4, chat, limit)
+        case .counts: writer.write(tag: 5)
+        case .chatList(let user, let since): writer.write(tag: 6, user, since)
+        case .revocations(let index): writer.write(tag: 7, index)
+        case .devices(let user): writer.write(tag: 8, user)
+        case .friends(let user): writer.write(tag: 9, user)
+        case .blocked(let user): writer.write(tag: 10, user)
+        case .profiles(let users): writer.write(tag: 11, users)
+        case .data(let user, let key): writer.write(tag: 12, user, key)
+        case .updates(let user, let since): writer.write(tag: 13, user, since)
+        case .settings(let user, let chat): writer.write(tag: 14, user, chat)
+        case .visible(let users, let watcher): writer.write(tag: 15, users, watcher)
+        case .privateReaders(let users): writer.write(tag: 16, users)
+        case .people(let users): writer.write(tag: 17, users)
+        case .blocks(let blocks): writer.write(tag: 18, blocks)
+        case .pushRecipients(let users, let time): writer.write(tag: 19, users, time)
         }
     }
 
@@ -114,27 +71,22 @@ extension MembershipQuery: ByteCodable {
         case 2: self = .chats(user: try reader.read())
         case 3: self = .chat(try reader.read())
         case 64: self = .invites(try reader.read())
-        case 4: self = .outbox(after: try reader.read(), limit: try reader.read())
+        case 4: self = try reader.readCase(Self.outbox)
         case 5: self = .counts
-        case 6: self = .chatList(user: try reader.read(), since: try reader.read())
+        case 6: self = try reader.readCase(Self.chatList)
         case 7: self = .revocations(after: try reader.read())
         case 8: self = .devices(of: try reader.read())
         case 9: self = .friends(of: try reader.read())
         case 10: self = .blocked(by: try reader.read())
         case 11: self = .profiles(try reader.readList())
-        case 12:
-            self = .data(
-                of: try reader.read(),
-                key: try reader.readOptional { (reader) throws(DecodeFailure) in
-                    try reader.readCountedText()
-                })
-        case 13: self = .updates(of: try reader.read(), since: try reader.read())
-        case 14: self = .settings(of: try reader.read(), try reader.read())
-        case 15: self = .visible(try reader.readList(), to: try reader.read())
+        case 12: self = try reader.readCase(Self.data)
+        case 13: self = try reader.readCase(Self.updates)
+        case 14: self = try reader.readCase(Self.settings)
+        case 15: self = try reader.readCase(Self.visible)
         case 16: self = .privateReaders(among: try reader.readList())
         case 17: self = .people(try reader.readList())
         case 18: self = .blocks(among: try reader.readList())
-        case 19: self = .pushRecipients(among: try reader.readList(), at: try reader.read())
+        case 19: self = try reader.readCase(Self.pushRecipients)
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

@@ -71,44 +71,21 @@ public enum MembershipRefusal: Hashable, Sendable {
 extension MembershipReply: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .app(let reply): writer.write(app: reply)
-        case .registered(let user):
-            writer.write(UInt8(0))
-            writer.write(user)
-        case .deviceOpened(let device):
-            writer.write(UInt8(1))
-            writer.write(device)
-        case .pending(let chat, let version, let isNew):
-            writer.write(UInt8(2))
-            writer.write(chat)
-            writer.write(version)
-            writer.write(isNew)
+        case .app(let reply): writer.write(tag: 80, reply)
+        case .registered(let user): writer.write(tag: 0, user)
+        case .deviceOpened(let device): writer.write(tag: 1, device)
+        case .pending(let chat, let version, let isNew): writer.write(tag: 2, chat, version, isNew)
         case .settled(let chat, let version, let seq, let isNew):
-            writer.write(UInt8(3))
-            writer.write(chat)
-            writer.write(version)
-            writer.write(seq)
-            writer.write(isNew)
-        case .invited(let secret): writer.write(tag: 64, then: secret)
-        case .recorded: writer.write(UInt8(4))
-        case .refused(let refusal):
-            writer.write(UInt8(5))
-            writer.write(refusal)
+            writer.write(tag: 3, chat, version, seq, isNew)
+        case .invited(let secret): writer.write(tag: 64, secret)
+        case .recorded: writer.write(tag: 4)
+        case .refused(let refusal): writer.write(tag: 5, refusal)
         case .loggedIn(let device, let generation, let revocation):
-            writer.write(UInt8(6))
-            writer.write(device)
-            writer.write(generation)
-            writer.write(optional: revocation)
-        case .refreshed(let serial):
-            writer.write(UInt8(7))
-            writer.write(serial)
-        case .revoked(let index):
-            writer.write(UInt8(8))
-            writer.write(index)
-        case .stored(let version):
-            writer.write(UInt8(9))
-            writer.write(version)
-        case .unfinished: writer.write(UInt8(10))
+            writer.write(tag: 6, device, generation, revocation)
+        case .refreshed(let serial): writer.write(tag: 7, serial)
+        case .revoked(let index): writer.write(tag: 8, index)
+        case .stored(let version): writer.write(tag: 9, version)
+        case .unfinished: writer.write(tag: 10)
         }
     }
 
@@ -117,20 +94,12 @@ extension MembershipReply: ByteCodable {
         case 80: self = .app(try reader.read())
         case 0: self = .registered(try reader.read())
         case 1: self = .deviceOpened(try reader.read())
-        case 2:
-            self = .pending(
-                chat: try reader.read(), version: try reader.read(), isNew: try reader.readBool())
-        case 3:
-            self = .settled(
-                chat: try reader.read(), version: try reader.read(), seq: try reader.read(),
-                isNew: try reader.readBool())
+        case 2: self = try reader.readCase(Self.pending)
+        case 3: self = try reader.readCase(Self.settled)
         case 64: self = .invited(try reader.read())
         case 4: self = .recorded
         case 5: self = .refused(try reader.read())
-        case 6:
-            self = .loggedIn(
-                try reader.read(), generation: try reader.read(),
-                revokedAt: try reader.readOptional())
+        case 6: self = try reader.readCase(Self.loggedIn)
         case 7: self = .refreshed(serial: try reader.read())
         case 8: self = .revoked(at: try reader.read())
         case 9: self = .stored(version: try reader.read())
@@ -143,27 +112,23 @@ extension MembershipReply: ByteCodable {
 extension MembershipRefusal: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .nameTaken: writer.write(UInt8(0))
-        case .invalidField(let name):
-            writer.write(UInt8(1))
-            writer.writeCounted(name)
-        case .notFound: writer.write(UInt8(2))
-        case .notAllowed: writer.write(UInt8(3))
-        case .alreadyMember: writer.write(UInt8(4))
-        case .notMember: writer.write(UInt8(5))
-        case .banned: writer.write(UInt8(64))
-        case .silenced: writer.write(UInt8(65))
-        case .limitReached: writer.write(UInt8(6))
-        case .undecodable: writer.write(UInt8(7))
-        case .disabled: writer.write(UInt8(8))
-        case .wrongPassword: writer.write(UInt8(9))
-        case .tokenRevoked: writer.write(UInt8(10))
-        case .alreadyFriends: writer.write(UInt8(11))
-        case .versionConflict(let version):
-            writer.write(UInt8(12))
-            writer.write(version)
-        case .tooLarge: writer.write(UInt8(13))
-        case .keyConflict: writer.write(UInt8(14))
+        case .nameTaken: writer.write(tag: 0)
+        case .invalidField(let name): writer.write(tag: 1, name)
+        case .notFound: writer.write(tag: 2)
+        case .notAllowed: writer.write(tag: 3)
+        case .alreadyMember: writer.write(tag: 4)
+        case .notMember: writer.write(tag: 5)
+        case .banned: writer.write(tag: 64)
+        case .silenced: writer.write(tag: 65)
+        case .limitReached: writer.write(tag: 6)
+        case .undecodable: writer.write(tag: 7)
+        case .disabled: writer.write(tag: 8)
+        case .wrongPassword: writer.write(tag: 9)
+        case .tokenRevoked: writer.write(tag: 10)
+        case .alreadyFriends: writer.write(tag: 11)
+        case .versionConflict(let version): writer.write(tag: 12, version)
+        case .tooLarge: writer.write(tag: 13)
+        case .keyConflict: writer.write(tag: 14)
         }
     }
 

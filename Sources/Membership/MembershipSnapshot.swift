@@ -18,13 +18,9 @@ struct MembershipSnapshot: MachineSnapshot {
     func encode() -> Bytes {
         var writer = ByteWriter(reserving: 1 << 16)
         writer.write(apps.isUsed ? version | AppState.snapshotFlag : version)
-        writer.write(applied.index)
-        writer.write(applied.time)
-        writer.write(devicesCreated)
-        writer.write(UInt32(users.count))
+        writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))
         if version != Self.firstVersion {
-            writer.write(accountsAge)
-            writer.write(latestTime)
+            writer.write(accountsAge, latestTime)
         }
         for index in 0..<users.count {
             users[index].encode(into: &writer, isFirst: version == Self.firstVersion)

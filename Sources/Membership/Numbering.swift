@@ -39,10 +39,7 @@ struct Numbering: Sendable {
 
 extension Numbering: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeList(jumps) { writer, jump in
-            writer.write(UInt32(jump.place))
-            writer.write(jump.id)
-        }
+        writer.writeList(jumps) { $0.write(UInt32($1.place), $1.id) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {

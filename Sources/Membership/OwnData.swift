@@ -38,13 +38,8 @@ struct OwnData: Sendable {
 
 extension OwnData: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.write(version)
-        writer.write(UInt32(values.count))
-        for (key, value) in values {
-            writer.writeCounted(key)
-            writer.write(value.version)
-            writer.writeCounted(value.bytes)
-        }
+        writer.write(version, UInt32(values.count))
+        for (key, value) in values { writer.write(key, value.version, value.bytes) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -70,59 +70,30 @@ public struct ProfileChange: Hashable, Sendable {
 
 extension Profile: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.writeCounted(name)
-        writer.writeCounted(displayName)
-        writer.writeCounted(about)
-        writer.write(optional: status)
-        writer.write(isDeleted)
-        writer.write(app)
+        writer.write(user, name, displayName, about)
+        writer.write(status, isDeleted, app)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(user: try reader.read(), name: try reader.readCountedText())
-        displayName = try reader.readCountedText()
-        about = try reader.readCountedText()
-        status = try reader.readOptional()
-        isDeleted = try reader.readBool()
-        app = try reader.read()
+        (user, name, displayName, about) = try reader.readFields()
+        (status, isDeleted, app) = try reader.readFields()
     }
 }
 
 extension UserStatus: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(emoji)
-        writer.writeCounted(text)
-        writer.write(optional: until)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(emoji, text, until) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            emoji: try reader.readCountedText(), text: try reader.readCountedText(),
-            until: try reader.readOptional())
+        (emoji, text, until) = try reader.readFields()
     }
 }
 
 extension ProfileChange: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        for text in [displayName, email, about] {
-            writer.writeOptional(text) { $0.writeCounted($1) }
-        }
-        writer.write(optional: status)
-        writer.writeOptional(sharesReads) { $0.write($1) }
+        writer.write(displayName, email, about, status, sharesReads)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        displayName = try Self.text(from: &reader)
-        email = try Self.text(from: &reader)
-        about = try Self.text(from: &reader)
-        status = try reader.readOptional()
-        sharesReads = try reader.readOptional { (reader) throws(DecodeFailure) in
-            try reader.readBool()
-        }
-    }
-
-    private static func text(from reader: inout ByteReader) throws(DecodeFailure) -> String? {
-        try reader.readOptional { (reader) throws(DecodeFailure) in try reader.readCountedText() }
+        (displayName, email, about, status, sharesReads) = try reader.readFields()
     }
 }

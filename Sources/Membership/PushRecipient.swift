@@ -11,14 +11,10 @@ public struct PushDevice: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        device = try reader.read()
-        target = try reader.read()
+        (device, target) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(device)
-        writer.write(target)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(device, target) }
 }
 
 /// How a user wants to be notified. All lists of chats ascend.
@@ -42,19 +38,11 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        user = try reader.read()
-        devices = try reader.readList()
-        muted = try reader.readList()
-        mentionsOnly = try reader.readList()
-        uncounted = try reader.readList()
+        (user, devices, muted, mentionsOnly, uncounted) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(list: devices)
-        writer.write(list: muted)
-        writer.write(list: mentionsOnly)
-        writer.write(list: uncounted)
+        writer.write(user, devices, muted, mentionsOnly, uncounted)
     }
 
     /// The most users in one query.

@@ -59,15 +59,9 @@ public struct Revocation: Hashable, Sendable {
 
 extension Revocation: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(index)
-        writer.write(newestDevice)
-        writer.writeList(valid) { writer, valid in
-            writer.write(valid.device)
-            writer.write(valid.generation)
-        }
-        writer.write(isDisabled)
-        writer.write(lastIssued)
+        writer.write(user, index, newestDevice)
+        writer.writeList(valid) { $0.write($1.device, $1.generation) }
+        writer.write(isDisabled, lastIssued)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -11,14 +11,10 @@ public struct UserBlock: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        by = try reader.read()
-        user = try reader.read()
+        (by, user) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(by)
-        writer.write(user)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(by, user) }
 }
 
 extension MembershipMachine {

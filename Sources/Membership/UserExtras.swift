@@ -17,26 +17,15 @@ struct UserExtras: Sendable {
 
 extension UserExtras: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(about)
-        writer.write(optional: status)
-        writer.writeOptional(revoked) { writer, revoked in
-            writer.write(revoked.index)
-            writer.write(revoked.at)
-            writer.write(revoked.lastIssued)
-        }
-        writer.write(friends)
-        writer.write(UInt32(settings.count))
-        for (chat, settings) in settings {
-            writer.write(chat)
-            writer.write(settings)
-        }
-        writer.write(data)
-        writer.write(updates)
+        writer.write(about, status)
+        writer.writeOptional(revoked) { $0.write($1.index, $1.at, $1.lastIssued) }
+        writer.write(friends, UInt32(settings.count))
+        for (chat, settings) in settings { writer.write(chat, settings) }
+        writer.write(data, updates)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        about = try reader.readCountedText()
-        status = try reader.readOptional()
+        (about, status) = try reader.readFields()
         revoked = try reader.readOptional { (reader) throws(DecodeFailure) in
             UserState.Revoked(
                 index: try reader.read(), at: try reader.read(), lastIssued: try reader.read())
@@ -49,8 +38,7 @@ extension UserExtras: ByteCodable {
                 settings.last.map { $0.key < chat } ?? true, "settings of \(chat)")
             settings[chat] = try reader.read()
         }
-        data = try reader.read()
-        updates = try reader.read()
+        (data, updates) = try reader.readFields()
     }
 
 }

@@ -70,35 +70,21 @@ struct UserUpdates: Sendable {
 extension UserUpdate: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .left(let chat):
-            writer.write(UInt8(0))
-            writer.write(chat)
-        case .friend(let user, let change):
-            writer.write(UInt8(1))
-            writer.write(user)
-            writer.write(change)
-        case .settings(let chat, let settings):
-            writer.write(UInt8(2))
-            writer.write(chat)
-            writer.write(settings)
-        case .data(let key, let version):
-            writer.write(UInt8(3))
-            writer.writeCounted(key)
-            writer.write(version)
-        case .muted(let chat, let until):
-            writer.write(UInt8(4))
-            writer.write(chat)
-            writer.write(until)
+        case .left(let chat): writer.write(tag: 0, chat)
+        case .friend(let user, let change): writer.write(tag: 1, user, change)
+        case .settings(let chat, let settings): writer.write(tag: 2, chat, settings)
+        case .data(let key, let version): writer.write(tag: 3, key, version)
+        case .muted(let chat, let until): writer.write(tag: 4, chat, until)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case 0: self = .left(try reader.read())
-        case 1: self = .friend(try reader.read(), try reader.read())
-        case 2: self = .settings(try reader.read(), try reader.read())
-        case 3: self = .data(key: try reader.readCountedText(), version: try reader.read())
-        case 4: self = .muted(try reader.read(), until: try reader.read())
+        case 1: self = try reader.readCase(Self.friend)
+        case 2: self = try reader.readCase(Self.settings)
+        case 3: self = try reader.readCase(Self.data)
+        case 4: self = try reader.readCase(Self.muted)
         case let tag: throw reader.unknown("user update", tag: tag)
         }
     }
@@ -107,10 +93,7 @@ extension UserUpdate: ByteCodable {
 extension UserUpdates: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(forgottenThrough)
-        writer.writeList(all) { writer, entry in
-            writer.write(entry.index)
-            writer.write(entry.update)
-        }
+        writer.writeList(all) { $0.write($1.index, $1.update) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {

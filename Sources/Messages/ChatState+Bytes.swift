@@ -4,17 +4,10 @@ internal import ChatTypes
 /// A chat with all its entries, in a snapshot of a group without seals.
 extension ChatState {
     func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(kind)
-        writer.write(history)
-        writer.writeCounted(title)
-        writer.write(changedAt)
-        writer.write(firstMinuteOfIDs)
-        writer.write(UInt32(entries.count))
+        writer.write(chat, kind, history, title)
+        writer.write(changedAt, firstMinuteOfIDs, UInt32(entries.count))
         entries.encodeContents(into: &writer)
-        writer.write(entries.digest)
-        writer.write(list: changes)
-        writer.write(UInt32(members.count))
+        writer.write(entries.digest, changes, UInt32(members.count))
         for member in members { member.encode(into: &writer) }
     }
 

@@ -17,22 +17,14 @@ public enum ChatUpdate: Hashable, Sendable {
 extension ChatUpdate: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .changed(let chat, let head, let read):
-            writer.write(UInt8(0))
-            writer.write(chat)
-            writer.write(head)
-            writer.write(optional: read)
-        case .left(let chat):
-            writer.write(UInt8(1))
-            writer.write(chat)
+        case .changed(let chat, let head, let read): writer.write(tag: 0, chat, head, read)
+        case .left(let chat): writer.write(tag: 1, chat)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0:
-            self = .changed(
-                try reader.read(), head: try reader.read(), read: try reader.readOptional())
+        case 0: self = try reader.readCase(Self.changed)
         case 1: self = .left(try reader.read())
         case let tag: throw reader.unknown("chat update", tag: tag)
         }

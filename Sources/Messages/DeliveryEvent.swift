@@ -21,30 +21,16 @@ extension DeliveryEvent: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .appended(let chat, let entry, let readers, let removed):
-            writer.write(Tag.appended)
-            writer.write(chat)
-            writer.write(entry)
-            writer.write(list: readers)
-            writer.write(optional: removed)
+            writer.write(tag: Tag.appended, chat, entry, readers, removed)
         case .marked(let mark, let left, let others, let membersCount):
-            writer.write(Tag.marked)
-            writer.write(mark)
-            writer.write(left)
-            writer.write(list: others)
-            writer.write(membersCount)
+            writer.write(tag: Tag.marked, mark, left, others, membersCount)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case Tag.appended:
-            self = .appended(
-                chat: try reader.read(), entry: try reader.read(), readers: try reader.readList(),
-                removed: try reader.readOptional())
-        case Tag.marked:
-            self = .marked(
-                try reader.read(), left: try reader.read(), others: try reader.readList(),
-                membersCount: try reader.read())
+        case Tag.appended: self = try reader.readCase(Self.appended)
+        case Tag.marked: self = try reader.readCase(Self.marked)
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
     }

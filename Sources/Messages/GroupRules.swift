@@ -43,16 +43,10 @@ struct GroupRules: Sendable {
 }
 
 extension GroupRules: ByteCodable {
-    func encode(into writer: inout ByteWriter) {
-        writer.write(settings)
-        writer.write(silences)
-        writer.write(lastMessages)
-    }
+    func encode(into writer: inout ByteWriter) { writer.write(settings, silences, lastMessages) }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        settings = try reader.read()
-        silences = try reader.read()
-        lastMessages = try reader.read()
+        (settings, silences, lastMessages) = try reader.readFields()
     }
 }
 

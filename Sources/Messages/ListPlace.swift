@@ -17,13 +17,10 @@ public struct ListPlace: Hashable, Comparable, Sendable {
 }
 
 extension ListPlace: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(time)
-        writer.write(chat)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(time, chat) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(time: try reader.read(), chat: try reader.read())
+        (time, chat) = try reader.readFields()
     }
 }
 

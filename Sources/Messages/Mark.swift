@@ -18,16 +18,9 @@ public struct Mark: Hashable, Sendable {
 }
 
 extension Mark: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(user)
-        writer.write(optional: delivered)
-        writer.write(optional: read)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, user, delivered, read) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), user: try reader.read(),
-            delivered: try reader.readOptional(), read: try reader.readOptional())
+        (chat, user, delivered, read) = try reader.readFields()
     }
 }

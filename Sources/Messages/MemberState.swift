@@ -104,12 +104,7 @@ extension MemberState {
     }
 
     func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(roleByte)
-        writer.write(joined)
-        writer.write(read)
-        writer.write(delivered)
-        writer.write(changedAt)
+        writer.write(user, roleByte, joined, read, delivered, changedAt)
         writer.writeList(own) { $0.write($1.seq) }
     }
 
@@ -120,10 +115,7 @@ extension MemberState {
         let head = entries.head
         user = try reader.read()
         (role, mayWrite) = try Self.readRole(from: &reader)
-        joined = try reader.read()
-        read = try reader.read()
-        delivered = try reader.read()
-        changedAt = try reader.read()
+        (joined, read, delivered, changedAt) = try reader.readFields()
         let own: [SequenceNumber] = try reader.readList()
         try reader.expect(
             joined > .zero && joined <= read && read <= delivered && delivered <= head,

@@ -93,81 +93,39 @@ public struct ChatDescription: Hashable, Sendable {
 extension MessageAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .page(let entries, let head):
-            writer.write(UInt8(0))
-            writer.write(list: entries)
-            writer.write(head)
-        case .heads(let index, let heads):
-            writer.write(UInt8(1))
-            writer.write(index)
-            writer.write(list: heads)
-        case .members(let version, let members):
-            writer.write(UInt8(2))
-            writer.write(version)
-            writer.write(list: members)
-        case .silencedMembers(let members): writer.write(tag: 64, then: members)
-        case .description(let description):
-            writer.write(UInt8(3))
-            writer.write(description)
+        case .page(let entries, let head): writer.write(tag: 0, entries, head)
+        case .heads(let index, let heads): writer.write(tag: 1, index, heads)
+        case .members(let version, let members): writer.write(tag: 2, version, members)
+        case .silencedMembers(let members): writer.write(tag: 64, members)
+        case .description(let description): writer.write(tag: 3, description)
         case .counts(let chats, let entries, let remembered):
-            writer.write(UInt8(4))
-            writer.write(chats)
-            writer.write(entries)
-            writer.write(remembered)
-        case .refused(let refusal):
-            writer.write(UInt8(5))
-            writer.write(refusal)
-        case .positions(let positions):
-            writer.write(UInt8(6))
-            writer.write(list: positions)
+            writer.write(tag: 4, chats, entries, remembered)
+        case .refused(let refusal): writer.write(tag: 5, refusal)
+        case .positions(let positions): writer.write(tag: 6, positions)
         case .list(let index, let heads, let isDone, let totals):
             writer.expect(heads.count * 256)
-            writer.write(UInt8(7))
-            writer.write(index)
-            writer.writeList(heads) { writer, head in
-                writer.write(head)
-                writer.write(optional: head.details)
-            }
-            writer.write(isDone)
-            writer.write(totals)
-        case .updates(let updates, let isDone):
-            writer.write(UInt8(8))
-            writer.write(list: updates)
-            writer.write(isDone)
-        case .recipients(let users):
-            writer.write(UInt8(9))
-            writer.write(list: users)
-        case .start(let seq, let digest):
-            writer.write(UInt8(10))
-            writer.write(seq)
-            writer.write(digest)
-        case .found(let page): writer.write(tag: 11, then: page)
-        case .totals(let totals):
-            writer.write(UInt8(12))
-            writer.write(list: totals)
-        case .backlog(let spans):
-            writer.write(UInt8(13))
-            writer.write(list: spans)
-        case .entries(let entries):
-            writer.write(UInt8(14))
-            writer.write(list: entries)
-        case .unread(let messages):
-            writer.write(UInt8(15))
-            writer.write(list: messages)
-        case .attachment(let answer): writer.write(tag: 16, then: answer)
+            writer.write(tag: 7, index)
+            writer.writeList(heads) { $0.write($1, $1.details) }
+            writer.write(isDone, totals)
+        case .updates(let updates, let isDone): writer.write(tag: 8, updates, isDone)
+        case .recipients(let users): writer.write(tag: 9, users)
+        case .start(let seq, let digest): writer.write(tag: 10, seq, digest)
+        case .found(let page): writer.write(tag: 11, page)
+        case .totals(let totals): writer.write(tag: 12, totals)
+        case .backlog(let spans): writer.write(tag: 13, spans)
+        case .entries(let entries): writer.write(tag: 14, entries)
+        case .unread(let messages): writer.write(tag: 15, messages)
+        case .attachment(let answer): writer.write(tag: 16, answer)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .page(entries: try reader.readList(), head: try reader.read())
-        case 1: self = .heads(index: try reader.read(), try reader.readList())
-        case 2: self = .members(version: try reader.read(), try reader.readList())
+        case 0: self = try reader.readCase(Self.page)
+        case 1: self = try reader.readCase(Self.heads)
+        case 2: self = try reader.readCase(Self.members)
         case 3: self = .description(try reader.read())
-        case 4:
-            self = .counts(
-                chats: try reader.read(), entries: try reader.read(),
-                remembered: try reader.read())
+        case 4: self = try reader.readCase(Self.counts)
         case 5: self = .refused(try reader.read())
         case 6: self = .positions(try reader.readList())
         case 7:
@@ -178,9 +136,9 @@ extension MessageAnswer: ByteCodable {
                     head.details = try reader.readOptional()
                     return head
                 }, isDone: try reader.readBool(), totals: try reader.read())
-        case 8: self = .updates(try reader.readList(), isDone: try reader.readBool())
+        case 8: self = try reader.readCase(Self.updates)
         case 9: self = .recipients(try reader.readList())
-        case 10: self = .start(try reader.read(), digestBefore: try reader.read())
+        case 10: self = try reader.readCase(Self.start)
         case 11: self = .found(try reader.read())
         case 12: self = .totals(try reader.readList())
         case 13: self = .backlog(try reader.readList())
@@ -195,43 +153,24 @@ extension MessageAnswer: ByteCodable {
 
 extension ChatHead: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(kind)
-        writer.writeCounted(title)
-        writer.write(head)
-        writer.write(ord)
-        writer.write(read)
-        writer.write(unread)
-        writer.write(optional: last)
-        writer.write(membersVersion)
+        writer.write(chat, kind, title, head, ord)
+        writer.write(read, unread, last, membersVersion)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), kind: try reader.read(),
-            title: try reader.readCountedText(), head: try reader.read(), ord: try reader.read(),
-            read: try reader.read(), unread: try reader.read(), last: try reader.readOptional(),
-            membersVersion: try reader.read())
+        (chat, kind, title, head, ord) = try reader.readFields()
+        (read, unread, last, membersVersion) = try reader.readFields()
     }
 }
 
 extension ChatDescription: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(kind)
-        writer.writeCounted(title)
-        writer.write(head)
-        writer.write(ord)
-        writer.write(digest)
-        writer.write(membersVersion)
-        writer.write(list: members)
+        writer.write(chat, kind, title, head)
+        writer.write(ord, digest, membersVersion, members)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), kind: try reader.read(),
-            title: try reader.readCountedText(), head: try reader.read(), ord: try reader.read(),
-            digest: try reader.read(), membersVersion: try reader.read(),
-            members: try reader.readList())
+        (chat, kind, title, head) = try reader.readFields()
+        (ord, digest, membersVersion, members) = try reader.readFields()
     }
 }

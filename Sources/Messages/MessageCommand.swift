@@ -38,28 +38,19 @@ extension MessageCommand: ByteCodable {
         switch self {
         case .post(let post):
             if let extras = post.extras {
-                writer.write(UInt8(7))
-                writer.write(post)
-                writer.write(optional: post.follows)
+                writer.write(tag: 7, post, post.follows)
                 return writer.write(extras)
             }
             writer.write(UInt8(post.follows == nil ? 0 : 3))
             writer.write(post)
             if let follows = post.follows { writer.write(follows) }
-        case .change(let change):
-            writer.write(UInt8(1))
-            writer.write(change)
-        case .mark(let marks):
-            writer.write(UInt8(2))
-            writer.write(list: marks)
-        case .moveHook(let name, let spans):
-            writer.write(UInt8(4))
-            writer.writeCounted(name)
-            writer.write(list: spans)
-        case .importEntries(let batch): writer.write(tag: 8, then: batch)
-        case .attachment(let command): writer.write(tag: 9, then: command)
-        case .erase(let user): writer.write(tag: 10, then: user)
-        case .purge: writer.write(UInt8(11))
+        case .change(let change): writer.write(tag: 1, change)
+        case .mark(let marks): writer.write(tag: 2, marks)
+        case .moveHook(let name, let spans): writer.write(tag: 4, name, spans)
+        case .importEntries(let batch): writer.write(tag: 8, batch)
+        case .attachment(let command): writer.write(tag: 9, command)
+        case .erase(let user): writer.write(tag: 10, user)
+        case .purge: writer.write(tag: 11)
         }
     }
 
@@ -72,7 +63,7 @@ extension MessageCommand: ByteCodable {
             var post: Post = try reader.read()
             post.follows = try ClientMessageID(from: &reader)
             self = .post(post)
-        case 4: self = .moveHook(reader: try reader.readCounted(), past: try reader.readList())
+        case 4: self = try reader.readCase(Self.moveHook)
         case 7:
             var post: Post = try reader.read()
             post.follows = try reader.readOptional()

@@ -64,105 +64,44 @@ extension MessageQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .page(let chat, let user, let anchor, let limit):
-            writer.write(UInt8(0))
-            writer.write(chat)
-            writer.write(user)
-            writer.write(anchor)
-            writer.write(limit)
-        case .heads(let user, let chats, let since):
-            writer.write(UInt8(1))
-            writer.write(user)
-            writer.write(list: chats)
-            writer.write(since)
-        case .members(let chat, let user):
-            writer.write(UInt8(2))
-            writer.write(chat)
-            writer.write(user)
-        case .describe(let chat): writer.write(tag: 3, then: chat)
-        case .counts: writer.write(UInt8(4))
-        case .positions(let chat, let user):
-            writer.write(UInt8(5))
-            writer.write(chat)
-            writer.write(user)
+            writer.write(tag: 0, chat, user, anchor, limit)
+        case .heads(let user, let chats, let since): writer.write(tag: 1, user, chats, since)
+        case .members(let chat, let user): writer.write(tag: 2, chat, user)
+        case .describe(let chat): writer.write(tag: 3, chat)
+        case .counts: writer.write(tag: 4)
+        case .positions(let chat, let user): writer.write(tag: 5, chat, user)
         case .list(let user, let since, let before, let limit, let uncounted):
-            writer.write(UInt8(6))
-            writer.write(user)
-            writer.write(since)
-            writer.write(optional: before)
-            writer.write(limit)
-            writer.write(list: uncounted)
-        case .updates(let user, let since, let after):
-            writer.write(UInt8(7))
-            writer.write(user)
-            writer.write(since)
-            writer.write(after)
+            writer.write(tag: 6, user, since, before, limit, uncounted)
+        case .updates(let user, let since, let after): writer.write(tag: 7, user, since, after)
         case .recipients(let chat, let user, let users, let time):
-            writer.write(tag: 8, then: chat)
-            writer.write(user)
-            writer.writeOptional(users) { $0.write(list: $1) }
-            writer.write(time)
-        case .row(let chat, let user):
-            writer.write(UInt8(9))
-            writer.write(chat)
-            writer.write(user)
-        case .start(let chat, let user):
-            writer.write(UInt8(10))
-            writer.write(chat)
-            writer.write(user)
-        case .search(let search): writer.write(tag: 11, then: search)
-        case .totals(let users):
-            writer.write(UInt8(12))
-            writer.write(list: users)
-        case .backlog(let name, let chat, let except):
-            writer.write(UInt8(13))
-            writer.writeCounted(name)
-            writer.write(chat)
-            writer.write(list: except)
-        case .entries(let spans):
-            writer.write(UInt8(14))
-            writer.write(list: spans)
-        case .unread(let spans):
-            writer.write(UInt8(15))
-            writer.write(list: spans)
-        case .attachment(let query): writer.write(tag: 16, then: query)
+            writer.write(tag: 8, chat, user, users, time)
+        case .row(let chat, let user): writer.write(tag: 9, chat, user)
+        case .start(let chat, let user): writer.write(tag: 10, chat, user)
+        case .search(let search): writer.write(tag: 11, search)
+        case .totals(let users): writer.write(tag: 12, users)
+        case .backlog(let name, let chat, let except): writer.write(tag: 13, name, chat, except)
+        case .entries(let spans): writer.write(tag: 14, spans)
+        case .unread(let spans): writer.write(tag: 15, spans)
+        case .attachment(let query): writer.write(tag: 16, query)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0:
-            self = .page(
-                chat: try reader.read(), user: try reader.read(), anchor: try reader.read(),
-                limit: try reader.read())
-        case 1:
-            self = .heads(
-                user: try reader.read(), chats: try reader.readList(), since: try reader.read())
-        case 2: self = .members(chat: try reader.read(), user: try reader.read())
+        case 0: self = try reader.readCase(Self.page)
+        case 1: self = try reader.readCase(Self.heads)
+        case 2: self = try reader.readCase(Self.members)
         case 3: self = .describe(chat: try reader.read())
         case 4: self = .counts
-        case 5: self = .positions(chat: try reader.read(), user: try reader.read())
-        case 6:
-            self = .list(
-                user: try reader.read(), since: try reader.read(),
-                before: try reader.readOptional(),
-                limit: try reader.read(), uncounted: try reader.readList())
-        case 7:
-            self = .updates(
-                user: try reader.read(), since: try reader.read(), after: try reader.read())
-        case 8:
-            self = .recipients(
-                chat: try reader.read(), user: try reader.read(),
-                among: try reader.readOptional { (reader) throws(DecodeFailure) in
-                    try reader.readList()
-                }, at: try reader.read())
-        case 9: self = .row(chat: try reader.read(), user: try reader.read())
-        case 10: self = .start(chat: try reader.read(), user: try reader.read())
+        case 5: self = try reader.readCase(Self.positions)
+        case 6: self = try reader.readCase(Self.list)
+        case 7: self = try reader.readCase(Self.updates)
+        case 8: self = try reader.readCase(Self.recipients)
+        case 9: self = try reader.readCase(Self.row)
+        case 10: self = try reader.readCase(Self.start)
         case 11: self = .search(try reader.read())
         case 12: self = .totals(try reader.readList())
-        case 13:
-            self = .backlog(
-                reader: try reader.readCounted(), after: try reader.read(),
-                except: try reader.readList())
+        case 13: self = try reader.readCase(Self.backlog)
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
         case 16: self = .attachment(try reader.read())
@@ -174,16 +113,10 @@ extension MessageQuery: ByteCodable {
 extension PageAnchor: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .newest: writer.write(UInt8(0))
-        case .after(let seq):
-            writer.write(UInt8(1))
-            writer.write(seq)
-        case .before(let seq):
-            writer.write(UInt8(2))
-            writer.write(seq)
-        case .at(let seq):
-            writer.write(UInt8(3))
-            writer.write(seq)
+        case .newest: writer.write(tag: 0)
+        case .after(let seq): writer.write(tag: 1, seq)
+        case .before(let seq): writer.write(tag: 2, seq)
+        case .at(let seq): writer.write(tag: 3, seq)
         }
     }
 

@@ -79,34 +79,22 @@ extension MessageReply: ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .posted(let posted):
-            writer.write(Self.postedTag)
-            writer.write(posted)
-        case .changed(let seq, let membersVersion):
-            writer.write(UInt8(1))
-            writer.write(seq)
-            writer.write(membersVersion)
-        case .marked: writer.write(UInt8(2))
-        case .refused(let refusal):
-            writer.write(UInt8(3))
-            writer.write(refusal)
-        case .imported(let results, let head):
-            writer.write(UInt8(4))
-            writer.write(list: results)
-            writer.write(head)
-        case .stored(let count):
-            writer.write(UInt8(5))
-            writer.write(count)
+        case .posted(let posted): writer.write(tag: Self.postedTag, posted)
+        case .changed(let seq, let membersVersion): writer.write(tag: 1, seq, membersVersion)
+        case .marked: writer.write(tag: 2)
+        case .refused(let refusal): writer.write(tag: 3, refusal)
+        case .imported(let results, let head): writer.write(tag: 4, results, head)
+        case .stored(let count): writer.write(tag: 5, count)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case Self.postedTag: self = .posted(try reader.read())
-        case 1: self = .changed(seq: try reader.read(), membersVersion: try reader.read())
+        case 1: self = try reader.readCase(Self.changed)
         case 2: self = .marked
         case 3: self = .refused(try reader.read())
-        case 4: self = .imported(try reader.readList(), head: try reader.read())
+        case 4: self = try reader.readCase(Self.imported)
         case 5: self = .stored(bytesCount: try reader.read())
         case let tag: throw reader.unknown("message reply", tag: tag)
         }
@@ -121,10 +109,7 @@ extension Posted: ByteCodable {
 
     /// All but the recipients.
     private func encodePlace(into writer: inout ByteWriter) {
-        writer.write(seq)
-        writer.write(ord)
-        writer.write(time)
-        writer.write(isDuplicate)
+        writer.write(seq, ord, time, isDuplicate)
     }
 
     /// The reply to this message. Its recipients are all `readers` but the sender.
@@ -144,48 +129,36 @@ extension Posted: ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            seq: try reader.read(), ord: try reader.read(), time: try reader.read(),
-            isDuplicate: try reader.readBool(), recipients: try reader.readList())
+        (seq, ord, time, isDuplicate, recipients) = try reader.readFields()
     }
 }
 
 extension MessageRefusal: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .notFound: writer.write(UInt8(0))
-        case .notAllowed: writer.write(UInt8(1))
-        case .clientIDEarly(let time):
-            writer.write(UInt8(2))
-            writer.write(time)
-        case .clientIDExpired(let time):
-            writer.write(UInt8(3))
-            writer.write(time)
-        case .clientIDConflict: writer.write(UInt8(4))
-        case .tooLong: writer.write(UInt8(5))
-        case .invalidField(let name):
-            writer.write(UInt8(6))
-            writer.writeCounted(name)
-        case .outOfOrder(let expected):
-            writer.write(UInt8(7))
-            writer.write(expected)
-        case .undecodable: writer.write(UInt8(8))
-        case .notHere: writer.write(UInt8(9))
-        case .previousMissing: writer.write(UInt8(10))
-        case .unreadable: writer.write(UInt8(11))
-        case .targetMissing: writer.write(UInt8(12))
-        case .tooManyReactions: writer.write(UInt8(13))
-        case .tooManyPins: writer.write(UInt8(14))
-        case .attachmentMissing: writer.write(UInt8(15))
-        case .quotaExceeded: writer.write(UInt8(16))
-        case .tooManyClaims: writer.write(UInt8(17))
-        case .chunkTooLong: writer.write(UInt8(18))
-        case .chunkTooShort: writer.write(UInt8(19))
-        case .silenced(let time): writer.write(tag: 64, then: time)
-        case .adminsOnly: writer.write(UInt8(65))
-        case .tooSoon(let milliseconds):
-            writer.write(UInt8(66))
-            writer.write(milliseconds)
+        case .notFound: writer.write(tag: 0)
+        case .notAllowed: writer.write(tag: 1)
+        case .clientIDEarly(let time): writer.write(tag: 2, time)
+        case .clientIDExpired(let time): writer.write(tag: 3, time)
+        case .clientIDConflict: writer.write(tag: 4)
+        case .tooLong: writer.write(tag: 5)
+        case .invalidField(let name): writer.write(tag: 6, name)
+        case .outOfOrder(let expected): writer.write(tag: 7, expected)
+        case .undecodable: writer.write(tag: 8)
+        case .notHere: writer.write(tag: 9)
+        case .previousMissing: writer.write(tag: 10)
+        case .unreadable: writer.write(tag: 11)
+        case .targetMissing: writer.write(tag: 12)
+        case .tooManyReactions: writer.write(tag: 13)
+        case .tooManyPins: writer.write(tag: 14)
+        case .attachmentMissing: writer.write(tag: 15)
+        case .quotaExceeded: writer.write(tag: 16)
+        case .tooManyClaims: writer.write(tag: 17)
+        case .chunkTooLong: writer.write(tag: 18)
+        case .chunkTooShort: writer.write(tag: 19)
+        case .silenced(let time): writer.write(tag: 64, time)
+        case .adminsOnly: writer.write(tag: 65)
+        case .tooSoon(let milliseconds): writer.write(tag: 66, milliseconds)
         }
     }
 

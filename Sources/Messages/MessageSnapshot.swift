@@ -63,8 +63,7 @@ struct MessageSnapshot: MachineSnapshot {
 
     private func encodeHeader(into writer: inout ByteWriter) {
         writer.write(version.rawValue | (appendix.isEmpty ? 0 : Self.appendixBit))
-        writer.write(applied.index)
-        writer.write(applied.time)
+        writer.write(applied.index, applied.time)
         switch version {
         case .whole: break
         case .hooks: writer.write(hooks)
@@ -74,8 +73,7 @@ struct MessageSnapshot: MachineSnapshot {
         }
         guard !appendix.isEmpty else { return }
         appendix.attachments.encode(sealedThrough: lastSeal.number, into: &writer)
-        writer.write(appendix.uses)
-        writer.write(appendix.erasures)
+        writer.write(appendix.uses, appendix.erasures)
     }
 
     /// Writes the chats in order of their ids, so that equal states give equal bytes.

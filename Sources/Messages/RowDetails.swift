@@ -22,20 +22,10 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        mentions = try reader.read()
-        role = try reader.read()
-        membersCount = try reader.read()
-        others = try reader.readList()
-        pins = try reader.readList()
-        settings = try reader.readOptional()
+        (mentions, role, membersCount, others, pins, settings) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(mentions)
-        writer.write(role)
-        writer.write(membersCount)
-        writer.write(list: others)
-        writer.write(list: pins)
-        writer.write(optional: settings)
+        writer.write(mentions, role, membersCount, others, pins, settings)
     }
 }

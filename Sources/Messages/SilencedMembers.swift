@@ -16,14 +16,9 @@ public struct SilencedMembers: Hashable, Sendable {
 }
 
 extension SilencedMembers: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(version)
-        writer.write(list: members)
-        writer.write(silences)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(version, members, silences) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            version: try reader.read(), members: try reader.readList(), silences: try reader.read())
+        (version, members, silences) = try reader.readFields()
     }
 }

@@ -12,14 +12,10 @@ public struct UnreadCounts: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        messages = try reader.read()
-        mentions = try reader.read()
+        (messages, mentions) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(messages)
-        writer.write(mentions)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(messages, mentions) }
 }
 
 /// What a user has not read of several chats.
@@ -34,14 +30,10 @@ public struct UnreadTotals: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        messages = try reader.read()
-        chats = try reader.read()
+        (messages, chats) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(messages)
-        writer.write(chats)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(messages, chats) }
 
     public static func + (left: Self, right: Self) -> Self {
         UnreadTotals(messages: left.messages &+ right.messages, chats: left.chats &+ right.chats)
@@ -60,12 +52,8 @@ public struct CountedChats: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        user = try reader.read()
-        except = try reader.readList()
+        (user, except) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(list: except)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(user, except) }
 }

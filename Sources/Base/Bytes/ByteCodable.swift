@@ -2,10 +2,7 @@
 ///
 /// Decoding accepts any bytes: it returns a value or throws, never traps, and allocates no more
 /// than a small multiple of the bytes.
-public protocol ByteCodable {
-    func encode(into writer: inout ByteWriter)
-    init(from reader: inout ByteReader) throws(DecodeFailure)
-}
+public protocol ByteCodable: ByteField {}
 
 extension ByteCodable {
     /// Returns the encoding of this value alone.
@@ -44,11 +41,10 @@ extension ByteWriter {
     @inlinable
     public mutating func write<Value: ByteCodable>(_ value: Value) { value.encode(into: &self) }
 
-    /// Writes a case of an enumeration: its tag, then its first value.
+    /// The same as `write(tag:_:)`.
     @inlinable
     public mutating func write<Value: ByteCodable>(tag: UInt8, then value: Value) {
-        write(tag)
-        value.encode(into: &self)
+        write(tag: tag, value)
     }
 
     /// Writes a byte that says whether a value follows, then the value.
@@ -60,7 +56,7 @@ extension ByteWriter {
 
     /// Writes a 32-bit count, then the elements.
     @inlinable
-    public mutating func write<Value: ByteCodable>(list values: [Value]) {
+    public mutating func write<Value: ByteField>(list values: [Value]) {
         write(UInt32(values.count))
         for value in values { value.encode(into: &self) }
     }
@@ -84,7 +80,7 @@ extension ByteReader {
     /// Reads a list whose elements take at least one byte each. A forged count allocates next to
     /// nothing.
     @inlinable
-    public mutating func readList<Value: ByteCodable>(
+    public mutating func readList<Value: ByteField>(
         of type: Value.Type = Value.self
     ) throws(DecodeFailure) -> [Value] {
         let count = Int(try read(UInt32.self))

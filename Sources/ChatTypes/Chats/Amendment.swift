@@ -29,8 +29,8 @@ extension Amendment: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.writeVarint(target.rawValue)
         switch action {
-        case .edit: writer.write(UInt8(0))
-        case .delete: writer.write(UInt8(1))
+        case .edit: writer.write(tag: 0)
+        case .delete: writer.write(tag: 1)
         case .react(let emoji, let isOn):
             writer.write(UInt8(isOn ? 3 : 2))
             writer.writeVarint(count: emoji.count)
@@ -70,14 +70,9 @@ public struct Reaction: Hashable, Sendable {
 }
 
 extension Reaction: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(emoji)
-        writer.write(count)
-        writer.write(list: users)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(emoji, count, users) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            emoji: try reader.readCounted(), count: try reader.read(), users: try reader.readList())
+        (emoji, count, users) = try reader.readFields()
     }
 }

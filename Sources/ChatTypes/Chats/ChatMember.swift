@@ -11,12 +11,9 @@ public struct ChatMember: Hashable, Sendable {
 }
 
 extension ChatMember: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(role)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(user, role) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(user: try reader.read(), role: try reader.read())
+        (user, role) = try reader.readFields()
     }
 }

@@ -46,14 +46,10 @@ public struct GroupEdit: Hashable, Sendable {
 }
 
 extension GroupEdit: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeOptional(title) { $0.writeCounted($1) }
-        writer.write(settings)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(title, settings) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        title = try reader.readBool() ? try reader.readCountedText() : nil
-        settings = try reader.read()
+        (title, settings) = try reader.readFields()
     }
 }
 

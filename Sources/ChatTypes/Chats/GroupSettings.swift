@@ -29,16 +29,10 @@ public struct GroupSettings: Hashable, Sendable {
 
 extension GroupSettings: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.writeOptional(avatar) { $0.writeCounted($1) }
-        writer.writeOptional(about) { $0.writeCounted($1) }
-        writer.write(optional: posting)
-        writer.writeOptional(slowSeconds) { $0.write($1) }
+        writer.write(avatar, about, posting, slowSeconds)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        avatar = try reader.readBool() ? try reader.readCountedText() : nil
-        about = try reader.readBool() ? try reader.readCountedText() : nil
-        posting = try reader.readOptional()
-        slowSeconds = try reader.readBool() ? try reader.read(UInt32.self) : nil
+        (avatar, about, posting, slowSeconds) = try reader.readFields()
     }
 }

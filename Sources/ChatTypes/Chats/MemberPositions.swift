@@ -14,14 +14,9 @@ public struct MemberPositions: Hashable, Sendable {
 }
 
 extension MemberPositions: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.write(delivered)
-        writer.write(read)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(user, delivered, read) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            user: try reader.read(), delivered: try reader.read(), read: try reader.read())
+        (user, delivered, read) = try reader.readFields()
     }
 }

@@ -49,17 +49,10 @@ public struct MembershipChange: Hashable, Sendable {
 }
 
 extension MembershipChange: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(version)
-        writer.write(actor)
-        writer.write(action)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, version, actor, action) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), version: try reader.read(), actor: try reader.read(),
-            action: try reader.read())
+        (chat, version, actor, action) = try reader.readFields()
     }
 }
 
@@ -82,33 +75,16 @@ extension MembershipChange.Action: ByteCodable {
         switch self {
         case .create(let kind, let history, let title, let members, let time):
             writer.write(time == nil ? Tag.create : Tag.createEarlier)
-            writer.write(kind)
-            writer.write(history)
-            writer.writeCounted(title)
-            writer.write(list: members)
+            writer.write(kind, history, title, members)
             if let time { writer.write(time) }
-        case .join(let members):
-            writer.write(Tag.join)
-            writer.write(list: members)
-        case .leave(let user):
-            writer.write(Tag.leave)
-            writer.write(user)
-        case .role(let user, let role):
-            writer.write(Tag.role)
-            writer.write(user)
-            writer.write(role)
-        case .mayWrite(let user, let mayWrite):
-            writer.write(Tag.mayWrite)
-            writer.write(user)
-            writer.write(mayWrite)
-        case .title(let title):
-            writer.write(Tag.title)
-            writer.writeCounted(title)
-        case .settings(let settings): writer.write(tag: Tag.settings, then: settings)
-        case .silence(let user, let time):
-            writer.write(tag: Tag.silence, then: user)
-            writer.write(time)
-        case .ban(let user): writer.write(tag: Tag.ban, then: user)
+        case .join(let members): writer.write(tag: Tag.join, members)
+        case .leave(let user): writer.write(tag: Tag.leave, user)
+        case .role(let user, let role): writer.write(tag: Tag.role, user, role)
+        case .mayWrite(let user, let mayWrite): writer.write(tag: Tag.mayWrite, user, mayWrite)
+        case .title(let title): writer.write(tag: Tag.title, title)
+        case .settings(let settings): writer.write(tag: Tag.settings, settings)
+        case .silence(let user, let time): writer.write(tag: Tag.silence, user, time)
+        case .ban(let user): writer.write(tag: Tag.ban, user)
         }
     }
 
@@ -121,11 +97,11 @@ extension MembershipChange.Action: ByteCodable {
                 time: tag == Tag.create ? nil : try WallTime(from: &reader))
         case Tag.join: self = .join(try reader.readList())
         case Tag.leave: self = .leave(try reader.read())
-        case Tag.role: self = .role(try reader.read(), try reader.read())
-        case Tag.mayWrite: self = .mayWrite(try reader.read(), try reader.readBool())
+        case Tag.role: self = try reader.readCase(Self.role)
+        case Tag.mayWrite: self = try reader.readCase(Self.mayWrite)
         case Tag.title: self = .title(try reader.readCountedText())
         case Tag.settings: self = .settings(try reader.read())
-        case Tag.silence: self = .silence(try reader.read(), until: try reader.read())
+        case Tag.silence: self = try reader.readCase(Self.silence)
         case Tag.ban: self = .ban(try reader.read())
         case let tag: throw reader.unknown("membership change", tag: tag)
         }

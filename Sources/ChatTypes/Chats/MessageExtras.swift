@@ -21,15 +21,9 @@ public struct MessageExtras: Hashable, Sendable {
 }
 
 extension MessageExtras: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(optional: amendment)
-        writer.writeOptional(type) { $0.writeCounted($1) }
-        writer.writeOptional(data) { $0.writeCounted($1) }
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(amendment, type, data) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        amendment = try reader.readOptional()
-        type = try reader.readBool() ? try reader.readCounted() : nil
-        data = try reader.readBool() ? try reader.readCounted() : nil
+        (amendment, type, data) = try reader.readFields()
     }
 }

@@ -47,66 +47,31 @@ public enum AppReply: Hashable, Sendable {
 extension AppCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .logIn(let user, let device):
-            writer.write(user, tag: 0)
-            writer.write(optional: device)
-        case .createUser(let user, let name, let hash):
-            writer.write(user, tag: 1)
-            writer.writeCounted(name)
-            writer.writeCounted(hash)
+        case .logIn(let user, let device): writer.write(tag: 0, user, device)
+        case .createUser(let user, let name, let hash): writer.write(tag: 1, user, name, hash)
         case .createGroup(let group, let external, let time):
-            writer.write(group, tag: 2)
-            writer.writeCounted(external)
-            writer.write(optional: time)
+            writer.write(tag: 2, group, external, time)
         case .createDirect(let actor, let other, let external, let time):
-            writer.write(actor, tag: 3)
-            writer.write(other)
-            writer.writeCounted(external)
-            writer.write(optional: time)
+            writer.write(tag: 3, actor, other, external, time)
         case .editProfile(let user, let change, let avatar):
-            writer.write(user, tag: 4)
-            writer.write(change)
-            writer.writeCounted(avatar)
-        case .createKey(let name, let hash, let rights):
-            writer.write(UInt8(5))
-            writer.writeCounted(name)
-            writer.writeCounted(hash)
-            writer.write(list: rights)
-        case .revokeKeys(let name, let key):
-            writer.write(UInt8(6))
-            writer.writeCounted(name)
-            writer.write(optional: key)
-        case .report(let report): writer.write(report, tag: 7)
-        case .moveHook(let name, let report):
-            writer.write(report, tag: 8)
-            writer.writeCounted(name)
-        case .audit(let batch): writer.write(batch, tag: 9)
+            writer.write(tag: 4, user, change, avatar)
+        case .createKey(let name, let hash, let rights): writer.write(tag: 5, name, hash, rights)
+        case .revokeKeys(let name, let key): writer.write(tag: 6, name, key)
+        case .report(let report): writer.write(tag: 7, report)
+        case .moveHook(let name, let report): writer.write(tag: 8, report, name)
+        case .audit(let batch): writer.write(tag: 9, batch)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .logIn(try reader.read(), try reader.readOptional())
-        case 1:
-            self = .createUser(
-                try reader.read(), name: try reader.readCountedText(),
-                hash: try reader.readCounted())
-        case 2:
-            self = .createGroup(
-                try reader.read(), external: try reader.readCounted(),
-                time: try reader.readOptional(WallTime.self))
-        case 3:
-            self = .createDirect(
-                actor: try reader.read(), other: try reader.read(),
-                external: try reader.readCounted(), time: try reader.readOptional(WallTime.self))
-        case 4:
-            self = .editProfile(
-                try reader.read(), try reader.read(), avatar: try reader.readCounted())
-        case 5:
-            self = .createKey(
-                name: try reader.readCountedText(), hash: try reader.readCounted(),
-                rights: try reader.readList())
-        case 6: self = .revokeKeys(name: try reader.readCountedText(), try reader.readOptional())
+        case 0: self = try reader.readCase(Self.logIn)
+        case 1: self = try reader.readCase(Self.createUser)
+        case 2: self = try reader.readCase(Self.createGroup)
+        case 3: self = try reader.readCase(Self.createDirect)
+        case 4: self = try reader.readCase(Self.editProfile)
+        case 5: self = try reader.readCase(Self.createKey)
+        case 6: self = try reader.readCase(Self.revokeKeys)
         case 7: self = .report(try reader.read())
         case 8:
             let report: ReportID = try reader.read()
@@ -121,41 +86,20 @@ extension AppReply: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .loggedIn(let user, let device, let generation, let revocation):
-            writer.write(user, tag: 0)
-            writer.write(device)
-            writer.write(generation)
-            writer.write(optional: revocation)
-        case .user(let user, let isNew):
-            writer.write(user, tag: 1)
-            writer.write(isNew)
-        case .key(let key): writer.write(key, tag: 2)
-        case .reported(let report, let isNew):
-            writer.write(report, tag: 3)
-            writer.write(isNew)
+            writer.write(tag: 0, user, device, generation, revocation)
+        case .user(let user, let isNew): writer.write(tag: 1, user, isNew)
+        case .key(let key): writer.write(tag: 2, key)
+        case .reported(let report, let isNew): writer.write(tag: 3, report, isNew)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0:
-            self = .loggedIn(
-                try reader.read(), try reader.read(), generation: try reader.read(),
-                revokedAt: try reader.readOptional())
-        case 1: self = .user(try reader.read(), isNew: try reader.readBool())
+        case 0: self = try reader.readCase(Self.loggedIn)
+        case 1: self = try reader.readCase(Self.user)
         case 2: self = .key(try reader.read())
-        case 3: self = .reported(try reader.read(), isNew: try reader.readBool())
+        case 3: self = try reader.readCase(Self.reported)
         case let tag: throw reader.unknown("reply to apps", tag: tag)
         }
     }
-}
-
-extension ByteWriter {
-    /// A case of an enumeration with its first value.
-    fileprivate mutating func write(_ value: some ByteCodable, tag: UInt8) {
-        write(tag)
-        write(value)
-    }
-
-    /// The `app` case of a command, a reply, a query or an answer.
-    mutating func write(app value: some ByteCodable) { write(value, tag: 80) }
 }

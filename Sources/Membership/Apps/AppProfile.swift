@@ -13,16 +13,10 @@ public struct AppProfile: Hashable, Sendable {
 }
 
 extension AppProfile: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(external)
-        writer.writeCounted(avatar)
-        writer.write(isBot)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(external, avatar, isBot) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        external = try reader.readCounted()
-        avatar = try reader.readCounted()
-        isBot = try reader.readBool()
+        (external, avatar, isBot) = try reader.readFields()
     }
 }
 
@@ -37,15 +31,9 @@ public struct AppUser: Hashable, Sendable {
 }
 
 extension AppUser: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(external)
-        writer.write(profile)
-        writer.writeOptional(avatar) { $0.writeCounted($1) }
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(external, profile, avatar) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        external = try reader.readCounted()
-        profile = try reader.read()
-        avatar = try reader.readBool() ? try reader.readCounted() : nil
+        (external, profile, avatar) = try reader.readFields()
     }
 }

@@ -27,39 +27,23 @@ public enum AppAnswer: Hashable, Sendable {
 extension AppQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .user(let external):
-            writer.write(UInt8(0))
-            writer.writeCounted(external)
-        case .key(let hash, let user):
-            writer.write(UInt8(1))
-            writer.writeCounted(hash)
-            writer.write(optional: user)
-        case .keys: writer.write(UInt8(2))
-        case .reports(let end, let limit):
-            writer.write(UInt8(3))
-            writer.write(end)
-            writer.write(limit)
-        case .backlog(let hook):
-            writer.write(UInt8(4))
-            writer.writeCounted(hook)
-        case .audit(let actor, let end, let limit):
-            writer.write(UInt8(5))
-            writer.write(optional: actor)
-            writer.write(end)
-            writer.write(limit)
+        case .user(let external): writer.write(tag: 0, external)
+        case .key(let hash, let user): writer.write(tag: 1, hash, user)
+        case .keys: writer.write(tag: 2)
+        case .reports(let end, let limit): writer.write(tag: 3, end, limit)
+        case .backlog(let hook): writer.write(tag: 4, hook)
+        case .audit(let actor, let end, let limit): writer.write(tag: 5, actor, end, limit)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case 0: self = .user(external: try reader.readCounted())
-        case 1: self = .key(hash: try reader.readCounted(), for: try reader.readOptional())
+        case 1: self = try reader.readCase(Self.key)
         case 2: self = .keys
-        case 3: self = .reports(before: try reader.read(), limit: try reader.read())
+        case 3: self = try reader.readCase(Self.reports)
         case 4: self = .backlog(hook: try reader.readCountedText())
-        case 5:
-            self = .audit(
-                of: try reader.readOptional(), before: try reader.read(), limit: try reader.read())
+        case 5: self = try reader.readCase(Self.audit)
         case let tag: throw reader.unknown("query of apps", tag: tag)
         }
     }
@@ -68,25 +52,16 @@ extension AppQuery: ByteCodable {
 extension AppAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .key(let key, let subject):
-            writer.write(UInt8(0))
-            writer.write(key)
-            writer.write(subject)
-        case .keys(let keys):
-            writer.write(UInt8(1))
-            writer.write(list: keys)
-        case .reports(let reports):
-            writer.write(UInt8(2))
-            writer.write(list: reports)
-        case .audit(let entries):
-            writer.write(UInt8(3))
-            writer.write(list: entries)
+        case .key(let key, let subject): writer.write(tag: 0, key, subject)
+        case .keys(let keys): writer.write(tag: 1, keys)
+        case .reports(let reports): writer.write(tag: 2, reports)
+        case .audit(let entries): writer.write(tag: 3, entries)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .key(try reader.read(), try reader.read())
+        case 0: self = try reader.readCase(Self.key)
         case 1: self = .keys(try reader.readList())
         case 2: self = .reports(try reader.readList())
         case 3: self = .audit(try reader.readList())

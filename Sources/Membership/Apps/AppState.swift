@@ -50,12 +50,8 @@ struct AppState: Sendable {
         externalChats.encode(into: &writer)
         avatars.encode(into: &writer)
         writer.write(list: bots)
-        writer.writeList(keys) { writer, stored in
-            writer.writeCounted(stored.hash)
-            writer.write(stored.key)
-        }
-        writer.write(reports)
-        writer.write(audit)
+        writer.writeList(keys) { $0.write($1.hash, $1.key) }
+        writer.write(reports, audit)
     }
 
     mutating func restore(
@@ -70,7 +66,6 @@ struct AppState: Sendable {
         keys = try reader.readList { (reader) throws(DecodeFailure) in
             Key(hash: try reader.readCounted().detached(), key: try reader.read())
         }
-        reports = try reader.read()
-        audit = try reader.read()
+        (reports, audit) = try reader.readFields()
     }
 }

@@ -49,23 +49,13 @@ public struct AuditBatch: Hashable, Sendable {
 
 extension AuditEntry: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(number)
-        writer.write(time)
-        writer.write(actor)
-        writer.writeCounted(key)
-        writer.write(optional: user)
-        writer.writeCounted(action)
-        writer.writeCounted(result)
+        writer.write(number, time, actor, key)
+        writer.write(user, action, result)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        number = try reader.read()
-        time = try reader.read()
-        actor = try reader.read()
-        key = try reader.readCountedText()
-        user = try reader.readOptional()
-        action = try reader.readCountedText()
-        result = try reader.readCountedText()
+        (number, time, actor, key) = try reader.readFields()
+        (user, action, result) = try reader.readFields()
         try reader.expect(
             max(key.utf8.count, action.utf8.count, result.utf8.count)
                 <= AppBounds.auditTextBytesMaximum, "text of an audit entry")
@@ -74,10 +64,7 @@ extension AuditEntry: ByteCodable {
 
 extension AuditBatch: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(node.rawValue)
-        writer.write(incarnation.rawValue)
-        writer.write(serial)
-        writer.write(list: entries)
+        writer.write(node.rawValue, incarnation.rawValue, serial, entries)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -53,32 +53,18 @@ public struct ReportedMessage: Hashable, Sendable {
 
 extension Report: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(time)
-        writer.write(from)
-        writer.write(user)
-        writer.writeCounted(reason)
-        writer.writeCounted(text)
-        writer.write(optional: message)
+        writer.write(id, time, from, user)
+        writer.write(reason, text, message)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        id = try reader.read()
-        time = try reader.read()
-        from = try reader.read()
-        user = try reader.read()
-        reason = try reader.readCountedText()
-        text = try reader.readCountedText()
-        message = try reader.readOptional()
+        (id, time, from, user) = try reader.readFields()
+        (reason, text, message) = try reader.readFields()
     }
 }
 
 extension ReportedMessage: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(seq)
-        writer.writeCounted(entry)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, seq, entry) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(

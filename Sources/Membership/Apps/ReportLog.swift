@@ -96,10 +96,7 @@ struct ReportLog: Sendable {
 extension ReportLog: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(list: reports)
-        writer.writeList(positions) { writer, position in
-            writer.writeCounted(position.hook)
-            writer.write(position.accepted)
-        }
+        writer.writeList(positions) { $0.write($1.hook, $1.accepted) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {

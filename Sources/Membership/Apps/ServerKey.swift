@@ -32,16 +32,10 @@ public enum KeySubject: UInt8, Hashable, Sendable, ByteCodable {
 
 extension ServerKey: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(bot)
-        writer.writeCounted(name)
-        writer.write(list: rights)
-        writer.write(created)
+        writer.write(id, bot, name, rights, created)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            id: try reader.read(), bot: try reader.read(), name: try reader.readCountedText(),
-            rights: try reader.readList(), created: try reader.read())
+        (id, bot, name, rights, created) = try reader.readFields()
     }
 }

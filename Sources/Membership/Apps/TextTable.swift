@@ -52,10 +52,7 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
 
     func encode(into writer: inout ByteWriter) {
         writer.write(UInt32(rows.count))
-        for place in 0..<rows.count {
-            writer.write(rows[place].id)
-            writer.writeCounted(rows[place].text)
-        }
+        for place in 0..<rows.count { writer.write(rows[place].id, rows[place].text) }
     }
 
     /// - Parameter next: the first id that is not given yet.

@@ -24,16 +24,10 @@ struct TargetState: Hashable, Sendable {
 }
 
 extension TargetState: ByteCodable {
-    func encode(into writer: inout ByteWriter) {
-        writer.write(optional: author)
-        writer.write(isDeleted)
-        writer.writeList(emojis) { $0.writeCounted($1) }
-    }
+    func encode(into writer: inout ByteWriter) { writer.write(author, isDeleted, emojis) }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        author = try reader.readOptional()
-        isDeleted = try reader.readBool()
-        emojis = try reader.readList { (reader) throws(DecodeFailure) in try reader.readCounted() }
+        (author, isDeleted, emojis) = try reader.readFields()
     }
 }
 

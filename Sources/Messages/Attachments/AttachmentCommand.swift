@@ -75,10 +75,10 @@ public enum AttachmentCommand: Hashable, Sendable {
 extension AttachmentPlace: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .upload: writer.write(UInt8(0))
-        case .messages(let chat): writer.write(tag: 1, then: chat)
-        case .groupPicture(let chat): writer.write(tag: 2, then: chat)
-        case .userPicture(let user): writer.write(tag: 3, then: user)
+        case .upload: writer.write(tag: 0)
+        case .messages(let chat): writer.write(tag: 1, chat)
+        case .groupPicture(let chat): writer.write(tag: 2, chat)
+        case .userPicture(let user): writer.write(tag: 3, user)
         }
     }
 
@@ -94,10 +94,7 @@ extension AttachmentPlace: ByteCodable {
 }
 
 extension AttachmentClaim: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(attachment)
-        writer.write(place)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(attachment, place) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(try reader.read(), for: try reader.read())
@@ -106,10 +103,7 @@ extension AttachmentClaim: ByteCodable {
 
 extension Upload: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(owner)
-        writer.writeCounted(name)
-        writer.writeCounted(type)
-        writer.write(bytesCount)
+        writer.write(owner, name, type, bytesCount)
     }
 
     /// Copies the texts, which must not keep a command or a snapshot alive.
@@ -124,31 +118,19 @@ extension AttachmentCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .create(let id, let upload, let quotaBytes):
-            writer.write(tag: 0, then: id)
-            writer.write(upload)
-            writer.write(quotaBytes)
+            writer.write(tag: 0, id, upload, quotaBytes)
         case .append(let id, let user, let offset, let bytes, let chunkEnd):
             writer.expect(bytes.count + 64)
-            writer.write(tag: 1, then: id)
-            writer.write(user)
-            writer.write(offset)
-            writer.writeCounted(bytes)
-            writer.write(chunkEnd)
-        case .claim(let claim): writer.write(tag: 2, then: claim)
-        case .release(let claims, let time):
-            writer.write(tag: 3, then: time)
-            writer.write(list: claims)
+            writer.write(tag: 1, id, user, offset, bytes, chunkEnd)
+        case .claim(let claim): writer.write(tag: 2, claim)
+        case .release(let claims, let time): writer.write(tag: 3, time, claims)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0:
-            self = .create(try reader.read(), try reader.read(), quotaBytes: try reader.read())
-        case 1:
-            self = .append(
-                try reader.read(), by: try reader.read(), offset: try reader.read(),
-                try reader.readCounted(), chunkEnd: try reader.read())
+        case 0: self = try reader.readCase(Self.create)
+        case 1: self = try reader.readCase(Self.append)
         case 2: self = .claim(try reader.read())
         case 3:
             let time: WallTime = try reader.read()

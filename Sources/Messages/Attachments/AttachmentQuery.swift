@@ -29,28 +29,18 @@ public enum AttachmentAnswer: Hashable, Sendable {
 extension AttachmentQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .describe(let id): writer.write(tag: 0, then: id)
-        case .bytes(let id, let offset, let count):
-            writer.write(tag: 1, then: id)
-            writer.write(offset)
-            writer.write(count)
-        case .isReadable(let id, let chat, let user):
-            writer.write(tag: 2, then: id)
-            writer.write(chat)
-            writer.write(user)
-        case .unused(let claims):
-            writer.write(UInt8(3))
-            writer.write(list: claims)
+        case .describe(let id): writer.write(tag: 0, id)
+        case .bytes(let id, let offset, let count): writer.write(tag: 1, id, offset, count)
+        case .isReadable(let id, let chat, let user): writer.write(tag: 2, id, chat, user)
+        case .unused(let claims): writer.write(tag: 3, claims)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case 0: self = .describe(try reader.read())
-        case 1:
-            self = .bytes(try reader.read(), offset: try reader.read(), count: try reader.read())
-        case 2:
-            self = .isReadable(try reader.read(), in: try reader.read(), by: try reader.read())
+        case 1: self = try reader.readCase(Self.bytes)
+        case 2: self = try reader.readCase(Self.isReadable)
         case 3: self = .unused(try reader.readList())
         case let tag: throw reader.unknown("attachment query", tag: tag)
         }
@@ -61,25 +51,18 @@ extension AttachmentAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .description(let upload, let isComplete, let places):
-            writer.write(tag: 0, then: upload)
-            writer.write(isComplete)
-            writer.write(list: places)
+            writer.write(tag: 0, upload, isComplete, places)
         case .bytes(let bytes):
             writer.expect(bytes.count + 8)
-            writer.write(UInt8(1))
-            writer.writeCounted(bytes)
-        case .readable: writer.write(UInt8(2))
-        case .unused(let claims):
-            writer.write(UInt8(3))
-            writer.write(list: claims)
+            writer.write(tag: 1, bytes)
+        case .readable: writer.write(tag: 2)
+        case .unused(let claims): writer.write(tag: 3, claims)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0:
-            self = .description(
-                try reader.read(), isComplete: try reader.readBool(), places: try reader.readList())
+        case 0: self = try reader.readCase(Self.description)
         case 1: self = .bytes(try reader.readCounted())
         case 2: self = .readable
         case 3: self = .unused(try reader.readList())

@@ -173,12 +173,8 @@ struct AttachmentTable: Sendable {
     func encode(sealedThrough seal: UInt64, into writer: inout ByteWriter) {
         writer.writeVarint(count: records.count)
         records.visitAll { id, record in
-            writer.write(id)
-            writer.write(record.upload)
-            writer.writeList(record.claims) { writer, claim in
-                writer.write(claim.place)
-                writer.write(claim.time)
-            }
+            writer.write(id, record.upload)
+            writer.writeList(record.claims) { $0.write($1.place, $1.time) }
             writer.write(list: record.parts)
             for part in record.parts where part.seal > seal {
                 guard let bytes = unwritten[part] else { unreachable("\(part) has no bytes") }

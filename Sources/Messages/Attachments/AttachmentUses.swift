@@ -59,11 +59,7 @@ extension AttachmentUses: ByteCodable {
         messages.visitAll { chat, all in
             writer.write(chat)
             writer.writeVarint(count: all.count)
-            for (seq, message) in all {
-                writer.write(seq)
-                writer.write(message.sender)
-                writer.write(list: message.attachments)
-            }
+            for (seq, message) in all { writer.write(seq, message.sender, message.attachments) }
         }
     }
 

@@ -49,18 +49,10 @@ struct Erasures: Sendable {
 
 extension Erasures: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeList(Array(users)) { writer, user in
-            writer.write(user.key)
-            writer.write(user.value)
-        }
-        writer.writeList(Array(sealed)) { writer, batch in
-            writer.write(batch.key)
-            writer.writeCounted(batch.value)
-        }
+        writer.writeList(Array(users)) { $0.write($1.key, $1.value) }
+        writer.writeList(Array(sealed)) { $0.write($1.key, $1.value) }
         writer.writeCounted(Bytes(open))
-        writer.write(optional: pendingSince)
-        writer.write(isPurgeOrdered)
-        writer.write(generation)
+        writer.write(pendingSince, isPurgeOrdered, generation)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -73,9 +65,7 @@ extension Erasures: ByteCodable {
             sealed[seal] = bytes.detached()
         }
         open = try reader.readCounted().array
-        pendingSince = try reader.readOptional()
-        isPurgeOrdered = try reader.readBool()
-        generation = try reader.read()
+        (pendingSince, isPurgeOrdered, generation) = try reader.readFields()
     }
 }
 

@@ -20,19 +20,11 @@ public struct Search: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        user = try reader.read()
-        words = try reader.readCounted()
-        chat = try reader.readOptional()
-        before = try reader.readOptional()
-        limit = try reader.read()
+        (user, words, chat, before, limit) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        writer.writeCounted(words)
-        writer.write(optional: chat)
-        writer.write(optional: before)
-        writer.write(limit)
+        writer.write(user, words, chat, before, limit)
     }
 
     public static let bytesMaximum = 256
@@ -52,16 +44,10 @@ public struct EntryPlace: Hashable, Comparable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        time = try reader.read()
-        chat = try reader.read()
-        seq = try reader.read()
+        (time, chat, seq) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(time)
-        writer.write(chat)
-        writer.write(seq)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(time, chat, seq) }
 
     public static func < (left: Self, right: Self) -> Bool {
         (left.time, left.chat, left.seq) < (right.time, right.chat, right.seq)
@@ -79,14 +65,10 @@ public struct FoundEntry: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        chat = try reader.read()
-        entry = try reader.read()
+        (chat, entry) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(entry)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, entry) }
 
     public var place: EntryPlace { EntryPlace(time: entry.time, chat: chat, seq: entry.seq) }
 }
@@ -104,14 +86,10 @@ public struct SearchPage: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        hits = try reader.readList()
-        reached = try reader.readOptional()
+        (hits, reached) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(list: hits)
-        writer.write(optional: reached)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(hits, reached) }
 
     /// The hits of two groups, as far down as both have looked.
     public func merged(with other: SearchPage) -> SearchPage {

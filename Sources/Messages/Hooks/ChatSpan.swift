@@ -15,16 +15,10 @@ public struct ChatSpan: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        chat = try reader.read()
-        after = try reader.read()
-        through = try reader.read()
+        (chat, after, through) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(after)
-        writer.write(through)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, after, through) }
 }
 
 /// For a member who has not read a span: the newest message of another user, also after the span.
@@ -43,16 +37,8 @@ public struct UnreadMessage: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        chat = try reader.read()
-        user = try reader.read()
-        seq = try reader.read()
-        mention = try reader.readOptional()
+        (chat, user, seq, mention) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(user)
-        writer.write(seq)
-        writer.write(optional: mention)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, user, seq, mention) }
 }

@@ -57,40 +57,28 @@ extension ChatEntry {
 }
 
 extension EntryImport: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(isDryRun)
-        writer.write(list: entries)
-    }
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, isDryRun, entries) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            chat: try reader.read(), isDryRun: try reader.readBool(), entries: try reader.readList()
-        )
+        (chat, isDryRun, entries) = try reader.readFields()
     }
 }
 
 extension ImportedEntry: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.writeCounted(source)
-        writer.write(time)
-        writer.write(from)
-        writer.write(body)
-        writer.write(extras)
+        writer.write(source, time, from, body, extras)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            source: try reader.readCounted(), time: try reader.read(), from: try reader.read(),
-            body: try reader.read(), extras: try reader.read())
+        (source, time, from, body, extras) = try reader.readFields()
     }
 }
 
 extension ImportResult: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .stored(let seq): writer.write(tag: 0, then: seq)
-        case .refused(let refusal): writer.write(tag: 1, then: refusal)
+        case .stored(let seq): writer.write(tag: 0, seq)
+        case .refused(let refusal): writer.write(tag: 1, refusal)
         }
     }
 

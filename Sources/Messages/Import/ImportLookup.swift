@@ -11,13 +11,10 @@ extension Findings {
 }
 
 extension Findings.Imported: ByteCodable {
-    func encode(into writer: inout ByteWriter) {
-        writer.write(optional: seq)
-        writer.write(optional: target)
-    }
+    func encode(into writer: inout ByteWriter) { writer.write(seq, target) }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(seq: try reader.readOptional(), target: try reader.readOptional())
+        (seq, target) = try reader.readFields()
     }
 }
 

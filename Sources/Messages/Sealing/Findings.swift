@@ -49,8 +49,7 @@ struct Findings: Sendable {
             return command
         }
         var writer = ByteWriter(reserving: command.count + 64)
-        writer.write(Self.commandTag)
-        writer.write(self)
+        writer.write(tag: Self.commandTag, self)
         writer.writeRaw(command)
         return writer.take()
     }
@@ -70,20 +69,9 @@ extension Findings.Original {
 
 extension Findings: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeOptional(original) { writer, original in
-            writer.write(original.seq)
-            writer.write(original.ord)
-            writer.write(original.time)
-            writer.write(original.hasSameBody)
-        }
-        writer.write(hasPrevious)
-        writer.write(optional: target)
-        writer.write(list: imported)
-        writer.writeList(ordinals) { writer, ordinal in
-            writer.write(ordinal.chat)
-            writer.write(ordinal.seq)
-            writer.write(ordinal.ord)
-        }
+        writer.writeOptional(original) { $0.write($1.seq, $1.ord, $1.time, $1.hasSameBody) }
+        writer.write(hasPrevious, target, imported)
+        writer.writeList(ordinals) { $0.write($1.chat, $1.seq, $1.ord) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -92,9 +80,7 @@ extension Findings: ByteCodable {
                 seq: try reader.read(), ord: try reader.read(), time: try reader.read(),
                 hasSameBody: try reader.readBool())
         }
-        hasPrevious = try reader.readBool()
-        target = try reader.readOptional(TargetState.self)
-        imported = try reader.readList()
+        (hasPrevious, target, imported) = try reader.readFields()
         ordinals = try reader.readList { (reader) throws(DecodeFailure) in
             Ordinal(chat: try reader.read(), seq: try reader.read(), ord: try reader.read())
         }
