@@ -99,7 +99,9 @@ struct FormatCaseTests {
         mutating func apply(_ command: MessageCommand) throws {
             let bytes = command.encoded()
             switch machine.lookUp(before: bytes, at: position(index).time) ?? .now(bytes) {
-            case .now(let logged): try apply(logged: logged)
+            case .now(let logged):
+                if logged != bytes { recording.add("findings", logged) }
+                try apply(logged: logged)
             case .reading(let reading):
                 let logged = try reading.run { (place) throws(SealedPlace) in
                     let found = chunks.filter { $0.chat == place.chat && $0.contains(place.seq) }
