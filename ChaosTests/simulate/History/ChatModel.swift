@@ -9,17 +9,21 @@ public struct ChatModel: SequentialModel {
         case message(ClientMessageID, from: UserID)
         case join([UserID])
         case leave(UserID)
+        /// A new role, title or setting.
+        case other
     }
 
     public enum Input: Hashable, Sendable {
         case send(ClientMessageID, by: UserID)
         case add(UserID)
         case remove(UserID)
+        /// Adds an entry that is not a message and keeps the members.
+        case changeOtherwise
         /// The entries after `after`.
         case read(by: UserID, after: SequenceNumber)
     }
 
-    public enum Output: Hashable, Sendable {
+    public enum Output: Hashable, Sendable, CustomStringConvertible {
         /// The `seq` of a sent message, an addition or a removal.
         case appended(SequenceNumber)
         /// The result of a read: consecutive entries after the requested position, and the head of
@@ -27,6 +31,14 @@ public struct ChatModel: SequentialModel {
         case page([Entry], head: SequenceNumber)
         /// The user is not a member and gets status 404.
         case notFound
+
+        public var description: String {
+            switch self {
+            case .appended(let seq): "the position \(seq)"
+            case .page(_, let head): "the head \(head)"
+            case .notFound: "not_found"
+            }
+        }
     }
 
     public struct State: Hashable, Sendable {
@@ -70,6 +82,7 @@ public struct ChatModel: SequentialModel {
         case .send(let id, let sender): after(id, by: sender, output, state)
         case .add(let user): afterAdding(user, output, state)
         case .remove(let user): afterRemoving(user, output, state)
+        case .changeOtherwise: append(.other, output, state)
         case .read(let user, let after): isTrue(user, after, output, state) ? state : nil
         }
     }
@@ -78,6 +91,8 @@ public struct ChatModel: SequentialModel {
         _ id: ClientMessageID, by sender: UserID, _ output: Output?, _ state: State
     ) -> State? {
         guard state.joined[sender] != nil else { return unchanged(state, if: .notFound, output) }
+        // The search tries each send at many places, so avoid the walk through the log there.
+        if case .appended(let seq) = output, seq.rawValue > state.log.count + 1 { return nil }
         let entry = Entry.message(id, from: sender)
         let places = (0..<state.log.count).reversed()
         if let first = places.first(where: { state.log[$0] == entry }) {

@@ -75,6 +75,22 @@ private struct Sample {
             History.Showing(client: 1, user: Self.bert, entry: entry, at: Self.time(6)))
     }
 
+    /// Anna gets an empty page within a second.
+    mutating func read(head: UInt64, second: Int64) {
+        history.readings.append(
+            History.Reading(
+                client: 0, user: Self.anna, chat: Self.chat,
+                times: Self.time(second)...Self.time(second + 1), entries: [],
+                head: SequenceNumber(head)))
+    }
+
+    /// A user gets status 404 within a second.
+    mutating func deny(_ user: UserID, second: Int64) {
+        history.denials.append(
+            History.Denial(
+                user: user, chat: Self.chat, times: Self.time(second)...Self.time(second + 1)))
+    }
+
     var violatedRules: Set<String> {
         var violations: [Violation] = []
         HistoryChecker.check(history, into: &violations)
@@ -116,7 +132,7 @@ struct HistoryCheckerTests {
         again.clientID = Sample.id(5)
         sample.entries.append(again)
         sample.read()
-        #expect(sample.violatedRules == ["NoDuplicate"])
+        #expect(sample.violatedRules == ["NoDuplicate", "ChatsAreLinearizable"])
     }
 
     @Test("a gap, and a wrong count of messages")
@@ -153,13 +169,13 @@ struct HistoryCheckerTests {
             History.Reading(
                 client: 1, user: Sample.bert, chat: Sample.chat,
                 times: Sample.time(6)...Sample.time(7), entries: [], head: SequenceNumber(5)))
-        #expect(reads.violatedRules == ["RemovedMemberReadsNothing"])
+        #expect(reads.violatedRules == ["RemovedMemberReadsNothing", "ChatsAreLinearizable"])
 
         var sends = Sample()
         sends.entries[4].from = Sample.bert
         sends.history.sends.removeLast()
         sends.read()
-        #expect(sends.violatedRules == ["RemovedMemberReadsNothing"])
+        #expect(sends.violatedRules == ["RemovedMemberReadsNothing", "ChatsAreLinearizable"])
     }
 
     @Test("a message before another that was acknowledged earlier")
@@ -172,7 +188,7 @@ struct HistoryCheckerTests {
         first.completed = Sample.time(9)
         first.outcome = .accepted(seq: SequenceNumber(2), ord: 1, isDuplicate: false)
         sample.history.sends[1] = first
-        #expect(sample.violatedRules == ["OrderIsReal"])
+        #expect(sample.violatedRules == ["OrderIsReal", "ChatsAreLinearizable"])
     }
 
     @Test(
@@ -213,6 +229,79 @@ struct HistoryCheckerTests {
             History.Reading(
                 client: 0, user: Sample.anna, chat: Sample.chat,
                 times: Sample.time(8)...Sample.time(9), entries: [], head: SequenceNumber(3)))
-        #expect(sample.violatedRules == ["OrderIsReal"])
+        #expect(sample.violatedRules == ["OrderIsReal", "ChatsAreLinearizable"])
+    }
+}
+
+@Suite("The search for an order of a chat's operations")
+struct ChatsAreLinearizableTests {
+    private static let found: Set<String> = ["ChatsAreLinearizable"]
+
+    /// The answer to the last message is lost.
+    private static var unanswered: Sample {
+        var sample = Sample()
+        sample.history.sends[2].outcome = .unknown
+        return sample
+    }
+
+    @Test("lets a message with an unknown outcome take effect late, or never")
+    func unknownOutcomes() {
+        var sample = Self.unanswered
+        sample.read(head: 4, second: 7)
+        #expect(sample.violatedRules.isEmpty)
+        sample.entries.removeLast()
+        sample.read()
+        #expect(sample.violatedRules.isEmpty)
+    }
+
+    @Test("finds a page that is older than an earlier page")
+    func olderPage() {
+        var sample = Self.unanswered
+        sample.read(head: 5, second: 6)
+        sample.read(head: 4, second: 8)
+        #expect(sample.violatedRules == Self.found)
+    }
+
+    @Test("finds a page without an entry that was pushed before")
+    func pageBehindPush() {
+        var sample = Self.unanswered
+        sample.history.showings.append(
+            History.Showing(
+                client: 0, user: Sample.anna, entry: sample.entries[4], at: Sample.time(6)))
+        sample.read(head: 4, second: 7)
+        #expect(sample.violatedRules == Self.found)
+    }
+
+    @Test("finds a member who is denied, but not a removed one")
+    func denials() {
+        var sample = Sample()
+        sample.deny(Sample.bert, second: 3)
+        #expect(sample.violatedRules.isEmpty)
+        sample.deny(Sample.bert, second: 0)
+        #expect(sample.violatedRules == Self.found)
+    }
+
+    @Test("accepts answers that follow from entries which no client has seen")
+    func unseenEnd() {
+        var sample = Sample()
+        var leave = History.Change(
+            client: 0, kind: .remove(Sample.anna), chat: Sample.chat, invoked: Sample.time(7))
+        (leave.completed, leave.seq) = (Sample.time(8), SequenceNumber(6))
+        sample.history.changes.append(leave)
+        sample.history.finalReadings = []
+        sample.history.showings = sample.entries.map {
+            History.Showing(client: 0, user: Sample.anna, entry: $0, at: Sample.time(6))
+        }
+        sample.read(head: 5, second: 6)
+        sample.deny(Sample.anna, second: 9)
+        #expect(sample.violatedRules.isEmpty)
+    }
+
+    @Test("is reported if it gives up")
+    func bound() {
+        var violations: [Violation] = []
+        HistoryChecker.check(Sample().history, stepsMaximum: 2, into: &violations)
+        #expect(violations.map(\.checker) == ["ChatsAreLinearizable"])
+        #expect("\(violations)".contains("gave up after 2 steps"))
     }
 }

@@ -3,7 +3,10 @@ import ChatWire
 
 /// Checks the guarantees of the client protocol over the history of all clients.
 public enum HistoryChecker {
-    public static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Parameter stepsMaximum: bounds the search for an order of one chat's operations.
+    public static func check(
+        _ history: History, stepsMaximum: Int = 5_000_000, into violations: inout [Violation]
+    ) {
         var logs = SortedMap<ChatID, ChatLog>()
         DigestsAgree.check(history, logs: &logs, into: &violations)
         AcceptedIsNeverLost.check(history, logs: logs, into: &violations)
@@ -12,6 +15,8 @@ public enum HistoryChecker {
         RemovedMemberReadsNothing.check(history, logs: logs, into: &violations)
         BlockedUsersAreSilent.check(history, into: &violations)
         UserStreamsAreWhole.check(history, into: &violations)
+        ChatsAreLinearizable.check(
+            history, logs: logs, stepsMaximum: stepsMaximum, into: &violations)
         OrderIsReal.check(history, into: &violations)
         CountsAreExact.check(history, logs: logs, into: &violations)
         MessagesAreCurrent.check(history, logs: logs, into: &violations)

@@ -1,8 +1,9 @@
 import Base
 import ChatWire
 
-/// A message sent after another was acknowledged stands after it, and a read started then shows it:
-/// each chat's log is linearizable.
+/// A message sent after another was acknowledged stands after it, and a read started then shows it.
+///
+/// `ChatsAreLinearizable` demands more, but only of the entries that clients have seen.
 enum OrderIsReal {
     static func check(_ history: History, into violations: inout [Violation]) {
         // Only for lookups: the highest acknowledged position of each chat so far.

@@ -72,6 +72,21 @@ enum ChatRequest: Sendable {
         if case .logOut = self { false } else { needsToken }
     }
 
+    /// The chat whose message group answers 404 to this request only if the user is not a member.
+    ///
+    /// Nil for changes of members: the membership group refuses them, and may be ahead of the log.
+    var membersOnlyChat: ChatID? {
+        switch self {
+        case .read(let chat, _), .readAll(let chat, _, _): chat
+        case .post(let draft, let chat, _), .repost(let draft, let chat, _),
+            .amend(let draft, let chat, _):
+            draft.attachments.isEmpty ? chat : nil
+        case .register, .openSession, .create, .add, .remove, .readList, .logOut, .probe, .block,
+            .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .file:
+            nil
+        }
+    }
+
     func body(name: String, password: Bytes) -> Bytes {
         switch self {
         case .register: UserRequest(name: name, password: password).encoded()

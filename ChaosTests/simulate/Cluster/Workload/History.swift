@@ -84,6 +84,19 @@ public struct History: Sendable {
         }
     }
 
+    /// A user wanted to read or write, and was told that the chat does not exist.
+    public struct Denial: Sendable {
+        public let user: UserID
+        public let chat: ChatID
+        public let times: ClosedRange<WorldTime>
+
+        public init(user: UserID, chat: ChatID, times: ClosedRange<WorldTime>) {
+            self.user = user
+            self.chat = chat
+            self.times = times
+        }
+    }
+
     /// One entry that a device displayed, as a push or while it caught up.
     public struct Showing: Sendable {
         public let client: Int
@@ -196,6 +209,7 @@ public struct History: Sendable {
     public var sends: [Send] = []
     public var changes: [Change] = []
     public var readings: [Reading] = []
+    public var denials: [Denial] = []
     public var firstPushes: [FirstPush] = []
     public var showings: [Showing] = []
     /// Whole chats, read page by page at the end of the run.

@@ -10,6 +10,7 @@ extension Workload {
         let now = cluster.now
         cluster.transcript.note(now, "client\(client + 1) \(attempt.request.route) -> \(status)")
         cluster.transcript.mix(UInt64(status), XXH64.hash(body))
+        if status == 404 { noteDenial(attempt, client, at: now) }
         let isGood = (200..<300).contains(status)
         do throws(FrameFailure) {
             switch attempt.request {
@@ -68,6 +69,13 @@ extension Workload {
             violations.append(
                 Violation("AnswersAreWellFormed", "\(attempt.request.route): \(error)"))
         }
+    }
+
+    private mutating func noteDenial(_ attempt: RequestAttempt, _ client: Int, at now: WorldTime) {
+        guard let user = clients[client].user, let chat = attempt.request.membersOnlyChat else {
+            return
+        }
+        history.denials.append(History.Denial(user: user, chat: chat, times: attempt.invoked...now))
     }
 
     private mutating func noteLive(

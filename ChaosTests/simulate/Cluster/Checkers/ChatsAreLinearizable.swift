@@ -1,0 +1,171 @@
+import Base
+import ChatWire
+
+/// One order of each chat's operations explains all answers, and each operation stands in it
+/// between its call and its return.
+///
+/// The operations are accepted messages, changes of members, pages, and denials of access. Requests
+/// with an unknown outcome would multiply the orders to try, so the chat's log stands in for them:
+/// each entry that is not an accepted message is an operation, too. An operation returns as soon as
+/// any client has seen its entry, since no later read may miss that entry.
+enum ChatsAreLinearizable {
+    private typealias ChatOperation = Operation<ChatModel.Input, ChatModel.Output>
+
+    /// When any client first saw each entry of a chat. Only for lookups.
+    private typealias SeenTimes = [SequenceNumber: WorldTime]
+
+    static func check(
+        _ history: History, logs: SortedMap<ChatID, ChatLog>, stepsMaximum: Int,
+        into violations: inout [Violation]
+    ) {
+        let seen = seenTimes(in: history)
+        // `SequenceIsGapless` reports the logs with gaps.
+        for log in logs.values where log.firstGap == nil {
+            guard let creation = log.entries[SequenceNumber(1)] else { continue }
+            let operations =
+                appends(to: log, history, seen[log.chat] ?? [:]) + changes(of: log, history)
+                + reads(of: log, history)
+            let checker = LinearizabilityChecker(
+                model: ChatModel(members: creation.users), stepsMaximum: stepsMaximum)
+            guard let problem = problem(checker.check(operations), operations) else { continue }
+            violations.append(Violation("ChatsAreLinearizable", "\(log.chat): \(problem)"))
+        }
+    }
+
+    private static func seenTimes(in history: History) -> [ChatID: SeenTimes] {
+        var seen: [ChatID: SeenTimes] = [:]
+        func note(_ entry: EntryFrame, at time: WorldTime) {
+            let first = min(seen[entry.chat]?[entry.seq] ?? time, time)
+            seen[entry.chat, default: [:]][entry.seq] = first
+        }
+        for showing in history.showings { note(showing.entry, at: showing.at) }
+        for reading in history.readings + history.finalReadings {
+            for entry in reading.entries ?? [] { note(entry, at: reading.completed) }
+        }
+        return seen
+    }
+
+    private static func problem(
+        _ verdict: LinearizabilityChecker<ChatModel>.Verdict, _ operations: [ChatOperation]
+    ) -> String? {
+        switch verdict {
+        case .linearizable: return nil
+        case .undecided(let steps):
+            return "the search for an order of \(operations.count) operations gave up after"
+                + " \(steps) steps"
+        case .violation(_, let stuck):
+            let operation = operations[stuck]
+            let end = operation.returned.map { "\($0.output) at \(WorldTime(nanoseconds: $0.at))" }
+            return "no order explains \(operation.input), called at"
+                + " \(WorldTime(nanoseconds: operation.calledAt)), with \(end ?? "no answer")"
+        }
+    }
+
+    // MARK: Operations
+
+    /// The accepted messages, and all other entries after the first one.
+    private static func appends(
+        to log: ChatLog, _ history: History, _ seen: SeenTimes
+    ) -> [ChatOperation] {
+        var operations: [ChatOperation] = []
+        // Only for lookups.
+        var calls: [ClientMessageID: WorldTime] = [:]
+        for send in history.sends where send.chat == log.chat {
+            guard let seq = send.acceptedAt, let completed = send.completed, log.reaches(seq)
+            else { continue }
+            calls[send.id] = send.invoked
+            operations.append(
+                ChatOperation(
+                    .send(send.id, by: send.user), .appended(seq), from: send.invoked,
+                    to: min(completed, seen[seq] ?? completed)))
+        }
+        // No client knows which request made one of the other entries, or when. It took effect
+        // after the messages before it were sent.
+        var latestCall = WorldTime.start
+        for (seq, entry) in log.entries where seq.rawValue > 1 {
+            if let call = entry.clientID.flatMap({ calls[$0] }) {
+                latestCall = max(latestCall, call)
+            } else if let end = seen[seq] {
+                operations.append(
+                    ChatOperation(
+                        input(causing: entry), .appended(seq), from: min(latestCall, end), to: end))
+            }
+        }
+        return operations
+    }
+
+    /// The additions and removals that were answered with a position.
+    private static func changes(of log: ChatLog, _ history: History) -> [ChatOperation] {
+        history.changes.compactMap { change in
+            guard change.chat == log.chat, let seq = change.seq, let completed = change.completed,
+                log.reaches(seq)
+            else { return nil }
+            let input: ChatModel.Input
+            switch change.kind {
+            case .create: return nil
+            case .add(let user): input = .add(user)
+            case .remove(let user): input = .remove(user)
+            }
+            return ChatOperation(input, .appended(seq), from: change.invoked, to: completed)
+        }
+    }
+
+    /// The pages and the denials.
+    private static func reads(of log: ChatLog, _ history: History) -> [ChatOperation] {
+        var operations: [ChatOperation] = []
+        // Until then the chat had no entries but those of `log`. Later, an entry that no client has
+        // seen may explain a denial.
+        var knownUntil = WorldTime.start
+        for reading in history.readings + history.finalReadings where reading.chat == log.chat {
+            guard let entries = reading.entries, log.reaches(reading.head) else { continue }
+            knownUntil = max(knownUntil, reading.invoked)
+            let after = entries.first.map { SequenceNumber($0.seq.rawValue - 1) } ?? reading.head
+            operations.append(
+                ChatOperation(
+                    .read(by: reading.user, after: after),
+                    .page(entries.map(modelEntry), head: reading.head), from: reading.invoked,
+                    to: reading.completed))
+        }
+        for denial in history.denials where denial.chat == log.chat {
+            guard denial.times.upperBound < knownUntil else { continue }
+            operations.append(
+                ChatOperation(
+                    .read(by: denial.user, after: .zero), .notFound, from: denial.times.lowerBound,
+                    to: denial.times.upperBound))
+        }
+        return operations
+    }
+
+    /// A change of members gets the same input as the requests for it. So either may add the entry,
+    /// and the other one is a repeat.
+    private static func input(causing entry: EntryFrame) -> ChatModel.Input {
+        switch modelEntry(entry) {
+        case .message(let id, let sender): .send(id, by: sender)
+        case .join(let users): .add(users[0])
+        case .leave(let user): .remove(user)
+        case .other: .changeOtherwise
+        }
+    }
+
+    /// Amendments have client ids and need a member, so the model takes them for messages.
+    private static func modelEntry(_ entry: EntryFrame) -> ChatModel.Entry {
+        if let id = entry.clientID { return .message(id, from: entry.from) }
+        guard let user = entry.users.first else { return .other }
+        switch entry.kind {
+        case .join: return .join(entry.users)
+        case .leave: return .leave(user)
+        case .message, .edit, .delete, .react, .role, .title, .pin, .settings: return .other
+        }
+    }
+}
+
+extension ChatLog {
+    /// Whether clients have seen this entry. After the last member has left, none can read the end.
+    fileprivate func reaches(_ seq: SequenceNumber) -> Bool { entries[seq] != nil }
+}
+
+extension Operation {
+    fileprivate init(_ input: Input, _ output: Output, from call: WorldTime, to end: WorldTime) {
+        self.init(input, calledAt: call.nanoseconds, output: output, returnedAt: end.nanoseconds)
+    }
+}
