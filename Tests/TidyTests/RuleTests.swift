@@ -122,6 +122,42 @@ import Testing
         #expect(!PageRules.isDead(file("import Raft\nlet a = 5\n")))
     }
 
+    @Test("types are dead unless a program reaches them, whatever tests and other dead types name")
+    func deadTypes() {
+        let modules = Project.modules(
+            in: """
+                Module(name: "Raft", layer: .mechanisms, kind: .pure, uses: []),
+                Module(name: "simulate", layer: .programs, kind: .test, uses: ["Raft"]),
+                """)
+        let library = """
+            public struct Log {}
+            extension Log {
+                var text: String { "\\(Quoted())" }
+            }
+            struct Quoted {}
+            public struct Tested {}
+            public struct Step {}
+            """
+        let program = """
+            struct Run { let log: Log, step: Step }
+            struct Step {}
+            public struct Checker {
+                let model: Model
+            }
+            public struct Model { let checker: Checker }
+            """
+        let files = [
+            file(library), file(program, at: "ChaosTests/simulate/Run.swift"),
+            file("import Raft\nRun().start()", at: "ChaosTests/simulate/main.swift"),
+            file("Tested(Checker(Model()))", at: "Tests/simulateTests/Some.swift"),
+        ]
+        #expect(
+            DependencyRules.deadTypes(of: modules, in: files).map { "\($0.path):\($0.line)" } == [
+                "Sources/Raft/Some.swift:6", "Sources/Raft/Some.swift:7",
+                "ChaosTests/simulate/Run.swift:3", "ChaosTests/simulate/Run.swift:6",
+            ])
+    }
+
     @Test("a page has its title and the six headings, no more")
     func page() {
         let good = "# ``Raft``\n\n" + PageRules.headings.joined(separator: "\ntext\n\n")
