@@ -7,6 +7,17 @@ public enum BenchFailure: Error, Hashable, Sendable {
     /// No node answered, or not in time.
     case unreachable(String)
 
+    /// Runs `body`, and reports its failure as `unreachable`.
+    static func catching<Value: ~Copyable>(
+        _ body: () throws -> Value
+    ) throws(BenchFailure) -> Value {
+        do {
+            return try body()
+        } catch {
+            throw .unreachable("\(error)")
+        }
+    }
+
     public var exitStatus: Int32 {
         switch self {
         case .answer: 1

@@ -25,37 +25,27 @@ struct CallPool: ~Copyable {
         var notBefore = Instant(nanoseconds: 0)
     }
 
-    /// A class, because it owns a descriptor.
+    /// One connection. A class, because the search for a free one would copy each decoder.
     private final class Slot {
         let server: SocketAddress
-        let socket: StreamSocket
-        var queue = SendQueue()
         var decoder = HTTPResponseDecoder(limits: HTTPLimits(bodyBytesMaximum: 64 << 20))
-        var isConnected = false
         /// The call that waits for its response here.
         var call: Attempt?
 
-        init(server: SocketAddress, socket: consuming StreamSocket) {
-            self.server = server
-            self.socket = socket
-        }
+        init(server: SocketAddress) { self.server = server }
     }
 
-    private var poll: EventPoll
-    private let buffer = ReadBuffer()
-    private var ready: [EventPoll.Ready] = []
-    private var slots: [Slot?] = []
+    private let loop: SocketLoop
+    /// By their keys in the loop.
+    private var slots: [UInt64: Slot] = [:]
 
     private let slotsPerServer: Int
     private let retryPause: Duration
     private var answers: [Answer] = []
     private var waiting: [Attempt] = []
 
-    init(
-        poll: consuming EventPoll, slotsPerServer: Int = 16,
-        retryPause: Duration = .milliseconds(50)
-    ) {
-        self.poll = poll
+    init(slotsPerServer: Int = 16, retryPause: Duration = .milliseconds(50)) throws(BenchFailure) {
+        loop = try BenchFailure.catching(SocketLoop.init)
         self.slotsPerServer = slotsPerServer
         self.retryPause = retryPause
     }
@@ -78,8 +68,8 @@ struct CallPool: ~Copyable {
                 if !answer.isTemporary { unansweredCount -= 1 }
             }
         }
+        for (key, slot) in slots where slot.call != nil { drop(key) }
         waiting = []
-        for index in slots.indices where slots[index]?.call != nil { slots[index] = nil }
         return responses
     }
 
@@ -97,24 +87,16 @@ struct CallPool: ~Copyable {
 
     /// The same, but keeps the responses for the next `collect`.
     mutating func awaitActivity(timeout: Duration) throws(BenchFailure) {
-        do throws(SystemCallFailure) {
-            try turn(timeout: timeout)
-        } catch {
-            throw .unreachable(error.description)
-        }
-    }
-
-    private mutating func turn(timeout: Duration) throws(SystemCallFailure) {
-        try dispatch(at: SystemClock.instant())
-        try poll.wait(timeout: timeout, into: &ready)
-        for event in ready {
-            guard let slot = slots[Int(event.key)] else { continue }
-            if !slot.isConnected {
-                connected(slot, at: Int(event.key))
-            } else if event.isReadable || event.isBroken {
-                read(slot, at: Int(event.key))
+        let loop = loop
+        try BenchFailure.catching {
+            try dispatch(at: SystemClock.instant())
+            try loop.wait(timeout: timeout) { key, event in
+                switch event {
+                case .connected: break
+                case .received(let bytes): receive(bytes, over: key)
+                case .closed: drop(key)
+                }
             }
-            if let slot = slots[Int(event.key)] { flush(slot, at: Int(event.key)) }
         }
     }
 
@@ -124,80 +106,39 @@ struct CallPool: ~Copyable {
         let attempts = waiting
         waiting = []
         for attempt in attempts {
-            guard attempt.notBefore <= now, let index = try slot(for: attempt.call.server),
-                let slot = slots[index]
-            else {
+            guard attempt.notBefore <= now, let key = try slot(for: attempt.call.server) else {
                 waiting.append(attempt)
                 continue
             }
-            slot.call = attempt
-            slot.queue.append(attempt.call.request)
-            if slot.isConnected { flush(slot, at: index) }
+            slots[key]?.call = attempt
+            loop.send(attempt.call.request, over: key)
         }
     }
 
     /// Returns a free connection to `server` or opens one; nil if the limit is reached.
-    private mutating func slot(for server: SocketAddress) throws(SystemCallFailure) -> Int? {
-        var free: Int?
+    private mutating func slot(for server: SocketAddress) throws(SystemCallFailure) -> UInt64? {
         var count = 0
-        for (index, slot) in slots.enumerated() {
-            guard let slot else {
-                free = index
-                continue
-            }
-            guard slot.server == server else { continue }
-            if slot.call == nil { return index }
+        for (key, slot) in slots where slot.server == server {
+            if slot.call == nil { return key }
             count += 1
         }
         guard count < slotsPerServer else { return nil }
-        let index = free ?? slots.count
-        if free == nil { slots.append(nil) }
-        let slot = Slot(server: server, socket: try StreamSocket.connect(to: server))
-        try poll.add(slot.socket, key: UInt64(index), for: [.reading, .writing])
-        slots[index] = slot
-        return index
+        let key = try loop.connect(to: server)
+        slots[key] = Slot(server: server)
+        return key
     }
 
-    // MARK: Connections
+    // MARK: Responses
 
-    private mutating func connected(_ slot: Slot, at index: Int) {
-        do throws(SystemCallFailure) {
-            try slot.socket.finishConnecting()
-            try poll.change(slot.socket, key: UInt64(index), to: .reading)
-            slot.isConnected = true
-        } catch {
-            drop(slot, at: index)
-        }
-    }
-
-    private mutating func flush(_ slot: Slot, at index: Int) {
-        guard slot.isConnected, !slot.queue.isEmpty else { return }
-        do throws(SystemCallFailure) {
-            try slot.queue.flush(to: slot.socket)
-            try poll.change(
-                slot.socket, key: UInt64(index),
-                to: slot.queue.isEmpty ? .reading : [.reading, .writing])
-        } catch {
-            drop(slot, at: index)
-        }
-    }
-
-    private mutating func read(_ slot: Slot, at index: Int) {
-        do throws(SystemCallFailure) {
-            switch try slot.socket.read(into: buffer) {
-            case .wouldBlock: return
-            case .ended: return drop(slot, at: index)
-            case .read(let count): slot.decoder.append(buffer.bytes(count))
-            }
-        } catch {
-            return drop(slot, at: index)
-        }
+    private mutating func receive(_ bytes: Bytes, over key: UInt64) {
+        guard let slot = slots[key] else { return }
+        slot.decoder.append(bytes)
         do throws(HTTPFailure) {
             guard let response = try slot.decoder.next() else { return }
             answered(slot, by: response)
-            if !response.keepAlive { drop(slot, at: index) }
+            if !response.keepAlive { drop(key) }
         } catch {
-            drop(slot, at: index)
+            drop(key)
         }
     }
 
@@ -210,23 +151,13 @@ struct CallPool: ~Copyable {
     }
 
     /// Closes the connection and repeats its call later.
-    private mutating func drop(_ slot: Slot, at index: Int) {
-        slots[index] = nil
-        if let call = slot.call { repeatLater(call) }
+    private mutating func drop(_ key: UInt64) {
+        loop.close(key)
+        if let call = slots.removeValue(forKey: key)?.call { repeatLater(call) }
     }
 
     private mutating func repeatLater(_ attempt: Attempt) {
         let notBefore = SystemClock.instant() + retryPause
         waiting.append(Attempt(call: attempt.call, number: attempt.number, notBefore: notBefore))
-    }
-}
-
-extension EventPoll {
-    static func made() throws(BenchFailure) -> EventPoll {
-        do throws(SystemCallFailure) {
-            return try EventPoll()
-        } catch {
-            throw .unreachable(error.description)
-        }
     }
 }

@@ -59,7 +59,7 @@ struct LoadRun: ~Copyable {
         LoadRun(
             settings, population, connections: try connections(cluster, settings, population),
             templates: try templates(cluster, settings, population),
-            poll: try EventPoll.made(), seed: seed)
+            poll: try BenchFailure.catching { try EventPoll() }, seed: seed)
     }
 
     private static func connections(

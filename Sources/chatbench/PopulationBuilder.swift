@@ -26,7 +26,7 @@ struct PopulationBuilder: ~Copyable {
         self.cluster = cluster
         self.settings = settings
         prefix = "bench-\(String(seed & 0xFFFF_FFFF, radix: 36))-"
-        pool = CallPool(poll: try EventPoll.made())
+        pool = try CallPool()
         nodes = cluster.configuration.nodes
     }
 

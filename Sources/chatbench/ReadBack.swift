@@ -21,7 +21,7 @@ struct ReadBack: ~Copyable {
     init(_ cluster: BenchCluster, _ population: Population) throws(BenchFailure) {
         self.cluster = cluster
         self.population = population
-        pool = CallPool(poll: try EventPoll.made())
+        pool = try CallPool()
     }
 
     /// Records every entry of every chat in `ledger`.

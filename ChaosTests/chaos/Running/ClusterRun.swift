@@ -13,6 +13,7 @@ final class ClusterRun {
     let load: LoadPlan
     let files: ClusterFiles
     let loop: SocketLoop
+    private let signals: ProcessSignals
     /// Those that should run.
     var nodes: [NodeProcess]
     var random: SeededRandom
@@ -52,7 +53,13 @@ final class ClusterRun {
     init(_ load: LoadPlan, _ files: ClusterFiles, chatnode: String) throws(ChaosFailure) {
         self.load = load
         self.files = files
-        loop = try SocketLoop()
+        do throws(SystemCallFailure) {
+            signals = try ProcessSignals()
+            loop = try SocketLoop()
+            try loop.watch(signals)
+        } catch {
+            throw ChaosFailure(error)
+        }
         random = SeededRandom(seed: load.seed)
         nodes = files.nodes.map {
             NodeProcess($0, program: chatnode, configuration: files.configuration)
@@ -75,14 +82,10 @@ final class ClusterRun {
         if let earliest = deadlines.earliestNanoseconds {
             deadline = min(deadline, Instant(nanoseconds: earliest))
         }
-        try loop.wait(until: deadline) { (key, event) throws(ChaosFailure) in
-            switch self.owners[key] {
-            case .device(let index, let connection):
-                self.handle(index, connection, key, event)
-                self.schedule(index)
-            case .request(let number): self.handleResponse(number, key, event)
-            case nil: break
-            }
+        do throws(SystemCallFailure) {
+            try loop.wait(timeout: deadline - SystemClock.instant(), handle)
+        } catch {
+            throw ChaosFailure(error)
         }
         guard !loop.isInterrupted else { throw .interrupted }
         let now = SystemClock.instant()
@@ -95,6 +98,16 @@ final class ClusterRun {
         guard now >= nextCheckAt else { return }
         nextCheckAt = now + .milliseconds(100)
         for node in nodes { try node.expectAlive() }
+    }
+
+    private func handle(_ key: UInt64, _ event: SocketLoop.Event) {
+        switch owners[key] {
+        case .device(let index, let connection):
+            handle(index, connection, key, event)
+            schedule(index)
+        case .request(let number): handleResponse(number, key, event)
+        case nil: break
+        }
     }
 
     func schedule(_ index: Int) {

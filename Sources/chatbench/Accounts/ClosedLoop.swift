@@ -8,7 +8,7 @@ struct ClosedLoop: ~Copyable {
     private let clientsCount: Int
 
     init(clientsCount: Int) throws(BenchFailure) {
-        pool = CallPool(poll: try EventPoll.made(), slotsPerServer: clientsCount)
+        pool = try CallPool(slotsPerServer: clientsCount)
         self.clientsCount = clientsCount
     }
 

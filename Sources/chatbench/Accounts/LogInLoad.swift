@@ -24,7 +24,7 @@ struct LogInLoad: ~Copyable {
                 calls.append(try builder.cluster.call(.openSession(request), to: node))
             }
         }
-        pool = CallPool(poll: try EventPoll.made())
+        pool = try CallPool()
         perSecond = builder.settings.logInsPerSecond
         self.calls = calls
     }

@@ -4,68 +4,63 @@ import SystemIO
 
 /// Kills a leader while clients of the surviving nodes write. Measures the time until one of them
 /// has a write accepted that it sent afterwards.
-struct FailoverRun: ~Copyable {
+struct FailoverRun {
     private static let warmUp: Duration = .seconds(2)
     private static let timeout: Duration = .seconds(60)
 
+    private let loop: SocketLoop
     private let clients: [FailoverClient]
-    private var poll: EventPoll
-    private let buffer = ReadBuffer()
-    private var ready: [EventPoll.Ready] = []
 
-    private init(_ clients: [FailoverClient]) throws(SystemCallFailure) {
-        self.clients = clients
-        poll = try EventPoll()
+    private init(_ servers: [SocketAddress]) throws(SystemCallFailure) {
+        let loop = try SocketLoop()
+        self.loop = loop
+        clients = servers.map { FailoverClient(of: $0, in: loop) }
     }
 
     /// - Returns: the time from the signal to the reply.
     static func measure(_ settings: FailoverSettings) throws(BenchFailure) -> Duration {
-        let clients = try clients(for: settings.ports)
-        do throws(SystemCallFailure) {
-            var run = try FailoverRun(clients)
+        let servers = try settings.ports.map(server)
+        return try BenchFailure.catching {
+            let run = try FailoverRun(servers)
             let start = SystemClock.instant()
             try run.write(until: start + warmUp)
-            let isWarm = clients.allSatisfy { $0.acceptedSentAt != nil }
+            let isWarm = run.clients.allSatisfy { $0.acceptedSentAt != nil }
             let killedAt = SystemClock.instant()
             guard isWarm else { throw SystemCallFailure("write", code: ETIMEDOUT) }
             guard kill(settings.process, SIGKILL) == 0 else {
                 throw SystemCallFailure("kill", code: errno)
             }
             return try run.write(until: killedAt + timeout, after: killedAt) - killedAt
-        } catch {
-            throw .unreachable(error.description)
         }
     }
 
-    private static func clients(for ports: [Int]) throws(BenchFailure) -> [FailoverClient] {
-        var clients: [FailoverClient] = []
-        for port in ports {
-            guard let server = SocketAddress(host: "127.0.0.1", port: UInt16(port)) else {
-                throw .usage("\(port) is not a port")
-            }
-            clients.append(FailoverClient(key: UInt64(clients.count), server: server))
+    private static func server(at port: Int) throws(BenchFailure) -> SocketAddress {
+        guard let server = SocketAddress(host: "127.0.0.1", port: UInt16(port)) else {
+            throw .usage("\(port) is not a port")
         }
-        return clients
+        return server
     }
 
     /// Lets the clients write until `end`, or until a write is accepted that was sent after `mark`.
     ///
     /// - Returns: when that happened.
     @discardableResult
-    private mutating func write(
+    private func write(
         until end: Instant, after mark: Instant? = nil
     ) throws(SystemCallFailure) -> Instant {
-        while true {
+        var acceptedAt: Instant?
+        while acceptedAt == nil {
             let now = SystemClock.instant()
-            if now >= end { return end }
-            for client in clients { client.dialIfDue(at: now, poll) }
-            try poll.wait(timeout: .milliseconds(5), into: &ready)
-            for event in ready {
+            if now >= end { break }
+            for client in clients { client.dialIfDue(at: now) }
+            try loop.wait(timeout: .milliseconds(5)) { key, event in
                 let now = SystemClock.instant()
-                let client = clients[Int(event.key)]
-                client.handle(event, at: now, poll, buffer)
-                if let mark, let sentAt = client.acceptedSentAt, sentAt > mark { return now }
+                for client in clients where acceptedAt == nil {
+                    client.handle(event, of: key, at: now)
+                    if let mark, client.acceptedSentAt ?? mark > mark { acceptedAt = now }
+                }
             }
         }
+        return acceptedAt ?? end
     }
 }

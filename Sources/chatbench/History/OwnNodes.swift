@@ -39,7 +39,7 @@ final class OwnNodes {
                 "\(node.dataDirectory) is not empty. history starts its own nodes and deletes"
                     + " their data; use scripts/bench --history")
         }
-        pool = CallPool(poll: try EventPoll.made(), retryPause: .milliseconds(5))
+        pool = try CallPool(retryPause: .milliseconds(5))
         self.cluster = cluster
         self.config = config
         state = Folder(cluster.configuration.stateDirectory)
@@ -112,11 +112,7 @@ final class OwnNodes {
 
     private static func exitStatus(of one: Running) throws(BenchFailure) -> ChildProcess.ExitStatus?
     {
-        do throws(SystemCallFailure) {
-            return try one.process.exitStatus()
-        } catch {
-            throw .unreachable(error.description)
-        }
+        try BenchFailure.catching { try one.process.exitStatus() }
     }
 
     // MARK: Waiting

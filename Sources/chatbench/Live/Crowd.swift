@@ -4,31 +4,22 @@ import SystemIO
 
 /// Many clients of the client library on real sockets, on one thread.
 struct Crowd: ~Copyable {
-    private final class Link {
-        let id: ConnectionID
-        let socket: StreamSocket
-        var isConnected = false
-
-        init(_ id: ConnectionID, to server: SocketAddress) throws(SystemCallFailure) {
-            self.id = id
-            socket = try StreamSocket.connect(to: server)
-        }
-    }
-
+    private let loop: SocketLoop
     private var clients: [ChatClientInstance] = []
-    private var links: [Link?] = []
+    /// Each client's connection, as its key in the loop.
+    private var keys: [UInt64?] = []
+    /// The client of each key, and that client's id for the connection.
+    private var owners: [UInt64: (client: Int, id: ConnectionID)] = [:]
     private var deadlines = DeadlineQueue<Int>()
-    private var poll: EventPoll
-    private let buffer = ReadBuffer()
     private var reports: [(client: Int, ChatClientReport)] = []
 
-    init() throws(BenchFailure) { poll = try EventPoll.made() }
+    init() throws(BenchFailure) { loop = try BenchFailure.catching(SocketLoop.init) }
 
     var count: Int { clients.count }
 
     mutating func add(_ settings: ChatClientSettings) {
         clients.append(ChatClientInstance(settings: settings, seed: SystemRandom.seed()))
-        links.append(nil)
+        keys.append(nil)
         call(clients.count - 1) { $0.start(at: $1, into: &$2) }
     }
 
@@ -38,13 +29,8 @@ struct Crowd: ~Copyable {
 
     /// Handles what happens within some milliseconds, and returns what the clients report.
     mutating func takeTurn() throws(BenchFailure) -> [(client: Int, ChatClientReport)] {
-        var ready: [EventPoll.Ready] = []
-        do throws(SystemCallFailure) {
-            try poll.wait(timeout: .milliseconds(10), into: &ready)
-        } catch {
-            throw .unreachable(error.description)
-        }
-        for item in ready { handle(Int(item.key)) }
+        let loop = loop
+        try BenchFailure.catching { try loop.wait(timeout: .milliseconds(10)) { handle($0, $1) } }
         for _ in 0..<256 {
             guard let client = deadlines.popDue(atNanoseconds: SystemClock.instant().nanoseconds)
             else { break }
@@ -54,28 +40,15 @@ struct Crowd: ~Copyable {
         return reports
     }
 
-    private mutating func handle(_ client: Int) {
-        guard let link = links[client] else { return }
-        do throws(SystemCallFailure) {
-            guard link.isConnected else {
-                try link.socket.finishConnecting()
-                try poll.change(link.socket, key: UInt64(client), to: .reading)
-                link.isConnected = true
-                return tell(client, .connected(link.id))
-            }
-            switch try link.socket.read(into: buffer) {
-            case .read(let count): tell(client, .received(link.id, buffer.bytes(count)))
-            case .ended: lose(link.id, of: client)
-            case .wouldBlock: break
-            }
-        } catch {
-            lose(link.id, of: client)
+    private mutating func handle(_ key: UInt64, _ event: SocketLoop.Event) {
+        guard let (client, id) = owners[key] else { return }
+        switch event {
+        case .connected: tell(client, .connected(id))
+        case .received(let bytes): tell(client, .received(id, bytes))
+        case .closed:
+            disconnect(client)
+            tell(client, .closed(id))
         }
-    }
-
-    private mutating func lose(_ connection: ConnectionID, of client: Int) {
-        links[client] = nil
-        tell(client, .closed(connection))
     }
 
     private mutating func tell(_ client: Int, _ event: ChatClientEvent) {
@@ -91,8 +64,9 @@ struct Crowd: ~Copyable {
         for directive in directives {
             switch directive {
             case .connect(let id, let server): connect(id, of: client, to: server)
-            case .send(let id, let bytes): write(bytes, over: id, of: client)
-            case .close: links[client] = nil
+            case .send(let id, let bytes):
+                if let key = keys[client], owners[key]?.id == id { loop.send(bytes, over: key) }
+            case .close: disconnect(client)
             case .report(let report): reports.append((client, report))
             }
         }
@@ -102,28 +76,18 @@ struct Crowd: ~Copyable {
     }
 
     private mutating func connect(_ id: ConnectionID, of client: Int, to server: ServerAddress) {
+        disconnect(client)
         guard let address = SocketAddress(host: server.host, port: server.port) else {
-            return lose(id, of: client)
+            return tell(client, .closed(id))
         }
-        do throws(SystemCallFailure) {
-            let link = try Link(id, to: address)
-            try poll.add(link.socket, key: UInt64(client), for: [.reading, .writing])
-            links[client] = link
-        } catch {
-            lose(id, of: client)
-        }
+        let key = loop.open(address)
+        keys[client] = key
+        owners[key] = (client, id)
     }
 
-    /// These clients send little, so a socket that does not take all of it counts as lost.
-    private mutating func write(_ bytes: Bytes, over id: ConnectionID, of client: Int) {
-        guard let link = links[client], link.id == id else { return }
-        var queue = SendQueue()
-        queue.append(bytes)
-        do throws(SystemCallFailure) {
-            _ = try queue.flush(to: link.socket)
-            if !queue.isEmpty { lose(id, of: client) }
-        } catch {
-            lose(id, of: client)
-        }
+    private mutating func disconnect(_ client: Int) {
+        guard let key = keys[client].take() else { return }
+        owners[key] = nil
+        loop.close(key)
     }
 }

@@ -1,11 +1,11 @@
-import Base
-import SystemIO
+public import Base
 
-/// All sockets of a run on one thread, with an epoll and queues of unsent bytes.
+/// The TCP client of the tools: many connections on one thread, with an epoll and queues of unsent
+/// bytes. Each connection has a key that is never reused.
 ///
 /// A class, because it owns file descriptors.
-final class SocketLoop {
-    enum Event {
+public final class SocketLoop {
+    public enum Event: Hashable, Sendable {
         case connected
         case received(Bytes)
         /// The connection failed or ended. It is the last event, and does not follow `close`.
@@ -23,48 +23,54 @@ final class SocketLoop {
     }
 
     private var poll: EventPoll
-    private let signals: ProcessSignals
     private let buffer = ReadBuffer(bytes: 256 << 10)
     private var connections: [UInt64: Connection] = [:]
     private var lastKey: UInt64 = 0
     private var ready: [EventPoll.Ready] = []
     /// Connections that failed outside of `wait`; the next call reports them.
     private var failed: [UInt64] = []
-    private(set) var isInterrupted = false
+    /// Whether a signal has arrived after `watch`.
+    public private(set) var isInterrupted = false
 
     private static let signalKey = UInt64.max
 
-    init() throws(ChaosFailure) {
-        do throws(SystemCallFailure) {
-            signals = try ProcessSignals()
-            poll = try EventPoll()
-            try poll.add(signals, key: Self.signalKey, for: .reading)
-        } catch {
-            throw ChaosFailure(error)
-        }
+    public init() throws(SystemCallFailure) { poll = try EventPoll() }
+
+    /// Lets these signals end `wait`, as long as the caller keeps them.
+    public func watch(_ signals: borrowing ProcessSignals) throws(SystemCallFailure) {
+        try poll.add(signals, key: Self.signalKey, for: .reading)
     }
 
     /// Starts to connect. `connected` or `closed` follows.
-    func open(_ address: SocketAddress) -> UInt64 {
+    ///
+    /// - Throws: if the attempt fails at once, such as for lack of descriptors.
+    public func connect(to address: SocketAddress) throws(SystemCallFailure) -> UInt64 {
         lastKey += 1
-        do throws(SystemCallFailure) {
-            let connection = Connection(try StreamSocket.connect(to: address))
-            try poll.add(connection.socket, key: lastKey, for: [.reading, .writing])
-            connections[lastKey] = connection
-        } catch {
-            failed.append(lastKey)
-        }
+        let connection = Connection(try StreamSocket.connect(to: address))
+        try poll.add(connection.socket, key: lastKey, for: [.reading, .writing])
+        connections[lastKey] = connection
         return lastKey
     }
 
-    func send(_ bytes: Bytes, over key: UInt64) {
+    /// Like `connect`, but reports every failure as `closed`.
+    public func open(_ address: SocketAddress) -> UInt64 {
+        do throws(SystemCallFailure) {
+            return try connect(to: address)
+        } catch {
+            failed.append(lastKey)
+            return lastKey
+        }
+    }
+
+    /// Sends at once, or as soon as the connection can take the bytes.
+    public func send(_ bytes: Bytes, over key: UInt64) {
         guard let connection = connections[key], !connection.isClosing else { return }
         connection.queue.append(bytes)
         if !connection.isConnecting { flush(connection, key) }
     }
 
     /// Closes the connection once all bytes are sent. No further events follow.
-    func close(_ key: UInt64) {
+    public func close(_ key: UInt64) {
         guard let connection = connections[key] else { return }
         connection.isClosing = true
         if connection.isConnecting || connection.queue.isEmpty {
@@ -72,46 +78,38 @@ final class SocketLoop {
         }
     }
 
-    /// Waits for events, at most until `until`.
+    /// Waits for events, at most for `timeout`.
     ///
     /// - Parameter body: receives the events in order; it may call this loop.
-    func wait(
-        until: Instant, _ body: (UInt64, Event) throws(ChaosFailure) -> Void
-    ) throws(ChaosFailure) {
-        do throws(SystemCallFailure) {
-            let timeout = failed.isEmpty ? until - SystemClock.instant() : .zero
-            try poll.wait(timeout: max(.zero, timeout), into: &ready)
-        } catch {
-            throw ChaosFailure(error)
-        }
+    public func wait(timeout: Duration, _ body: (UInt64, Event) -> Void) throws(SystemCallFailure) {
+        try poll.wait(timeout: failed.isEmpty ? timeout : .zero, into: &ready)
         let failed = self.failed
         self.failed.removeAll()
-        for key in failed { try body(key, .closed) }
+        for key in failed { body(key, .closed) }
         for item in ready {
             if item.key == Self.signalKey {
                 isInterrupted = true
             } else if let connection = connections[item.key] {
-                try handle(item, connection, body)
+                handle(item, connection, body)
             }
         }
     }
 
     private func handle(
-        _ item: EventPoll.Ready, _ connection: Connection,
-        _ body: (UInt64, Event) throws(ChaosFailure) -> Void
-    ) throws(ChaosFailure) {
+        _ item: EventPoll.Ready, _ connection: Connection, _ body: (UInt64, Event) -> Void
+    ) {
         if connection.isConnecting {
-            guard didConnect(connection, item.key) else { return try body(item.key, .closed) }
-            try body(item.key, .connected)
+            guard didConnect(connection, item.key) else { return body(item.key, .closed) }
+            body(item.key, .connected)
         }
         if item.isWritable, connections[item.key] != nil { flush(connection, item.key) }
         guard item.isReadable || item.isBroken, connections[item.key] != nil else { return }
         guard let bytes = read(connection) else {
             connections.removeValue(forKey: item.key)
-            if !connection.isClosing { try body(item.key, .closed) }
+            if !connection.isClosing { body(item.key, .closed) }
             return
         }
-        if !bytes.isEmpty, !connection.isClosing { try body(item.key, .received(bytes)) }
+        if !bytes.isEmpty, !connection.isClosing { body(item.key, .received(bytes)) }
     }
 
     private func didConnect(_ connection: Connection, _ key: UInt64) -> Bool {

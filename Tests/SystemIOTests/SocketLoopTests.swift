@@ -1,0 +1,78 @@
+import Base
+import SystemIO
+import Testing
+
+@Suite("A socket loop")
+struct SocketLoopTests {
+    private let loop: SocketLoop
+    private let anyPort: SocketAddress
+
+    init() throws {
+        loop = try SocketLoop()
+        anyPort = try #require(SocketAddress(host: "127.0.0.1", port: 0))
+    }
+
+    private func events(timeout: Duration = .seconds(10)) throws -> [SocketLoop.Event] {
+        var events: [SocketLoop.Event] = []
+        try loop.wait(timeout: timeout) { events.append($1) }
+        return events
+    }
+
+    private func accept(from listener: borrowing ListeningSocket) throws -> StreamSocket {
+        var poll = try EventPoll()
+        var ready: [EventPoll.Ready] = []
+        try poll.add(listener, key: 1, for: .reading)
+        try poll.wait(timeout: .seconds(10), into: &ready)
+        guard let socket = try listener.accept() else { throw SystemCallFailure("none", code: 0) }
+        return socket
+    }
+
+    /// The next bytes; nil at their end.
+    private func read(_ socket: borrowing StreamSocket) throws -> Bytes? {
+        var poll = try EventPoll()
+        var ready: [EventPoll.Ready] = []
+        try poll.add(socket, key: 1, for: .reading)
+        try poll.wait(timeout: .seconds(10), into: &ready)
+        let buffer = ReadBuffer()
+        switch try socket.read(into: buffer) {
+        case .read(let count): return buffer.bytes(count)
+        case .wouldBlock: return Bytes()
+        case .ended: return nil
+        }
+    }
+
+    @Test("sends what it got while connecting, and reports the answer and the end")
+    func exchange() throws {
+        let listener = try ListeningSocket(on: anyPort)
+        loop.send("hello", over: try loop.connect(to: listener.address))
+        let far = try accept(from: listener)
+        #expect(try events() == [.connected])
+        let request = try read(far)
+        #expect(request == "hello")
+        var queue = SendQueue()
+        queue.append("welcome")
+        try queue.flush(to: far)
+        #expect(try events() == [.received("welcome")])
+        _ = consume far
+        #expect(try events() == [.closed])
+    }
+
+    @Test("reports nothing of a connection that its user has closed")
+    func closing() throws {
+        let listener = try ListeningSocket(on: anyPort)
+        let key = loop.open(listener.address)
+        let far = try accept(from: listener)
+        #expect(try events() == [.connected])
+        loop.close(key)
+        let rest = try read(far)
+        #expect(rest == nil)
+        #expect(try events(timeout: .zero).isEmpty)
+    }
+
+    @Test("reports a refused connection as closed")
+    func refusal() throws {
+        let address = try ListeningSocket(on: anyPort).address
+        _ = loop.open(address)
+        #expect(try events() == [.closed])
+    }
+}
