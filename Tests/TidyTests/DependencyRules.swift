@@ -2,6 +2,8 @@
 enum DependencyRules {
     private static let manifest = "Package.swift"
     private static let libraryForApps = "ChatClient"
+    /// A test runs this type to write `cluster-configs/reference.json5`, which ships.
+    private static let generator = "Configuration.ReferenceText"
     private static let kinds: Set<String> = ["struct", "enum", "protocol", "class", "actor"]
     private static let modifiers: Set<String> = [
         "public", "package", "internal", "fileprivate", "private", "final", "indirect", "frozen",
@@ -56,9 +58,8 @@ enum DependencyRules {
             let owners = block.type.map { declarations(of: $0, in: block.module) } ?? []
             for owner in owners { parts[owner.fullName, default: []].append(block) }
             // Code outside of our own types, such as that of `main.swift`, counts as used.
-            if owners.isEmpty || block.isPublic && block.module == libraryForApps {
-                pending.append(block)
-            }
+            let isOffered = block.isPublic && block.module == libraryForApps
+            if owners.isEmpty || isOffered || block.fullName == generator { pending.append(block) }
         }
         while let block = pending.popLast() {
             for word in block.words where types[word] != nil {
