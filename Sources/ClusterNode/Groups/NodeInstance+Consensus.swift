@@ -27,11 +27,8 @@ extension NodeInstance {
         guard let message = fitting(envelope.content, from: node, in: section.group) else {
             return peers.drop(.diskFull)
         }
-        drive(
-            section.group,
-            .received(
-                message, from: RaftMember(node: node, replica: envelope.from), to: envelope.to),
-            at: moment)
+        let sender = RaftMember(node: node, replica: envelope.from)
+        drive(section.group, .received(message, from: sender, to: envelope.to), at: moment)
     }
 
     mutating func handleSnapshotPart(
@@ -69,18 +66,5 @@ extension NodeInstance {
         }
         if replica != own, replica != .none { peers.drop(.otherReplica) }
         return true
-    }
-}
-
-extension RaftMessage {
-    /// Only a present or former leader sends it.
-    fileprivate var isFromLeader: Bool {
-        switch self {
-        case .append, .heartbeat: true
-        case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendResponse,
-            .heartbeatResponse, .timeoutNow, .announcement, .removalNotice, .bootstrapProbe,
-            .bootstrapProbeResponse:
-            false
-        }
     }
 }

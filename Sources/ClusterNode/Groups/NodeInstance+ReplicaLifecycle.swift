@@ -4,136 +4,92 @@ import HistoryStorage
 import LogStorage
 import Membership
 import Messages
-import Peering
 import Raft
 import Replication
 import Settings
 
-/// How this node creates, restores and removes replicas.
-///
-/// Each replica has an id that no other ever had. The log records its creation and its removal
-/// before this node tells anybody.
+/// Creates, restores and removes this node's replicas, and tells the other components.
 extension NodeInstance {
-    // MARK: Creating
+    /// Restores the log's replicas, and creates those that this node may bootstrap at once.
+    mutating func restoreReplicas(
+        _ recovery: Recovery, _ images: SortedMap<ReplicaGroupID, SnapshotImage>, seed: UInt64,
+        at moment: Moment
+    ) throws(NodeStartFailure) {
+        for group in plan.groups {
+            let voters = GroupBootstrap.votersAtStart(of: group, in: plan)
+            var found = recovery.groups[group.id]
+            if found == nil, voters.contains(plan.node) {
+                let replica = ReplicaBlueprint.newID(&random)
+                storage.append(.replicaCreated(group.id, replica))
+                found = RecoveredGroup(replica: replica)
+            }
+            guard let found else { continue }
+            guard found.replica != .none else {
+                // The log has only the record that outlives a removed replica.
+                replicas.recoveredRemoval(of: group.id, in: found.term)
+                continue
+            }
+            storage.restored(group.id, snapshot: found.snapshot?.file)
+            let blueprint = ReplicaBlueprint(
+                group, found, images[group.id], initialVoters: voters, seed: seed)
+            do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
+                throw NodeStartFailure(error, restoring: found, of: group.id)
+            }
+        }
+    }
 
-    func newReplicaID(_ random: inout SeededRandom) -> ReplicaID {
-        ReplicaID(max(1, random.next()))
+    mutating func discardEmptyReplicas(_ recovery: Recovery) throws(NodeStartFailure) {
+        for (group, term) in try recovery.unplannedGroups(in: plan) {
+            storage.removeReplica(of: group, in: term)
+        }
     }
 
     /// Creates an empty replica, if there is none. `requester` gets its id once that is durable.
-    mutating func createReplica(
-        of group: ReplicaGroupID, for requester: NodeID?, at moment: Moment
-    ) {
+    mutating func createReplica(of group: ReplicaGroupID, for requester: NodeID?, at _: Moment) {
         guard plan.groups.contains(where: { $0.id == group }) else { return }
         if let raft = replicas.raft(of: group) {
-            // If this replica was a member, the requester no longer counts it: it has been removed
-            // from the group and will learn that soon. Its id must not become a learner again.
-            // After a start its own log shows the membership, before the replica knows what is
-            // committed.
-            let isOrWasMember =
-                raft.wasInConfiguration || raft.configuration.contains(raft.identity.member)
-            if let requester, !isOrWasMember {
-                sendReplicaID(raft.identity.replica, of: group, to: requester)
-            } else if let requester, raft.role == .leader || raft.isSuperseded {
-                // Two replicas recovered the group. The later era wins as soon as they hear of it.
-                announce(raft, to: requester)
-            }
-            return
+            return sendToPeers(GroupMessage.existing(raft, for: requester))
         }
-        guard storage.level == .ample else {
-            return observations.append(.replicaDeclined(group))
-        }
-        storage.createReplica(newReplicaID(&random), of: group, requester: requester)
-    }
-
-    /// Tells the leader of the group which replica this node has. The leader adds it, has it
-    /// removed, or knows it already.
-    mutating func reportReplica(of group: ReplicaGroupID, to leader: NodeID) {
-        guard let raft = replicas.raft(of: group) else { return }
-        if raft.wasInConfiguration || raft.configuration.contains(raft.identity.member) {
-            announce(raft, to: leader)
-        } else {
-            sendReplicaID(raft.identity.replica, of: group, to: leader)
-        }
-    }
-
-    private mutating func announce(_ raft: RaftInstance, to node: NodeID) {
-        let letter = ReplicaEnvelope(
-            from: raft.identity.replica, to: .none,
-            content: RaftMessage.announcement(.init(term: raft.term)))
-        peers.send(
-            PeerSection(kind: .consensus, group: raft.identity.group, body: letter.encoded()),
-            to: node, over: .consensus)
-    }
-
-    private mutating func sendReplicaID(
-        _ replica: ReplicaID, of group: ReplicaGroupID, to node: NodeID
-    ) {
-        var writer = ByteWriter(reserving: 8)
-        writer.write(replica.rawValue)
-        peers.send(
-            PeerSection(kind: .replicaCreated, group: group, body: writer.take()), to: node,
-            over: .consensus)
+        guard storage.level == .ample else { return observations.append(.replicaDeclined(group)) }
+        storage.createReplica(ReplicaBlueprint.newID(&random), of: group, requester: requester)
     }
 
     /// The id of an empty replica is durable.
     mutating func addEmptyReplica(
         _ replica: ReplicaID, of group: ReplicaGroupID, requester: NodeID?, at moment: Moment
     ) {
-        guard let described = plan.groups.first(where: { $0.id == group }) else { return }
-        let member = RaftMember(node: plan.node, replica: replica)
-        let recovery = ReplicaRecovery(raft: .empty, snapshotBody: nil)
-        let seed = random.next()
-        do throws(DecodeFailure) {
-            try addReplica(described, member, initialVoters: [], recovery, seed: seed, at: moment)
-        } catch {
+        guard let planned = plan.groups.first(where: { $0.id == group }) else { return }
+        let blueprint = ReplicaBlueprint(planned, empty: replica, seed: random.next())
+        do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
             unreachable("an empty replica has nothing to decode: \(error)")
         }
         observations.append(.replicaCreated(group, replica))
-        if let requester { sendReplicaID(replica, of: group, to: requester) }
+        if let requester { sendToPeers([.created(replica, of: group, to: requester)]) }
         // Only this group: the replicas of others may be durable and not here yet.
-        if canBootstrapGroups { bootstrapIfNew(group, at: moment) }
+        reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
-    mutating func addReplica(
-        _ group: GroupPlan, _ member: RaftMember, initialVoters: [NodeID],
-        _ recovery: ReplicaRecovery, seed: UInt64, at moment: Moment
+    private mutating func addReplica(
+        _ blueprint: ReplicaBlueprint, at moment: Moment
     ) throws(DecodeFailure) {
-        let identity = RaftIdentity(group: group.id, member: member)
-        let settings = plan.settings.replica
-        let random = SeededRandom(seed: seed).stream(1_000 + UInt64(group.id.rawValue))
-        switch group.kind {
+        let (group, now) = (blueprint.group.id, moment.monotonic)
+        switch blueprint.group.kind {
         case .coordination:
-            var prompt = settings
-            // Clients of a follower get their replies once it has applied: it must learn at once
-            // what is committed.
-            prompt.raft.commitNoticeDelay = .zero
-            let replica = try ReplicaInstance<CoordinationMachine>(
-                identity: identity, initialVoters: initialVoters, limits: plan.settings.limits,
-                recovery: recovery, settings: prompt, random: random, at: moment.monotonic)
-            replicas.add(replica)
+            replicas.add(try blueprint.make(CoordinationMachine.self, in: plan, at: now))
             coordinationReplicaBegan(at: moment)
         case .membership:
-            let replica = try ReplicaInstance<MembershipMachine>(
-                identity: identity, initialVoters: initialVoters, limits: plan.settings.limits,
-                recovery: recovery, settings: settings, random: random, at: moment.monotonic)
-            delivery.replicaAdded(group.id, applied: replica.applied)
+            let replica = try blueprint.make(MembershipMachine.self, in: plan, at: now)
+            delivery.replicaAdded(group, applied: replica.applied)
             replicas.add(replica)
         case .messages:
-            // The open entries of all groups of a node take no more than 16 full seals.
-            var shared = settings
-            let groupsCount = plan.messageGroups.count { $0.voters.contains(plan.node) }
-            shared.sealBytes = settings.sealBytes * 16 / max(groupsCount, 16)
-            let replica = try ReplicaInstance<MessageMachine>(
-                identity: identity, initialVoters: initialVoters, limits: plan.settings.limits,
-                recovery: recovery, settings: shared, random: random, at: moment.monotonic)
-            history.open(group.id, at: replica.machine.lastSeal, replica.machine.sealedContents)
-            delivery.replicaAdded(group.id, applied: replica.applied)
+            let replica = try blueprint.make(MessageMachine.self, in: plan, at: now)
+            history.open(group, at: replica.machine.lastSeal, replica.machine.sealedContents)
+            delivery.replicaAdded(group, applied: replica.applied)
             replicas.add(replica)
         }
-        allowLeadership(of: group.id, at: moment)
-        votersDidChange(of: group.id)
-        tellRules(to: group.id, at: moment)
+        reconcile([group], by: LeaderBalancer.allowLeadership, at: moment)
+        votersDidChange(of: group)
+        tellRules(to: [group], at: moment)
     }
 
     /// The router tries the voters while it knows no leader.
@@ -143,8 +99,6 @@ extension NodeInstance {
         let nodes = Set((configuration.voters + configuration.outgoing).map(\.node)).sorted()
         router.votersChanged(of: group, to: nodes)
     }
-
-    // MARK: Removing
 
     /// The group continues without this node. Everything of its replica is deleted.
     mutating func removeReplica(
@@ -161,7 +115,7 @@ extension NodeInstance {
             revocations.leadershipEnded()
         }
         if plan.coordinationGroup?.id == group { closeCoordinationClients(into: &directives) }
-        endGroupChanges(of: group, under: raft.leader)
+        answerOperators(reconciler.changes.leadershipEnded(of: group, under: raft.leader))
         delivery.replicaRemoved(group)
         history.close(group, at: moment.monotonic)
         storage.removeReplica(of: group, in: raft.term)

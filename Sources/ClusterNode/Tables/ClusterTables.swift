@@ -3,6 +3,7 @@ import Controller
 import Coordination
 import CoordinationService
 import Placement
+import Settings
 import ZooKeeperWire
 
 /// The cluster's tables, as this node read them last in its replica of the tree.
@@ -17,6 +18,9 @@ struct ClusterTables: Sendable {
         case shards(Int)
         case undecodable(ZnodePath, DecodeFailure)
     }
+
+    /// The identity with which a node reads the tree.
+    static let reader = [NodeInstance.ownIdentity]
 
     /// The first as long as the table is missing. Never goes back.
     private(set) var format = ClusterFormat.first
@@ -35,6 +39,8 @@ struct ClusterTables: Sendable {
     private(set) var undecodable: [String] = []
     /// The change that wrote the newest bytes of each path, and their version.
     private var seen = SortedMap<ZnodePath, (change: Zxid, version: Int32)>()
+    /// Limits of the configuration file that were reported because they do not count.
+    private var reportedLimits: Set<String> = []
 
     init(ring: Ring, partitions: PartitionMap) {
         self.ring = ring
@@ -47,6 +53,59 @@ struct ClusterTables: Sendable {
     static func voters(of group: ReplicaGroupID) -> ZnodePath {
         RookeryPaths.group(group).child(named: "voters")
     }
+
+    /// Creates the znode, or replaces the version that was read last.
+    func writing(_ data: Bytes, to path: ZnodePath) -> MultiOperation {
+        guard let version = version(of: path) else {
+            return .create(CreateRequest(path: path, data: data, mode: .persistent))
+        }
+        return .setData(SetDataRequest(path: path, data: data, version: version))
+    }
+
+    /// The node that should lead the group. The configuration counts until the table names one.
+    func preferredLeader(of group: ReplicaGroupID, among planned: [GroupPlan]) -> NodeID? {
+        assignments[group]?.preferredLeader ?? planned.first { $0.id == group }?.preferredLeader
+    }
+
+    // MARK: Limits
+
+    /// The limits in force: those of the cluster, or of the configuration file of a cluster that
+    /// has none yet.
+    func limits(or file: NodeSettings) -> MachineLimits { settings?.limits ?? file.limits }
+
+    /// The rules that the tables ask for; nil while the cluster writes format 1, and until this
+    /// node has read the tables.
+    func wantedRules(_ plan: NodePlan, replicas: ReplicaSet) -> MachineRules? {
+        guard format >= .rules, plan.formats.contains(format), let settings else { return nil }
+        let version = MachineRules.newestVersion(in: format)
+        let shardsCount = UInt16(partitions.shardsCount)
+        if isPlanted(.leaderProposesItsFile) {
+            return MachineRules(
+                version: version, revision: replicas.latestRevision + 1,
+                shardsCount: shardsCount, limits: plan.settings.limits)
+        }
+        return MachineRules(
+            version: version, revision: settings.revision, shardsCount: shardsCount,
+            limits: settings.limits)
+    }
+
+    /// A sentence for each limit of the configuration file that does not count.
+    func problems(with file: NodeSettings) -> [String] {
+        ignoredLimits(in: file).map(\.report.logLine.text)
+    }
+
+    /// Reports each limit of the configuration file that does not count, once.
+    mutating func reportIgnoredLimits(in file: NodeSettings) -> [Observation] {
+        ignoredLimits(in: file).filter { reportedLimits.insert($0.name).inserted }.map(\.report)
+    }
+
+    private func ignoredLimits(in file: NodeSettings) -> [(name: String, report: Observation)] {
+        let limits = limits(or: file)
+        return file.limits.differences(from: limits).filter { file.limitsInFile.contains($0.name) }
+            .map { ($0.name, .limitIgnored($0.name, file: file.limits[$0], limits[$0])) }
+    }
+
+    // MARK: Reading
 
     /// Reads what is new.
     ///
@@ -116,7 +175,7 @@ struct ClusterTables: Sendable {
         _ body: (inout ClusterTables, Bytes) throws(DecodeFailure) -> Void
     ) {
         do throws(ZooKeeperError) {
-            let (data, stat) = try machine.data(at: path, for: [NodeInstance.ownIdentity])
+            let (data, stat) = try machine.data(at: path, for: Self.reader)
             guard seen[path]?.change != stat.mzxid else { return }
             seen[path] = (stat.mzxid, stat.version)
             undecodable.removeAll { $0 == "\(path)" }
@@ -133,6 +192,16 @@ struct ClusterTables: Sendable {
             seen[path] = nil
             undecodable.removeAll { $0 == "\(path)" }
         }
+    }
+}
+
+extension NodePlan {
+    /// Why the node must end in a cluster with `count` message groups, when its configuration
+    /// names another number. Following either would lose chats.
+    func conflict(withShardsCount count: Int) -> String? {
+        if isPlanted(.shardsTakenFromFile) { return nil }
+        return "shards is \(partitions.shardsCount) in the configuration, but this cluster has"
+            + " \(count), which cannot change: set shards to \(count)"
     }
 }
 

@@ -1,67 +1,192 @@
+import AdminWire
 public import Base
 import Controller
-import Coordination
 import CoordinationService
+import Gateway
 public import Placement
 import Replication
 import Settings
 import ZooKeeperWire
 
-/// Every node follows the cluster's tables, whichever node leads.
+/// Follows the cluster's tables on every node, and writes them through this node's session.
 extension NodeInstance {
-    /// Something at or below `/rookery` has changed in this node's replica of the tree, or the
-    /// replica is new.
-    mutating func tablesDidChange(at moment: Moment) {
-        guard let machine = replicas.coordination?.machine else { return }
-        for change in tables.read(machine, groups: plan.groups.map(\.id)) {
-            switch change {
-            case .ring:
-                follow(tables.ring, at: moment)
-                observations.append(
-                    .ringFollowed(ring.epoch, arcsHere: ring.shares[plan.node] ?? 0))
-            case .format: follow(tables.format, at: moment)
-            case .settings: followSettings(at: moment)
-            case .shards(let count): refuse(shardsCount: count)
-            case .undecodable(let path, let failure):
-                observations.append(.tableUndecodable(path, failure))
-            }
-        }
-        followRecoveries(at: moment)
-        bootstrapGroups(at: moment)
-        showTreeToController(at: moment)
-    }
+    /// The format in force, as this node read it last.
+    public var format: ClusterFormat { tables.format }
+    public var limits: MachineLimits { tables.limits(or: plan.settings) }
 
-    /// Compares the configuration with the number of message groups in the log.
-    mutating func checkShardsCount() {
-        let count = replicas.coordination?.latestRules?.shardsCount ?? 0
-        if count > 0, count != plan.partitions.shardsCount { refuse(shardsCount: Int(count)) }
-    }
+    /// The rules in a group's log; nil if it has none yet, or if no replica is here.
+    public func rules(of group: ReplicaGroupID) -> MachineRules? { replicas.loggedRules(of: group) }
 
-    /// The configuration names another number of message groups than the cluster has. Following
-    /// either would lose chats, so the node ends.
-    mutating func refuse(shardsCount: Int) {
-        if isPlanted(.shardsTakenFromFile) { return }
-        failure =
-            "shards is \(plan.partitions.shardsCount) in the configuration, but this cluster has"
-            + " \(shardsCount), which cannot change: set shards to \(shardsCount)"
-    }
-
-    /// The assigned voters and leader of the group, as this node read them last.
     public func assignment(of group: ReplicaGroupID) -> GroupAssignment? {
         tables.assignments[group]
     }
 
-    /// The node that should lead the group.
     public func preferredLeader(of group: ReplicaGroupID) -> NodeID? {
-        tables.assignments[group]?.preferredLeader
-            ?? plan.groups.first { $0.id == group }?.preferredLeader
+        tables.preferredLeader(of: group, among: plan.groups)
     }
-}
 
-extension CoordinationEffect {
-    /// Whether the cluster's tables or its registered nodes changed.
-    var changesTables: Bool {
-        guard case .changed(let change) = self else { return false }
-        return change.path == RookeryPaths.root || change.path.isDescendant(of: RookeryPaths.root)
+    // MARK: Following
+
+    /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
+    mutating func tablesDidChange(at moment: Moment) {
+        guard let machine = replicas.coordination?.machine else { return }
+        let groups = plan.groups.map(\.id)
+        for change in tables.read(machine, groups: groups) { follow(change, at: moment) }
+        reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
+        reconcile(groups, by: GroupBootstrap.check, at: moment)
+        showTreeToController(at: moment)
+    }
+
+    private mutating func follow(_ change: ClusterTables.Change, at moment: Moment) {
+        switch change {
+        case .ring:
+            follow(tables.ring, at: moment)
+            observations.append(.ringFollowed(ring.epoch, arcsHere: ring.shares[plan.node] ?? 0))
+        case .format where !plan.formats.contains(format):
+            observations.append(.formatUnknown(format, supported: plan.formats))
+            // Without a session the node stays fenced and rejects clients.
+            endSession(at: moment)
+        case .format:
+            observations.append(.formatFollowed(format))
+            storage.raiseFormat(to: format)
+            tellRules(to: replicas.groups, at: moment)
+        case .settings:
+            gateway.call { [limits] gateway, _ in gateway.limits = limits }
+            tellRules(to: replicas.groups, at: moment)
+            // A fenced node may not know the present limits yet.
+            if !isFenced { observations += tables.reportIgnoredLimits(in: plan.settings) }
+        case .shards(let count): failure = plan.conflict(withShardsCount: count)
+        case .undecodable(let path, let why): observations.append(.tableUndecodable(path, why))
+        }
+    }
+
+    /// Follows another ring, and carries out what that causes.
+    public mutating func follow(
+        _ ring: Ring, at moment: Moment, into directives: inout [NodeDirective]
+    ) {
+        follow(ring, at: moment)
+        dispatch(at: moment, into: &directives)
+    }
+
+    /// A newer ring sends clients to other nodes. Sessions and streams do not depend on it.
+    private mutating func follow(_ ring: Ring, at moment: Moment) {
+        guard ring.epoch > self.ring.epoch else { return }
+        self.ring = ring
+        gateway.call { $0.ringDidChange(ring, at: moment, into: &$1) }
+    }
+
+    mutating func tellRules(to groups: [ReplicaGroupID], at moment: Moment) {
+        for group in groups {
+            guard let rules = tables.wantedRules(plan, replicas: replicas) else { return }
+            replicas.handle(.rulesWanted(rules), in: group, at: moment.monotonic)
+        }
+    }
+
+    /// Checks the clock before anything else happens: the process may have been stopped for long.
+    mutating func keepFence(at moment: Moment) {
+        let until = coordination?.session.confirmedUntil
+        let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)
+        guard isUp != isFenced, coordination != nil else { return }
+        isFenced = isUp
+        followClocks(at: moment)
+        observations.append(isUp ? .fenced : .unfenced)
+        if isUp { revocations.fenced() }
+        fenceGateway(at: moment)
+        reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
+        reconcile(plan.groups.map(\.id), by: GroupBootstrap.check, at: moment)
+        if !isUp { observations += tables.reportIgnoredLimits(in: plan.settings) }
+    }
+
+    // MARK: Writing
+
+    /// Without a session the change finishes at once, as lost. This returns false then.
+    @discardableResult mutating func writeTables(
+        _ operations: [MultiOperation], for change: TableChange, at moment: Moment
+    ) -> Bool {
+        if changeTables(operations, for: change, at: moment) { return true }
+        tableChangeFinished(change, .connectionLoss, at: moment)
+        return false
+    }
+
+    mutating func carryOutOrder(_ order: TableOrder, at moment: Moment) {
+        switch order {
+        case .answer(let reply): answerOperators([reply])
+        case .write(let operation, let change, let refusal):
+            if !changeTables([operation], for: change, at: moment) { answerOperators([refusal]) }
+        }
+    }
+
+    /// The tree has accepted or refused a change of the tables that this node asked for.
+    mutating func tableChangeFinished(
+        _ change: TableChange, _ error: ZooKeeperError?, at moment: Moment
+    ) {
+        let now = moment.monotonic
+        switch change {
+        case .controller(let id):
+            controller?.call { $0.changeDidFinish(id, error: error, at: now, into: &$1) }
+        case .assignment(let group):
+            let next = reconciler.voters.writeFinished(of: facts(of: group), error, tables: tables)
+            carryOutGroups(next, at: moment)
+        case .recovery(let group, let caller):
+            answerOperators(reconciler.changes.recoveryWriteFinished(of: group, error, for: caller))
+        case .format(let format, let caller):
+            let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
+            answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
+        case .setting(let setting, let caller):
+            if let error {
+                return answerOperators([TableOrder.refuse(setting, error, for: caller)])
+            }
+            observations.append(.audit(AuditedChange(.setting(setting.key, setting.value), .done)))
+            // The replica of the tree has applied the change, but the tables may not be read yet.
+            tablesDidChange(at: moment)
+            let status = SettingsStatus(plan, tables: tables, isFenced: isFenced)
+            admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: caller)
+        }
+    }
+
+    // MARK: The controller
+
+    /// The controller runs on the leader of the coordination group, which may have changed.
+    mutating func updateController(at moment: Moment) {
+        let leads = leadsCoordination(at: moment)
+        if leads, controller?.instance.isLeading == false {
+            controller?.call { instance, _ in instance.leadershipDidBegin(at: moment.monotonic) }
+            showTreeToController(at: moment)
+        } else if !leads, controller?.instance.isLeading == true {
+            controller?.call { instance, _ in instance.leadershipDidEnd() }
+        }
+    }
+
+    /// Whether this node leads and its replica has applied all that was committed before.
+    @inline(never) private func leadsCoordination(at moment: Moment) -> Bool {
+        guard case .own = coordination?.leadership, stopping == nil else { return false }
+        if controller?.instance.isLeading == true { return true }
+        let index = replicas.coordination?.leaseReadIndex(at: moment.monotonic)
+        return index.map { $0 <= replicas.applied(of: GroupNumbers.coordination) } ?? false
+    }
+
+    private mutating func showTreeToController(at moment: Moment) {
+        guard controller?.instance.isLeading == true else { return }
+        let facts = ControllerFacts(replicas: replicas, tables: tables)
+        controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
+    }
+
+    mutating func controllerTimeDidAdvance(at moment: Moment) {
+        updateController(at: moment)
+        controller?.call { $0.timeDidAdvance(to: moment.monotonic, into: &$1) }
+    }
+
+    mutating func carryOutController(at moment: Moment) {
+        let taken = controller?.takeDirectives() ?? []
+        for directive in taken {
+            switch directive {
+            case .observe(let observation): observations.append(.controller(observation))
+            case .commit(let id, let change):
+                if writeTables(change.operations, for: .controller(id), at: moment) {
+                    observations.append(.controllerChanges(change.reason))
+                }
+            }
+        }
+        controller?.reuse(taken)
     }
 }

@@ -11,23 +11,23 @@ struct GroupReconcilerTests {
     @Test("a group moves 1 s after its first election, and then at most every 10 s")
     func moves() {
         var reconciler = GroupReconciler(at: Self.start)
-        #expect(reconciler.canTransfer(Self.group, at: Self.start))
-        reconciler.leadershipMoved(of: Self.group, at: Self.start)
+        #expect(reconciler.leaders.canTransfer(Self.group, at: Self.start))
+        reconciler.leaders.leadershipMoved(of: Self.group, at: Self.start)
         let first = Self.start + .seconds(1)
-        #expect(!reconciler.canTransfer(Self.group, at: Self.start + .milliseconds(999)))
-        #expect(reconciler.canTransfer(Self.group, at: first))
-        reconciler.leadershipMoved(of: Self.group, at: first)
-        #expect(!reconciler.canTransfer(Self.group, at: first + .seconds(9)))
-        #expect(reconciler.canTransfer(Self.group, at: first + .seconds(10)))
+        #expect(!reconciler.leaders.canTransfer(Self.group, at: Self.start + .milliseconds(999)))
+        #expect(reconciler.leaders.canTransfer(Self.group, at: first))
+        reconciler.leaders.leadershipMoved(of: Self.group, at: first)
+        #expect(!reconciler.leaders.canTransfer(Self.group, at: first + .seconds(9)))
+        #expect(reconciler.leaders.canTransfer(Self.group, at: first + .seconds(10)))
     }
 
     @Test("the preferred leader leaves a group to the node that an operator chose for 10 minutes")
     func operatorsChoice() {
         var reconciler = GroupReconciler(at: Self.start)
-        reconciler.operatorChoseLeader(of: Self.group, at: Self.start)
+        reconciler.leaders.operatorChoseLeader(of: Self.group, at: Self.start)
         let (early, late) = (Self.start + .seconds(599), Self.start + .seconds(600))
         let answers = [early, late].map {
-            reconciler.mayRequestLeadership(of: Self.group, at: $0)
+            reconciler.leaders.mayRequestLeadership(of: Self.group, at: $0)
         }
         #expect(answers == [false, true])
     }
@@ -35,27 +35,58 @@ struct GroupReconcilerTests {
     @Test("the table is followed when the voters have differed from it for 3 s without a break")
     func table() {
         var reconciler = GroupReconciler(at: Self.start)
-        let isFollowedAtOnce = reconciler.votersDiffer(of: Self.group, at: Self.start)
+        let isFollowedAtOnce = reconciler.voters.votersDiffer(of: Self.group, at: Self.start)
         #expect(!isFollowedAtOnce)
-        reconciler.votersMatchTable(of: Self.group)
+        reconciler.voters.votersMatchTable(of: Self.group)
         let answers = [2, 4, 5].map {
-            reconciler.votersDiffer(of: Self.group, at: Self.start + .seconds($0))
+            reconciler.voters.votersDiffer(of: Self.group, at: Self.start + .seconds($0))
         }
         #expect(answers == [false, false, true])
     }
 
-    @Test("an operator who waits is due after 10 s, and is taken once")
+    @Test("an operator who waits is due after 10 s, and is answered once")
     func operators() {
-        var reconciler = GroupReconciler(at: Self.start)
-        reconciler.wait(
-            ConnectionID(1), for: GroupChange(.promote, NodeID(2)), of: Self.group, .awaitsCommit,
-            at: Self.start)
+        var changes = Self.waiting([(.promote, .awaitsCommit)])
         let deadline = Self.start + .seconds(10)
-        #expect(reconciler.nextDeadline == deadline)
-        let early = reconciler.takeChanges { $0.deadline < deadline }
+        #expect(changes.nextDeadline == deadline)
+        let early = changes.timeDidAdvance(to: Self.start + .milliseconds(9_999))
         #expect(early.isEmpty)
-        let due = reconciler.takeChanges { $0.deadline <= deadline }
-        #expect(due.count == 1)
-        #expect(reconciler.nextDeadline == nil)
+        let due = changes.timeDidAdvance(to: deadline)
+        #expect(due.map(\.audit?.result) == [.begun])
+        #expect(changes.nextDeadline == nil)
+    }
+
+    @Test("a lost leadership ends proposals and new learners, but not transfers and recoveries")
+    func lostLeadership() {
+        var changes = Self.waiting([
+            (.addLearner, .awaitsReplica), (.transfer, .awaitsLeader), (.promote, .awaitsCommit),
+            (.recover, .awaitsCommit),
+        ])
+        let replies = changes.leadershipEnded(of: Self.group, under: NodeID(3))
+        #expect(replies.map(\.connection) == [ConnectionID(3), ConnectionID(1)])
+        // The new leader audits the refused change when clusterctl asks it.
+        #expect(replies.map(\.audit?.result) == [.begun, nil])
+        let rest = changes.timeDidAdvance(to: Self.start + .seconds(10))
+        #expect(rest.map(\.connection) == [ConnectionID(2), ConnectionID(4)])
+    }
+
+    @Test("a transfer is done only if the node that the operator named leads", arguments: [2, 3])
+    func transfer(leader: UInt16) {
+        var changes = Self.waiting([(.transfer, .awaitsLeader)])
+        let replies = changes.transferDidEnd(of: Self.group, to: NodeID(leader), succeeded: true)
+        #expect(replies.map { $0.audit?.result == .done } == [leader == 2])
+    }
+
+    /// Changes of node 2, on the connections 1, 2 and so on.
+    private static func waiting(
+        _ rows: [(action: GroupChange.Action, phase: PendingGroupChanges.Phase)]
+    ) -> PendingGroupChanges {
+        var changes = GroupReconciler(at: start).changes
+        for (number, row) in zip(UInt64(1)..., rows) {
+            let request = GroupChangeRequest(
+                GroupChange(row.action, NodeID(2)), of: group, for: ConnectionID(number))
+            changes.wait(request, row.phase, at: start)
+        }
+        return changes
     }
 }

@@ -1,0 +1,39 @@
+import Base
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// Decides which nodes create a group, and when.
+///
+/// The configuration file names initial voters for every group. It may have changed since the group
+/// was created, so it counts only as long as no node has data of the group. The coordination tree
+/// says whether that is so: the leader of a group writes down its voters. The coordination group
+/// itself comes first and asks the nodes that the file names.
+enum GroupBootstrap {
+    /// The initial voters that count before this node has read the coordination tree.
+    static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
+        group.kind == .coordination || plan.coordinationGroup == nil
+            || isPlanted(.groupsCreatedFromFile)
+            ? group.initialVoters : []
+    }
+
+    /// Creates the group if the tree assigns it to this node and no node has data of it.
+    ///
+    /// An unfenced node has read everything that was in the tree when it registered.
+    static func check(_ group: GroupFacts) -> [GroupDirective] {
+        guard group.node.coordinationGroup != nil, group.node.isRunning, !group.node.isFenced,
+            group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
+            let assignment = group.assignment, assignment.voters.contains(group.node.id)
+        else { return [] }
+        guard group.raft != nil else { return [.createReplica(group.id)] }
+        return [.drive(group.id, .bootstrapAllowed(by: assignment.initialVoters))]
+    }
+}
+
+extension GroupAssignment {
+    /// The voters. The first one creates the group, so it also is its first leader.
+    fileprivate var initialVoters: [NodeID] {
+        [preferredLeader] + voters.filter { $0 != preferredLeader }
+    }
+}

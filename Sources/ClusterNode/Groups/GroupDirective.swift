@@ -1,0 +1,31 @@
+import Base
+import Raft
+import Replication
+import ZooKeeperWire
+
+/// What a decision about a group wants done. The node carries it out at once, in array order.
+enum GroupDirective: Sendable {
+    case send(GroupMessage)
+    /// Hand the event to this node's replica.
+    case drive(ReplicaGroupID, ReplicaEvent)
+    /// 255 campaigns first, 0 last.
+    case setPriority(ReplicaGroupID, UInt8)
+    /// Create an empty replica on this node.
+    case createReplica(ReplicaGroupID)
+    /// Send this node's requests to that leader.
+    case route(ReplicaGroupID, to: NodeID)
+    /// Add a replica for which no operator waits.
+    case addLearner(ReplicaGroupID, RaftMember)
+    /// Raft refuses while a new replica lags or another change runs. The next check tries again.
+    case setVoters(ReplicaGroupID, [NodeID])
+    /// Propose an operator's change, and report the outcome to `PendingGroupChanges`.
+    case propose(ConfigurationChange, for: GroupChangeRequest)
+    /// Begin an operator's transfer, and report the outcome to `GroupReconciler`.
+    case transfer(for: GroupChangeRequest)
+    /// Write a znode with the group's voters, unless the last such write is still on its way.
+    case writeVoters(ReplicaGroupID, Bytes, to: ZnodePath)
+    /// Write a znode of the tables.
+    case write(Bytes, to: ZnodePath, for: TableChange)
+    case answer(ChangeReply)
+    case observe(Observation)
+}

@@ -1,0 +1,76 @@
+import Base
+import Peering
+import Raft
+import Replication
+
+/// A message about a group for another node. It leaves over the consensus channel.
+struct GroupMessage: Sendable {
+    let section: PeerSection
+    let node: NodeID
+
+    init(_ kind: PeerSection.Kind, of group: ReplicaGroupID, body: Bytes = Bytes(), to node: NodeID)
+    {
+        section = PeerSection(kind: kind, group: group, body: body)
+        self.node = node
+    }
+
+    static func leader(_ leader: NodeID, of group: ReplicaGroupID, to node: NodeID) -> GroupMessage
+    {
+        var writer = ByteWriter(reserving: 2)
+        writer.write(leader.rawValue)
+        return GroupMessage(.leads, of: group, body: writer.take(), to: node)
+    }
+
+    /// Names a replica that may become a learner.
+    static func created(
+        _ replica: ReplicaID, of group: ReplicaGroupID, to node: NodeID
+    ) -> GroupMessage {
+        var writer = ByteWriter(reserving: 8)
+        writer.write(replica.rawValue)
+        return GroupMessage(.replicaCreated, of: group, body: writer.take(), to: node)
+    }
+
+    /// Tells the leader which replica this node has. The leader adds it, has it removed, or knows
+    /// it already.
+    static func report(_ raft: RaftInstance, to leader: NodeID) -> GroupMessage {
+        guard raft.isOrWasMember else {
+            return .created(raft.identity.replica, of: raft.identity.group, to: leader)
+        }
+        let envelope = ReplicaEnvelope(
+            from: raft.identity.replica, to: .none,
+            content: RaftMessage.announcement(.init(term: raft.term)))
+        return GroupMessage(
+            .consensus, of: raft.identity.group, body: envelope.encoded(), to: leader)
+    }
+
+    /// Answers a node that asks for a new replica although this node has one.
+    ///
+    /// If this replica was a member, the requester no longer counts it: it has been removed from
+    /// the group and will learn that soon. Its id must not become a learner again. It answers only
+    /// if two replicas recovered the group: the later era wins as soon as they hear of it.
+    static func existing(_ raft: RaftInstance, for requester: NodeID?) -> [GroupMessage] {
+        guard let requester, !raft.isOrWasMember || raft.role == .leader || raft.isSuperseded
+        else { return [] }
+        return [.report(raft, to: requester)]
+    }
+}
+
+extension RaftInstance {
+    /// After a start the replica's own log shows this, before it knows what is committed.
+    fileprivate var isOrWasMember: Bool {
+        wasInConfiguration || configuration.contains(identity.member)
+    }
+}
+
+extension RaftMessage {
+    /// Only a present or former leader sends it.
+    var isFromLeader: Bool {
+        switch self {
+        case .append, .heartbeat: true
+        case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendResponse,
+            .heartbeatResponse, .timeoutNow, .announcement, .removalNotice, .bootstrapProbe,
+            .bootstrapProbeResponse:
+            false
+        }
+    }
+}

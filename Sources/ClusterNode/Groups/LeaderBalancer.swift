@@ -1,0 +1,107 @@
+import Base
+import Peering
+import Raft
+import Replication
+
+/// Decides which node leads which group.
+///
+/// The preferred leader asks for its groups. A node that stops, or whose clock is off, transfers
+/// its own. A group rests after each move.
+package struct LeaderBalancer: Sendable {
+    /// Between two transfers of one group.
+    private static let transferInterval: Duration = .seconds(10)
+    /// After the first election that this process has won, so that leaderships are soon where they
+    /// belong when a cluster starts.
+    private static let firstTransferDelay: Duration = .seconds(1)
+    /// How long the preferred leader leaves a group to the node that an operator chose.
+    private static let orderedLeaderInterval: Duration = .seconds(600)
+    /// A node may lack this many entries and still become the leader.
+    private static let transferLagMaximum = 1_024
+
+    private var restsUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+    private var pausedUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+
+    // MARK: Taking a group
+
+    /// Tells the replica whether it may lead: only a registered node does, see `LostMajority`. The
+    /// coordination group always may, because it registers the nodes.
+    static func allowLeadership(of group: GroupFacts) -> [GroupDirective] {
+        guard !group.isCoordinationGroup else { return [] }
+        let allowance = GroupDirective.drive(group.id, .leadershipAllowed(!group.node.isFenced))
+        guard !group.node.isFenced, group.leader == nil else { return [allowance] }
+        // The preferred leader wins the first election, so that the group needs no transfer.
+        let isPreferred = group.preferredLeader == group.node.id
+        return [.setPriority(group.id, isPreferred ? .max : 0), allowance]
+    }
+
+    /// Asks the leader for a group that this node should lead.
+    func requestLeadership(of group: GroupFacts, at now: Instant) -> [GroupMessage] {
+        guard group.preferredLeader == group.node.id, mayRequestLeadership(of: group.id, at: now)
+        else { return [] }
+        return Self.claim(group, at: now)
+    }
+
+    /// Asks the leader for its group, if this node could take over at once.
+    static func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
+        let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 } ?? false
+        guard group.node.isRunning, group.node.space == .ample, !isDiskSlow,
+            let raft = group.raft, raft.role == .follower, raft.leader != nil,
+            raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
+            raft.commitIndex == group.applied, let leader = group.leader
+        else { return [] }
+        return [GroupMessage(.claim, of: group.id, to: leader)]
+    }
+
+    /// An operator chose another leader than the preferred one.
+    package mutating func operatorChoseLeader(of group: ReplicaGroupID, at now: Instant) {
+        pausedUntil[group] = now + Self.orderedLeaderInterval
+    }
+
+    /// Whether this node may ask for the leadership now.
+    package func mayRequestLeadership(of group: ReplicaGroupID, at now: Instant) -> Bool {
+        pausedUntil[group].map { $0 <= now } ?? true
+    }
+
+    // MARK: Giving a group away
+
+    /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was
+    /// offered it because this node's disk is low.
+    func grants(_ group: GroupFacts, to node: NodeID, at now: Instant) -> Bool {
+        guard !group.node.isStopping, group.isLeader,
+            group.preferredLeader == node || group.node.space > .ample,
+            canTransfer(group.id, at: now), let raft = group.raft,
+            let follower = raft.followers.first(where: { $0.node == node && $0.isVoter })
+        else { return false }
+        return follower.mode == .replicate
+            && follower.match.distance(to: raft.lastIndex) <= Self.transferLagMaximum
+    }
+
+    /// The other voters of a group that this node leads. Those with most of the log come first, and
+    /// among them the preferred leader.
+    static func successors(in group: GroupFacts) -> [NodeID] {
+        guard let raft = group.raft, raft.role == .leader else { return [] }
+        let preferred = group.preferredLeader
+        return raft.followers.filter(\.isVoter).sorted { left, right in
+            (left.match, left.node == preferred ? 1 : 0)
+                > (right.match, right.node == preferred ? 1 : 0)
+        }.map(\.node)
+    }
+
+    /// Whether this node leads a group that has another voter.
+    static func hasSuccessor(in replicas: ReplicaSet) -> Bool {
+        replicas.groups.contains { group in
+            guard let raft = replicas.raft(of: group), raft.role == .leader else { return false }
+            return raft.followers.contains(where: \.isVoter)
+        }
+    }
+
+    package func canTransfer(_ group: ReplicaGroupID, at now: Instant) -> Bool {
+        restsUntil[group].map { $0 <= now } ?? true
+    }
+
+    /// This node began to transfer the group, or has just become its leader.
+    package mutating func leadershipMoved(of group: ReplicaGroupID, at now: Instant) {
+        let isFirst = restsUntil[group] == nil
+        restsUntil[group] = now + (isFirst ? Self.firstTransferDelay : Self.transferInterval)
+    }
+}

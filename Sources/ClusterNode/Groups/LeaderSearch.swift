@@ -1,0 +1,55 @@
+import Base
+import Peering
+import Raft
+import Settings
+
+/// How a node finds the leader of a group that it does not hear from.
+///
+/// Leaders tell their voters and learners who leads. Other nodes have to ask: those without a
+/// replica, and those that are not members any more or not yet. A former member may know only nodes
+/// that have left the group like itself.
+enum LeaderSearch {
+    /// Asks for the leader, or reports this node's replica to the one that others have named.
+    static func check(_ group: GroupFacts) -> [GroupMessage] {
+        guard let raft = group.raft else { return group.routedLeader == nil ? ask(group) : [] }
+        guard group.leader == nil else { return [] }
+        guard let leader = group.routedLeader, leader != group.node.id else { return ask(group) }
+        return [.report(raft, to: leader)]
+    }
+
+    /// Asks all other nodes, unless this node's replica follows a leader.
+    static func ask(_ group: GroupFacts) -> [GroupMessage] {
+        if isPlanted(.strayReplicasWait), group.raft != nil { return [] }
+        guard group.leader == nil else { return [] }
+        return group.node.clusterNodes.filter { $0.id != group.node.id }
+            .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }
+    }
+
+    /// Names the leader to a node that asks, if this node reaches it.
+    static func answer(_ node: NodeID, about group: GroupFacts, peers: PeerLinks) -> [GroupMessage]
+    {
+        guard let leader = group.routedLeader, leader != node,
+            leader == group.node.id || peers.isOpen(leader, .bulk)
+        else { return [] }
+        return [.leader(leader, of: group.id, to: node)]
+    }
+
+    /// Another node named the leader. If that is wrong, the named node will say so.
+    ///
+    /// - Parameter delivery: a stream that has fallen silent shows that the known leader is gone.
+    static func follow(
+        _ leader: NodeID, of group: GroupFacts, peers: PeerLinks, delivery: DeliveryStreams
+    ) -> [GroupDirective] {
+        guard leader != group.node.id, peers.isOpen(leader, .bulk), group.leader == nil else {
+            return []
+        }
+        var directives: [GroupDirective] = []
+        let isMember = group.raft?.isOutside == false
+        let known = group.routedLeader
+        if !isMember, known == nil || known != leader && delivery.isSilent(group.id) {
+            directives.append(.route(group.id, to: leader))
+        }
+        if let raft = group.raft { directives.append(.send(.report(raft, to: leader))) }
+        return directives
+    }
+}

@@ -1,0 +1,106 @@
+import AdminWire
+import Base
+import Controller
+import Placement
+import Raft
+import Replication
+import ZooKeeperWire
+
+/// Lets a group that lost its majority for good go on from one replica.
+///
+/// 1. The node with that replica writes `/rookery/groups/<id>/recovered`. That needs the
+///    coordination group, which so decides between two operators, and tells every node.
+/// 2. The node reads it there and lets its replica go on as the only voter, in a new era. After a
+///    crash it does so when it reads the table again.
+/// 3. All other replicas stand still, and are removed once they hear of the new leader. The leader
+///    brings the group to its assigned voters, with new replicas.
+///
+/// Only a registered node leads a group. It has read the table when its registration is confirmed,
+/// so replicas that return later find no leader among themselves.
+enum LostMajority {
+    /// Tells the replica of a recovery in the tables that it does not know yet.
+    static func check(_ group: GroupFacts) -> [GroupDirective] {
+        guard group.node.isReady, let recovery = group.recovery, let raft = group.raft,
+            recovery.era > raft.era
+        else { return [] }
+        guard recovery.node == group.node.id, !raft.isPassive else {
+            return [.drive(group.id, .groupRecovered(in: recovery.era))]
+        }
+        return goOn(from: raft, in: recovery.era)
+    }
+
+    /// The coordination group cannot be recovered through its own tree. Its other replicas hear of
+    /// the new era from this node, so they start later.
+    ///
+    /// - Parameter term: the one that the operator named.
+    static func recoverCoordination(_ group: GroupFacts, in term: Term) -> [GroupDirective] {
+        guard let raft = group.raft else { return [] }
+        guard raft.term == term, !raft.isPassive else {
+            return [.observe(.recoveryIgnored(group.id, raft.term))]
+        }
+        return goOn(from: raft, in: raft.era.next(on: group.node.id))
+    }
+
+    private static func goOn(from raft: RaftInstance, in era: Era) -> [GroupDirective] {
+        let group = raft.identity.group
+        return [
+            .observe(.groupRecovered(group, commit: raft.commitIndex, last: raft.lastIndex)),
+            .drive(group, .recoveryOrdered(in: era)),
+        ]
+    }
+
+    // MARK: The operator's order
+
+    /// Writes into the tables that the group goes on from this node's replica.
+    static func order(_ group: GroupFacts, for connection: ConnectionID) -> GroupDirective {
+        let era = max(group.raft?.era ?? .first, group.recovery?.era ?? .first)
+        let recovery = GroupRecovery(era: era.next(on: group.node.id), node: group.node.id)
+        return .write(
+            recovery.encoded(), to: RookeryPaths.recovery(of: group.id),
+            for: .recovery(group.id, for: connection))
+    }
+
+    /// Why the group must not be recovered here; nil if it may.
+    static func obstacle(
+        to change: GroupChange, of group: GroupFacts,
+        registrations: SortedMap<NodeID, NodeRegistration>?
+    ) -> GroupRefusal? {
+        let node = group.node
+        guard change.node == node.id else {
+            return GroupRefusal("other_node", "ask \(change.node) itself, which has the replica")
+        }
+        guard !group.isCoordinationGroup else {
+            return GroupRefusal(
+                "coordination_group",
+                "stop all nodes and start one with chatnode --recover-coordination")
+        }
+        guard let raft = group.raft, !raft.isPassive else {
+            return GroupRefusal("no_replica", "\(node.id) has no replica of \(group.id) with data")
+        }
+        guard node.format >= .rules else {
+            return GroupRefusal("old_format", "finish the upgrade first: clusterctl upgrade finish")
+        }
+        guard !node.isFenced, let registrations else {
+            return GroupRefusal(
+                "not_registered",
+                "\(node.id) is not registered: the coordination group needs its quorum first")
+        }
+        if let leader = group.leader {
+            return GroupRefusal("has_quorum", "\(leader) leads \(group.id): nothing to recover")
+        }
+        // A replica may vote unless its node is gone or has said that it does not have it.
+        func isPresent(_ member: RaftMember) -> Bool {
+            member == raft.identity.member
+                || registrations[member.node] != nil && !change.nodesWithout.contains(member.node)
+        }
+        let sets = [raft.configuration.voters, raft.configuration.outgoing].filter { !$0.isEmpty }
+        guard sets.contains(where: { $0.count(where: isPresent) <= $0.count / 2 }) else {
+            let present = raft.configuration.voters.filter(isPresent).map { "\($0.node)" }
+            return GroupRefusal(
+                "has_quorum",
+                "\(group.id) has a quorum: \(present.joined(separator: ", ")) are there and will"
+                    + " elect a leader")
+        }
+        return nil
+    }
+}

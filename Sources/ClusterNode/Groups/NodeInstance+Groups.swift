@@ -1,0 +1,131 @@
+import AdminWire
+import Base
+import Controller
+import Peering
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// Gives `GroupReconciler` the facts about groups, and carries out what it decides.
+extension NodeInstance {
+    /// Brings the groups closer to the wanted voters and leaders, once a second.
+    mutating func reconcileGroups(at moment: Moment) {
+        let now = moment.monotonic
+        guard isReady, stopping == nil, reconciler.isCheckDue(at: now) else { return }
+        followClocks(at: moment)
+        let groups = plan.groups.map(\.id)
+        for group in groups { sendToPeers(LeaderSearch.check(facts(of: group))) }
+        reconcile(groups, by: GroupBootstrap.check, at: moment)
+        guard !peers.isClockOff(at: moment) else {
+            for group in ledGroups where reconciler.leaders.canTransfer(group, at: now) {
+                transferToAnyVoter(group, at: moment)
+            }
+            return
+        }
+        reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
+        offerLeaderships(at: moment)
+        spreadCoordination()
+        publishServers(at: moment)
+        carryOutGroups(reconciler.voters.writeOrders(tables: tables), at: moment)
+        for group in ledGroups {
+            carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
+        }
+        removeLeftFilesIfWhole()
+        for group in groups {
+            sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))
+        }
+    }
+
+    var ledGroups: [ReplicaGroupID] { replicas.groups.filter { replicas.isLeader(of: $0) } }
+
+    func facts(of group: ReplicaGroupID) -> GroupFacts {
+        let node = GroupFacts.Node(
+            plan, storage: storage, isReady: isReady, isStopping: stopping != nil,
+            isFenced: isFenced)
+        return GroupFacts(
+            of: group, on: node, replicas: replicas, tables: tables,
+            routedLeader: router.leader(of: group))
+    }
+
+    /// Carries out the decision about each group before it reads the facts of the next.
+    mutating func reconcile(
+        _ groups: [ReplicaGroupID], by rule: (GroupFacts) -> [GroupDirective], at moment: Moment
+    ) {
+        for group in groups {
+            let directives = rule(facts(of: group))
+            carryOutGroups(directives, at: moment)
+        }
+    }
+
+    mutating func carryOutGroups(_ directives: [GroupDirective], at moment: Moment) {
+        let now = moment.monotonic
+        for directive in directives {
+            switch directive {
+            case .send(let message): sendToPeers([message])
+            case .drive(let group, let event): drive(group, event, at: moment)
+            case .setPriority(let group, let priority): replicas.setPriority(priority, in: group)
+            case .createReplica(let group): createReplica(of: group, for: nil, at: moment)
+            case .route(let group, let leader): router.leaderChanged(of: group, to: leader, at: now)
+            case .addLearner(let group, let member): addLearner(member, to: group, at: moment)
+            case .setVoters(let group, let nodes): _ = change(group, .setVoters(nodes), at: moment)
+            case .propose(let wanted, let request):
+                let outcome = change(request.group, wanted, at: moment)
+                answerOperators(reconciler.changes.wasProposed(request, outcome, at: now))
+                if case .accepted = outcome { orderPresentVoters(of: request.group, at: moment) }
+            case .transfer(let request):
+                let outcome = transfer(request.group, to: request.change.node, at: moment)
+                answerOperators(reconciler.transferWasTried(for: request, outcome, at: now))
+            case .writeVoters(let group, let data, let path):
+                guard coordination?.session.isChanging(.assignment(group)) == false,
+                    tables.version(of: RookeryPaths.group(group)) != nil
+                else { continue }
+                writeTables([tables.writing(data, to: path)], for: .assignment(group), at: moment)
+            case .write(let data, let path, let change):
+                writeTables([tables.writing(data, to: path)], for: change, at: moment)
+            case .answer(let reply): answerOperators([reply])
+            case .observe(let observation): observations.append(observation)
+            }
+        }
+    }
+
+    mutating func sendToPeers(_ messages: [GroupMessage]) {
+        for message in messages { peers.send(message.section, to: message.node, over: .consensus) }
+    }
+
+    mutating func answerOperators(_ replies: [ChangeReply]) {
+        for reply in replies {
+            if let change = reply.audit { observations.append(.audit(change)) }
+            admin.respond(reply.answer, to: reply.connection)
+        }
+    }
+
+    mutating func changeGroup(
+        _ group: ReplicaGroupID, _ change: GroupChange, for connection: ConnectionID,
+        at moment: Moment
+    ) {
+        let directive = reconciler.changes.begin(
+            GroupChangeRequest(change, of: group, for: connection), in: facts(of: group),
+            peers: peers, registrations: replicas.registrations, at: moment.monotonic)
+        carryOutGroups([directive], at: moment)
+    }
+
+    /// An operator changed the voters, so the table has to follow.
+    mutating func orderPresentVoters(of group: ReplicaGroupID, at moment: Moment) {
+        let directives = reconciler.voters.orderPresentVoters(of: facts(of: group), tables: tables)
+        carryOutGroups(directives, at: moment)
+    }
+
+    mutating func recoverCoordinationIfOrdered(at moment: Moment) {
+        guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id
+        else { return }
+        reconcile([group], by: { LostMajority.recoverCoordination($0, in: term) }, at: moment)
+    }
+
+    /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.
+    @discardableResult
+    mutating func transferToAnyVoter(_ group: ReplicaGroupID, at moment: Moment) -> Bool {
+        let successors = LeaderBalancer.successors(in: facts(of: group))
+        return successors.contains { transfer(group, to: $0, at: moment) == .begun }
+    }
+}

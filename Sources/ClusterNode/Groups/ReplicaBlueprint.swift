@@ -1,0 +1,110 @@
+import Base
+import LogStorage
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// What a replica on this node is made from.
+///
+/// Each replica has an id that no other ever had. The log records its creation and its removal
+/// before this node tells anybody.
+struct ReplicaBlueprint: Sendable {
+    let group: GroupPlan
+    private let replica: ReplicaID
+    private let initialVoters: [NodeID]
+    private let recovery: ReplicaRecovery
+    private let seed: UInt64
+
+    /// An empty replica that a running node creates.
+    init(_ group: GroupPlan, empty replica: ReplicaID, seed: UInt64) {
+        self.group = group
+        self.replica = replica
+        initialVoters = []
+        recovery = ReplicaRecovery(raft: .empty, snapshotBody: nil)
+        self.seed = seed
+    }
+
+    /// A replica as the disk holds it at the start.
+    init(
+        _ group: GroupPlan, _ recovered: RecoveredGroup, _ image: SnapshotImage?,
+        initialVoters: [NodeID], seed: UInt64
+    ) {
+        self.group = group
+        replica = recovered.replica
+        self.initialVoters = initialVoters
+        recovery = ReplicaRecovery(
+            raft: RaftRecovery(
+                hardState: HardState(term: recovered.term, vote: recovered.vote),
+                snapshot: recovered.snapshot.map {
+                    SnapshotPosition(index: $0.index, term: $0.term)
+                },
+                configuration: image?.configuration ?? .empty, entries: recovered.entries),
+            snapshotBody: image?.body, restored: image?.restored)
+        self.seed = seed
+    }
+
+    static func newID(_ random: inout SeededRandom) -> ReplicaID {
+        ReplicaID(max(1, random.next()))
+    }
+
+    func make<Machine>(
+        _: Machine.Type, in plan: NodePlan, at now: Instant
+    ) throws(DecodeFailure) -> ReplicaInstance<Machine> {
+        let member = RaftMember(node: plan.node, replica: replica)
+        return try ReplicaInstance<Machine>(
+            identity: RaftIdentity(group: group.id, member: member), initialVoters: initialVoters,
+            limits: plan.settings.limits, recovery: recovery, settings: settings(in: plan),
+            random: SeededRandom(seed: seed).stream(1_000 + UInt64(group.id.rawValue)), at: now)
+    }
+
+    private func settings(in plan: NodePlan) -> ReplicaSettings {
+        var settings = plan.settings.replica
+        switch group.kind {
+        case .coordination:
+            // Clients of a follower get their replies once it has applied: it must learn at once
+            // what is committed.
+            settings.raft.commitNoticeDelay = .zero
+        case .membership: break
+        case .messages:
+            // The open entries of all groups of a node take no more than 16 full seals.
+            let groupsCount = plan.messageGroups.count { $0.voters.contains(plan.node) }
+            settings.sealBytes = settings.sealBytes * 16 / max(groupsCount, 16)
+        }
+        return settings
+    }
+}
+
+extension Recovery {
+    /// The message groups with a replica here that the configuration does not name, and their
+    /// terms. The node has created these replicas under other settings, before it could know the
+    /// cluster's. Throws if one holds a command.
+    func unplannedGroups(in plan: NodePlan) throws(NodeStartFailure) -> [(ReplicaGroupID, Term)] {
+        var unplanned: [(ReplicaGroupID, Term)] = []
+        for (group, recovered) in groups
+        where recovered.replica != .none && GroupNumbers.shard(of: group) != nil
+            && !plan.groups.contains(where: { $0.id == group })
+        {
+            guard recovered.snapshot == nil,
+                !recovered.entries.contains(where: { $0.kind == .command })
+            else {
+                throw .settings(
+                    "this node stores \(group), which does not belong to the configuration: set"
+                        + " shards back to its former value")
+            }
+            unplanned.append((group, recovered.term))
+        }
+        return unplanned
+    }
+}
+
+extension NodeStartFailure {
+    /// The snapshot's bytes are what was written, so another program can read them. Other nodes may
+    /// run this program too: if each began anew, nothing would be left.
+    init(_ failure: DecodeFailure, restoring recovered: RecoveredGroup, of group: ReplicaGroupID) {
+        guard let file = recovered.snapshot?.file else {
+            unreachable("\(group): nothing to decode, and yet: \(failure)")
+        }
+        self = .snapshot(file, failure)
+    }
+}

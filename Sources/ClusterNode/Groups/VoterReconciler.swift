@@ -1,0 +1,126 @@
+import Base
+import Controller
+import Peering
+import Placement
+import Raft
+import Replication
+import ZooKeeperWire
+
+/// Makes the voters of a group follow `/rookery/groups/<id>`, and writes operators' changes there.
+///
+/// Only the group's leader does this. It also writes down the voters once they are committed.
+package struct VoterReconciler: Sendable {
+    /// The voters must differ from the table for this long before this node follows the table: an
+    /// operator's order may still be on its way into it.
+    private static let tableDelay: Duration = .seconds(3)
+
+    /// The voters that operators ordered, until the table has them. Until then the table is out of
+    /// date.
+    private var orders: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
+    /// Since when a group's voters have differed from the table.
+    private var differsSince: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+
+    // MARK: Following the table
+
+    /// Writes down the committed voters, and takes the next step towards the assigned ones.
+    mutating func check(_ group: GroupFacts, at now: Instant) -> [GroupDirective] {
+        guard group.isLeader, orders[group.id] == nil, let raft = group.raft,
+            !raft.configuration.isJoint, raft.configurationIndex <= raft.commitIndex
+        else { return [] }
+        var directives: [GroupDirective] = []
+        let voters = raft.configuration.voterNodes
+        if group.writtenVoters != voters {
+            let path = ClusterTables.voters(of: group.id)
+            directives.append(.writeVoters(group.id, NodeList(voters).encoded(), to: path))
+        }
+        guard let assigned = group.assignment?.voters, assigned != voters else {
+            votersMatchTable(of: group.id)
+            return directives
+        }
+        guard votersDiffer(of: group.id, at: now) else { return directives }
+        return directives + Self.move(group.id, from: raft.configuration, to: assigned)
+    }
+
+    package mutating func votersMatchTable(of group: ReplicaGroupID) { differsSince[group] = nil }
+
+    /// The voters differ from the table. Returns whether they have for long enough to follow it.
+    package mutating func votersDiffer(of group: ReplicaGroupID, at now: Instant) -> Bool {
+        let since = differsSince[group] ?? now
+        differsSince[group] = since
+        return now - since >= Self.tableDelay
+    }
+
+    private static func move(
+        _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
+    ) -> [GroupDirective] {
+        let members = configuration.members.map(\.node)
+        let missing = assigned.filter { !members.contains($0) }
+        let requests = missing.map {
+            GroupDirective.send(GroupMessage(.createReplica, of: group, to: $0))
+        }
+        // Replacing voters waits for all new ones. Only a group that lacks voters takes each at
+        // once.
+        let present = assigned.filter(members.contains)
+        let voters = configuration.voters.map(\.node)
+        guard missing.isEmpty || present.count > voters.count && voters.allSatisfy(present.contains)
+        else { return requests }
+        return requests + [.setVoters(group, present)]
+    }
+
+    /// A node has a replica that the group does not contain, and no operator waits for it. It
+    /// becomes a learner if the tables want it. Otherwise Raft has it removed.
+    static func place(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective] {
+        if group.id == GroupNumbers.coordination
+            || group.assignment?.voters.contains(member.node) == true
+        {
+            return [.addLearner(group.id, member)]
+        }
+        guard let term = group.raft?.term else { return [] }
+        let report = RaftMessage.announcement(.init(term: term))
+        return [.drive(group.id, .received(report, from: member, to: .none))]
+    }
+
+    // MARK: Operators' orders
+
+    /// An operator changed the voters, so the table has to say the same from now on.
+    mutating func orderPresentVoters(
+        of group: GroupFacts, tables: ClusterTables
+    ) -> [GroupDirective] {
+        guard let voters = group.raft?.configuration.voterNodes else { return [] }
+        orders[group.id] = voters
+        return writeOrders(tables: tables)
+    }
+
+    /// Writes the orders that the table lacks, and forgets those that it has.
+    mutating func writeOrders(tables: ClusterTables) -> [GroupDirective] {
+        var directives: [GroupDirective] = []
+        for (group, voters) in orders {
+            // Before the controller has created the tables there is nothing to replace.
+            guard let current = tables.assignments[group] else { continue }
+            guard current.voters != voters else {
+                orders[group] = nil
+                continue
+            }
+            let leader = current.preferredLeader
+            let next = GroupAssignment(
+                epoch: current.epoch + 1, voters: voters,
+                preferredLeader: voters.contains(leader) ? leader : voters[0])
+            directives.append(.writeVoters(group, next.encoded(), to: RookeryPaths.group(group)))
+        }
+        return directives
+    }
+
+    /// A refused or lost change is written again at the next check, from what the tree says then.
+    mutating func writeFinished(
+        of group: GroupFacts, _ error: ZooKeeperError?, tables: ClusterTables
+    ) -> [GroupDirective] {
+        // The next leader was quicker, and its order is newer.
+        if error == .badVersion, !group.isLeader { orders[group.id] = nil }
+        return error == nil ? writeOrders(tables: tables) : []
+    }
+}
+
+extension RaftConfiguration {
+    /// Ascending, as the tables have them.
+    var voterNodes: [NodeID] { voters.map(\.node).sorted() }
+}

@@ -1,0 +1,72 @@
+import Base
+import Controller
+import Coordination
+import CoordinationService
+import Placement
+import Replication
+import ZooKeeperWire
+
+// What a node reads below `/rookery` when it needs it, and does not keep in `ClusterTables`.
+
+extension ReplicaSet {
+    /// The registered nodes; nil without a replica of the tree. Leaves out what does not decode.
+    var registrations: SortedMap<NodeID, NodeRegistration>? {
+        guard let machine = coordination?.machine else { return nil }
+        var found = SortedMap<NodeID, NodeRegistration>()
+        do throws(ZooKeeperError) {
+            for name in try machine.children(at: RookeryPaths.nodes, for: ClusterTables.reader)
+                .names
+            {
+                guard let node = name.text.flatMap({ NodeID(digits: $0) }) else { continue }
+                found[node] = registration(of: node)
+            }
+        } catch {
+            // No node has registered yet.
+        }
+        return found
+    }
+
+    /// Nil if the node is not registered, or its registration does not decode.
+    func registration(of node: NodeID) -> NodeRegistration? {
+        guard let machine = coordination?.machine else { return nil }
+        do {
+            let data = try machine.data(at: RookeryPaths.node(node), for: ClusterTables.reader).data
+            return try data.map { try NodeRegistration(decoding: $0) }
+        } catch {
+            return nil
+        }
+    }
+}
+
+extension ControllerFacts {
+    /// What the controller plans from: this node's replica of the tree.
+    init(replicas: ReplicaSet, tables: ClusterTables) {
+        self.init()
+        if let machine = replicas.coordination?.machine {
+            collect(RookeryPaths.root, from: machine)
+        }
+        votersInForce = tables.voters
+        rules = replicas.coordination?.loggedRules
+    }
+
+    private mutating func collect(_ path: ZnodePath, from machine: CoordinationMachine) {
+        do throws(ZooKeeperError) {
+            let (data, stat) = try machine.data(at: path, for: ClusterTables.reader)
+            znodes[path] = Znode(data: data ?? Bytes(), version: stat.version, created: stat.czxid)
+            guard stat.numChildren > 0 else { return }
+            for name in try machine.children(at: path, for: ClusterTables.reader).names {
+                collect(path.child(named: name), from: machine)
+            }
+        } catch {
+            // The znode does not exist. The controller creates what is missing.
+        }
+    }
+}
+
+extension CoordinationEffect {
+    /// Whether the cluster's tables or its registered nodes changed.
+    var changesTables: Bool {
+        guard case .changed(let change) = self else { return false }
+        return change.path == RookeryPaths.root || change.path.isDescendant(of: RookeryPaths.root)
+    }
+}

@@ -1,0 +1,112 @@
+import AdminWire
+import Base
+import Controller
+import Placement
+import ZooKeeperWire
+
+/// What becomes of an operator's order to change the table of the format or of the settings.
+enum TableOrder: Sendable {
+    /// Nothing has to be written.
+    case answer(ChangeReply)
+    /// The reply comes when the write has finished, or at once if this node has no session.
+    case write(MultiOperation, for: TableChange, withoutSession: ChangeReply)
+
+    // MARK: The format
+
+    /// Writes the newest format that all configured nodes read into `/rookery/format`.
+    static func finishUpgrade(
+        _ status: UpgradeStatus, tables: ClusterTables, for connection: ConnectionID
+    ) -> TableOrder {
+        guard status.newest > status.format else {
+            return .answer(ChangeReply(200, status.encoded(), to: connection, audit: nil))
+        }
+        let caller = Caller(connection, .upgrade(status.newest))
+        if let obstacle = status.obstacle {
+            return .answer(caller.refusal(409, "not_supported", obstacle))
+        }
+        return .write(
+            tables.writing(FormatTable(status.newest).encoded(), to: RookeryPaths.format),
+            for: .format(status.newest, for: connection), withoutSession: caller.notRegistered)
+    }
+
+    /// The reply once the format is written or not. The tables may not have it yet.
+    static func reply(
+        to format: ClusterFormat, _ error: ZooKeeperError?, _ status: UpgradeStatus,
+        for connection: ConnectionID
+    ) -> ChangeReply {
+        let caller = Caller(connection, .upgrade(format))
+        if let error { return caller.notWritten("format", error) }
+        var status = status
+        status.format = format
+        return caller.reply(status.encoded(), .done)
+    }
+
+    // MARK: The settings
+
+    /// Writes a limit into `/rookery/settings`. Every leader brings it into the log of its group.
+    static func change(
+        _ setting: SettingsStatus.Setting, from status: SettingsStatus, tables: ClusterTables,
+        replicas: ReplicaSet, for connection: ConnectionID
+    ) -> TableOrder {
+        let caller = Caller(connection, .setting(setting.key, setting.value))
+        guard let limit = MachineLimit.named(setting.key) else {
+            let known = MachineLimits.all.map(\.name).joined(separator: ", ")
+            let message = "no such setting; there are: \(known)"
+            return .answer(caller.refusal(400, "invalid_field", message))
+        }
+        guard limit.range.contains(setting.value) else {
+            let range = "\(limit.range.lowerBound) to \(limit.range.upperBound) \(limit.unit)"
+            return .answer(caller.refusal(400, "invalid_field", "\(limit.name) must be \(range)"))
+        }
+        guard var table = tables.settings, tables.version(of: RookeryPaths.settings) != nil else {
+            let message =
+                "the cluster writes format \(tables.format.digits), in which limits are in the"
+                + " configuration files: see \"clusterctl upgrade\""
+            return .answer(caller.refusal(409, "not_supported", message))
+        }
+        guard table.limits[limit] != setting.value else {
+            return .answer(caller.reply(status.encoded(), .unchanged))
+        }
+        table.limits[limit] = setting.value
+        table.revision = max(table.revision, replicas.latestRevision) + 1
+        return .write(
+            tables.writing(table.encoded(), to: RookeryPaths.settings),
+            for: .setting(setting, for: connection), withoutSession: caller.notRegistered)
+    }
+
+    /// The reply if the setting was not written.
+    static func refuse(
+        _ setting: SettingsStatus.Setting, _ error: ZooKeeperError, for connection: ConnectionID
+    ) -> ChangeReply {
+        Caller(connection, .setting(setting.key, setting.value)).notWritten("setting", error)
+    }
+}
+
+/// The operator who waits, and the request as the audit log names it.
+private struct Caller {
+    let connection: ConnectionID
+    let request: AuditedChange.Request
+
+    init(_ connection: ConnectionID, _ request: AuditedChange.Request) {
+        self.connection = connection
+        self.request = request
+    }
+
+    func reply(_ body: Bytes, _ result: AuditedChange.Result) -> ChangeReply {
+        ChangeReply(200, body, to: connection, audit: AuditedChange(request, result))
+    }
+
+    func refusal(_ status: Int, _ code: String, _ message: String) -> ChangeReply {
+        ChangeReply(
+            status, AdminError(code: code, message: message).encoded(), to: connection,
+            audit: AuditedChange(request, .failed(message)))
+    }
+
+    var notRegistered: ChangeReply {
+        refusal(503, "not_ready", "this node is not registered: ask another one")
+    }
+
+    func notWritten(_ what: String, _ error: ZooKeeperError) -> ChangeReply {
+        refusal(503, "timeout", "the \(what) was not written (\(error)): ask again")
+    }
+}

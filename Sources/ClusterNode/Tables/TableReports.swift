@@ -1,0 +1,121 @@
+import AdminWire
+import Base
+import Controller
+import Placement
+import Raft
+import Replication
+import Settings
+
+// Reports of the cluster's tables for operators. A node answers at once, from what it read last.
+// While it is cut off the report says that it is fenced.
+
+extension RingStatus {
+    init(
+        _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet, isFenced: Bool,
+        withRuns: Bool
+    ) {
+        let shares = tables.ring.shares
+        let registrations = replicas.registrations
+        let ids = Set(shares.keys + plan.nodes.map(\.id) + (registrations?.keys ?? [])).sorted()
+        self.init(
+            node: plan.node, isFenced: isFenced, epoch: tables.ring.epoch,
+            nodes: ids.map { RingNodeStatus($0, arcs: shares[$0] ?? 0, plan, registrations) },
+            undecodable: tables.undecodable)
+        guard withRuns else { return }
+        runs = tables.ring.runs.map { run in
+            RingRun(
+                first: ArcID(run.arcs.lowerBound), count: UInt16(run.arcs.count), owner: run.owner)
+        }
+    }
+}
+
+extension RingNodeStatus {
+    fileprivate init(
+        _ id: NodeID, arcs: Int, _ plan: NodePlan,
+        _ registrations: SortedMap<NodeID, NodeRegistration>?
+    ) {
+        let planned = plan.nodes.first { $0.id == id }
+        self.init(
+            node: id, arcs: UInt16(clamping: arcs), host: planned?.host ?? "",
+            zone: planned?.zone ?? "", url: planned?.clientURL ?? "")
+        guard let registrations else { return }
+        isRegistered = registrations[id] != nil
+        guard let registered = registrations[id] else { return }
+        weight = registered.has(.gateway) ? registered.weight : 0
+        host = registered.host
+        zone = registered.zone
+        url = registered.clientURL
+        isDraining = registered.isDraining
+    }
+}
+
+extension RingOwnerStatus {
+    init(
+        of user: UserID, _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet,
+        isFenced: Bool
+    ) {
+        let arc = Ring.arc(of: user)
+        let owner = tables.ring.owner(of: arc)
+        let url =
+            replicas.registration(of: owner)?.clientURL
+            ?? plan.nodes.first { $0.id == owner }?.clientURL ?? ""
+        self.init(
+            user: user, arc: arc, owner: owner, url: url, epoch: tables.ring.epoch,
+            node: plan.node, isFenced: isFenced)
+    }
+}
+
+extension PlacementStatus {
+    init<Purpose>(
+        _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet,
+        router: RequestRouter<Purpose>, isFenced: Bool
+    ) {
+        self.init(
+            node: plan.node, isFenced: isFenced, partitionsEpoch: tables.partitions.epoch,
+            groups: plan.groups.map {
+                GroupPlacement($0, tables: tables, replicas: replicas, router: router)
+            }, undecodable: tables.undecodable)
+    }
+}
+
+extension GroupPlacement {
+    fileprivate init<Purpose>(
+        _ group: GroupPlan, tables: ClusterTables, replicas: ReplicaSet,
+        router: RequestRouter<Purpose>
+    ) {
+        let votersInForce =
+            if let configuration = replicas.raft(of: group.id)?.configuration,
+                !configuration.isEmpty
+            {
+                configuration.voterNodes
+            } else {
+                tables.voters[group.id] ?? router.voters(of: group.id)
+            }
+        self.init(
+            group: group.id, kind: GroupStatus.Kind(group.kind), shard: group.shard,
+            partitions: group.shard.map { UInt64(tables.partitions.partitions(of: $0).count) } ?? 0,
+            assignment: tables.assignments[group.id].map {
+                Assignment(epoch: $0.epoch, voters: $0.voters, preferred: $0.preferredLeader)
+            },
+            voters: votersInForce, leader: router.leader(of: group.id))
+    }
+}
+
+extension UpgradeStatus {
+    init(_ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet, isFenced: Bool) {
+        let registrations = replicas.registrations
+        self.init(
+            node: plan.node, isFenced: isFenced, format: tables.format,
+            nodes: plan.nodes.map(\.id).sorted().map { id in
+                Node(node: id, formats: registrations?[id]?.formats)
+            })
+    }
+}
+
+extension SettingsStatus {
+    init(_ plan: NodePlan, tables: ClusterTables, isFenced: Bool) {
+        self.init(
+            node: plan.node, isFenced: isFenced, revision: tables.settings?.revision ?? 0,
+            limits: tables.limits(or: plan.settings))
+    }
+}
