@@ -59,6 +59,8 @@ struct ClusterSession: Sendable {
         var sentAt: Instant
     }
 
+    /// The owner of the cluster's tables.
+    static let identity = AccessIdentity(scheme: "rookery", id: "cluster")
     static let timeout: Duration = .seconds(6)
     /// Without an answer for this long the node fences itself. That is early enough: its session
     /// expires a whole timeout after the leader last received something from it.

@@ -1,38 +1,39 @@
 import Base
 import Coordination
 import CoordinationService
+import Peering
+import Replication
+import Settings
+import ZooKeeperWire
 
 /// The coordination service of a node, this node's own session with it, and how far the service
 /// follows the replica of the tree.
+///
+/// Without a replica there is nothing to serve, so the service is not called. `machine` is the tree
+/// as it is now. Functions that take all `replicas` in each turn are not inlined: inlined, they may
+/// work on a copy, see `PassedByAddress`.
 struct CoordinationServer: Sendable {
-    /// A client's connection on some node.
-    struct Proposer: Hashable, Sendable {
-        var node: NodeID
-        var stream: CoordinationStream
-    }
+    /// What the replica has applied, and the service does not know yet.
+    enum Lag: Sendable { case nothing, entries, snapshot }
 
-    var service: CoordinationServiceInstance
-    var session: ClusterSession
-    var connections: Set<ConnectionID> = []
-    private var directives = DirectiveQueue<CoordinationServiceDirective>()
-    var leadership = CoordinationLeadership.unknown
-    /// The newest leader's term of which the replica has applied an entry, as the service knows it.
-    var settledTerm = Term.zero
+    private(set) var service: CoordinationServiceInstance
+    private(set) var session: ClusterSession
+    private(set) var leadership = CoordinationLeadership.unknown
     /// The last entry that the replica applied, as the service knows it.
-    var appliedThrough = LogIndex.zero
-    var installationsCount = 0
+    private(set) var appliedThrough = LogIndex.zero
+    /// The newest leader's term of which the replica has applied an entry, as the service knows it.
+    private var settledTerm = Term.zero
+    private var installationsCount = 0
     /// The node that this one has transferred the group to, until it is told of silent sessions.
-    var successor: NodeID?
-    /// Proposers of whose commands this node has refused one. None of their later commands may go
-    /// into the log, also if this node leads again before they arrive. So they are remembered until
-    /// their node has stopped their stream, or the link to it breaks.
-    var refused: Set<Proposer> = []
-    /// Connections here with a command that was refused in this turn, and the node that did so.
-    var ended: [(stream: CoordinationStream, refusedBy: NodeID)] = []
+    private var nextLeader: NodeID?
+    private var connections: Set<ConnectionID> = []
+    private var proposals: ProposalRouter
+    private var directives = DirectiveQueue<CoordinationServiceDirective>()
 
     init(service: CoordinationServiceInstance, session: ClusterSession) {
         self.service = service
         self.session = session
+        proposals = ProposalRouter(own: service.node)
     }
 
     var hasDirectives: Bool { !directives.isEmpty }
@@ -41,60 +42,317 @@ struct CoordinationServer: Sendable {
         directives.reuse(taken)
     }
 
-    /// Calls the service with the tree as it is now.
-    mutating func call(
-        _ machine: CoordinationMachine,
-        _ body: (
-            inout CoordinationServiceInstance, CoordinationMachine,
-            inout [CoordinationServiceDirective]
-        ) -> Void
-    ) {
-        body(&service, machine, &directives.waiting)
+    mutating func timeDidAdvance(to moment: Moment, machine: CoordinationMachine?) {
+        guard let machine else { return }
+        service.timeDidAdvance(to: moment, machine: machine, into: &directives.waiting)
     }
 
     mutating func endTurn() { service.endTurn(into: &directives.waiting) }
 
-    mutating func close(_ connection: ConnectionID) { directives.append(.close(connection)) }
+    // MARK: Clients
 
-    mutating func forgetRefusals(of node: NodeID) { refused = refused.filter { $0.node != node } }
+    func has(_ connection: ConnectionID) -> Bool { connections.contains(connection) }
 
-    // MARK: Requests that name proposers
-
-    /// This bit is set in the request ids of proposals, and in no others.
-    private static let mark: UInt64 = 1 << 63
-
-    static func isProposal(_ request: RequestID) -> Bool { request.rawValue & mark != 0 }
-
-    static func request(of stream: CoordinationStream) -> RequestID {
-        switch stream {
-        // Nothing waits for its result.
-        case .housekeeping: RequestID(mark)
-        case .connection(let connection): RequestID(mark | connection.rawValue)
-        }
+    mutating func accept(_ connection: ConnectionID, from address: Bytes, at moment: Moment) {
+        connections.insert(connection)
+        service.connected(connection, address: address, at: moment, into: &directives.waiting)
     }
 
-    static func stream(of request: RequestID) -> CoordinationStream {
-        let connection = request.rawValue & ~mark
-        return .connection(ConnectionID(connection))
-    }
-}
-
-extension CommandFailure {
-    /// The number that stands for it between nodes.
-    var code: UInt8 {
-        switch self {
-        case .noLeader: 1
-        case .overloaded: 2
-        case .unknown: 3
-        }
+    mutating func reject(_ connection: ConnectionID) {
+        connections.insert(connection)
+        directives.append(.close(connection))
     }
 
-    init?(code: UInt8) {
-        switch code {
-        case 1: self = .noLeader
-        case 2: self = .overloaded
-        case 3: self = .unknown
-        default: return nil
+    mutating func received(
+        _ bytes: Bytes, on connection: ConnectionID, machine: CoordinationMachine?,
+        at moment: Moment
+    ) {
+        guard let machine else { return }
+        service.received(
+            bytes, on: connection, machine: machine, at: moment, into: &directives.waiting)
+    }
+
+    mutating func backlogChanged(
+        _ connection: ConnectionID, bytes: Int, machine: CoordinationMachine?, at moment: Moment
+    ) {
+        guard let machine else { return }
+        service.backlogChanged(
+            connection, bytes: bytes, machine: machine, at: moment, into: &directives.waiting)
+    }
+
+    mutating func answer(
+        _ word: FourLetterWord, on connection: ConnectionID, vitals: CoordinationVitals,
+        machine: CoordinationMachine?
+    ) {
+        guard let machine else { return }
+        service.answer(
+            word, on: connection, vitals: vitals, machine: machine, into: &directives.waiting)
+    }
+
+    /// The client has closed the connection.
+    mutating func closed(_ connection: ConnectionID) {
+        connections.remove(connection)
+        service.closed(connection)
+    }
+
+    /// The service has closed the connection.
+    mutating func forget(_ connection: ConnectionID) { connections.remove(connection) }
+
+    /// Ends all clients' connections, and returns them.
+    mutating func closeAll() -> [ConnectionID] {
+        let all = connections.sorted()
+        for connection in all { closed(connection) }
+        return all
+    }
+
+    // MARK: Reads
+
+    mutating func takeBarrier() -> CoordinationBarrier? { service.takeBarrier() }
+
+    /// - Parameter index: what the reads have to wait for; nil if no leader named it.
+    mutating func barrierEnded(
+        _ barrier: CoordinationBarrier, index: LogIndex?, machine: CoordinationMachine?,
+        at moment: Moment
+    ) {
+        guard let machine else { return }
+        guard let index else {
+            return service.readFailed(barrier, at: moment, into: &directives.waiting)
         }
+        service.readReached(
+            barrier, at: index, machine: machine, at: moment, into: &directives.waiting)
+    }
+
+    // MARK: This node's own session
+
+    mutating func advanceSession(to now: Instant) -> [ClusterSession.Directive] {
+        session.timeDidAdvance(to: now)
+    }
+
+    mutating func connectSession(_ connection: ConnectionID, at moment: Moment) {
+        service.connected(
+            connection, address: "127.0.0.1:0", identities: [ClusterSession.identity], at: moment,
+            into: &directives.waiting)
+    }
+
+    /// Gives the session what the service sends; nil if the connection is a client's.
+    mutating func sessionReceived(
+        _ bytes: Bytes, on connection: ConnectionID, at now: Instant
+    ) -> [ClusterSession.Directive]? {
+        session.connection == connection ? session.received(bytes, at: now) : nil
+    }
+
+    /// Tells the session that the service has closed it; nil if the connection is a client's.
+    mutating func sessionClosed(
+        _ connection: ConnectionID, at now: Instant
+    ) -> [ClusterSession.Directive]? {
+        session.connection == connection ? session.closed(at: now) : nil
+    }
+
+    mutating func changeTables(
+        _ operations: [MultiOperation], for change: TableChange
+    ) -> ClusterSession.Directive? {
+        session.change(operations, for: change)
+    }
+
+    mutating func drainSession(at now: Instant) -> [ClusterSession.Directive] {
+        session.drain(at: now)
+    }
+
+    mutating func endSession(at now: Instant) -> [ClusterSession.Directive] {
+        session.leave(at: now)
+    }
+
+    // MARK: The replica
+
+    /// The replica is new, or a snapshot has replaced its state.
+    mutating func restored(_ replicas: ReplicaSet, at moment: Moment) {
+        noteProgress(of: replicas)
+        guard let machine = replicas.coordination?.machine else { return }
+        service.restored(
+            through: appliedThrough, machine: machine, at: moment, into: &directives.waiting)
+    }
+
+    /// Nil without a replica. Mutating, so that the service is not copied for each call.
+    @inline(never) mutating func lag(behind replicas: ReplicaSet) -> Lag? {
+        guard let applied = replicas.coordination?.applied else { return nil }
+        if replicas.coordination?.installationsCount != installationsCount { return .snapshot }
+        return applied > appliedThrough ? .entries : .nothing
+    }
+
+    /// The replica has applied entries with these effects.
+    @inline(never) mutating func applied(
+        _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
+    ) {
+        noteProgress(of: replicas)
+        guard let machine = replicas.coordination?.machine else { return }
+        service.applied(
+            effects, through: appliedThrough, machine: machine, at: moment,
+            into: &directives.waiting)
+    }
+
+    private mutating func noteProgress(of replicas: ReplicaSet) {
+        installationsCount = replicas.coordination?.installationsCount ?? 0
+        appliedThrough = replicas.coordination?.applied ?? .zero
+    }
+
+    // MARK: The leader
+
+    /// This node has transferred the group's leadership.
+    mutating func transferred(to node: NodeID) { nextLeader = node }
+
+    mutating func peerLost(_ node: NodeID) { proposals.peerLost(node) }
+
+    /// Tells the service which node leads, and which format is in force.
+    @inline(never) mutating func noteLeader(
+        replicas: ReplicaSet, peers: PeerLinks, format: ClusterFormat, at moment: Moment
+    ) -> CoordinationDirective? {
+        service.format = format
+        let present = presentLeadership(replicas: replicas, peers: peers)
+        if present != leadership {
+            leadership = present
+            if let machine = replicas.coordination?.machine {
+                service.leaderChanged(
+                    to: present, machine: machine, at: moment, into: &directives.waiting)
+            }
+        }
+        settleLeader(replicas, at: moment)
+        guard let node = nextLeader.take(), let silent = service.takeSilentSessions(),
+            peers.format(of: node) != .first
+        else { return nil }
+        return .send(.silentSessions(silent), to: node)
+    }
+
+    private func presentLeadership(
+        replicas: ReplicaSet, peers: PeerLinks
+    ) -> CoordinationLeadership {
+        guard let leader = replicas.coordination?.leader, let term = replicas.coordination?.term
+        else { return .unknown }
+        if leader == service.node {
+            return replicas.coordination?.isLeader == true ? .own(term) : .unknown
+        }
+        if isPlanted(.brokenLinkGoesUnnoticed) { return .other(leader, term) }
+        // A broken connection may have lost commands, and none of the later ones may follow them.
+        return peers.isOpen(leader, .bulk) ? .other(leader, term) : .unknown
+    }
+
+    /// After the first entry of a leader's own term, no entry of an earlier leader can follow.
+    private mutating func settleLeader(_ replicas: ReplicaSet, at moment: Moment) {
+        guard let term = leadership.term, settledTerm != term,
+            replicas.coordination?.appliedTerm == term,
+            // The service has to know all replies before it takes a command for lost.
+            replicas.coordination?.applied == appliedThrough,
+            let machine = replicas.coordination?.machine
+        else { return }
+        settledTerm = term
+        service.leaderSettled(machine: machine, at: moment, into: &directives.waiting)
+    }
+
+    // MARK: Proposals
+
+    static func isProposal(_ request: RequestID) -> Bool {
+        request.rawValue & CoordinationStream.requestMark != 0
+    }
+
+    var refusedProposersCount: Int { proposals.refusedCount }
+
+    /// - Parameter term: the one term in which the command may reach the log; nil for any.
+    @inline(__always) func propose(
+        _ command: Bytes, of stream: CoordinationStream, in term: Term? = nil
+    ) -> CoordinationDirective? {
+        let proposer = Proposer(node: service.node, stream: stream)
+        return proposals.route(
+            Proposal(command: command, proposer: proposer, term: term), under: leadership)
+    }
+
+    @inline(__always) func admit(
+        _ proposal: Proposal, to intake: ProposalRouter.Intake
+    ) -> CoordinationDirective? {
+        proposals.admit(proposal, to: intake)
+    }
+
+    /// Stops the proposer's stream, here or on its node.
+    mutating func refuse(
+        _ proposer: Proposer, _ failure: CommandFailure, peers: PeerLinks,
+        machine: CoordinationMachine?, at moment: Moment
+    ) -> CoordinationDirective? {
+        guard proposals.refuse(proposer, peers: peers) else { return nil }
+        guard proposer.node == service.node else {
+            return .send(.proposalFailed(proposer.stream, failure), to: proposer.node)
+        }
+        proposals.wasRefused(proposer.stream, by: proposer.node)
+        commandFailed(proposer.stream, failure, machine: machine, at: moment)
+        return nil
+    }
+
+    var hasEndedProposals: Bool { proposals.hasEnded }
+
+    /// Lets nodes forget that they refused streams which are stopped now.
+    ///
+    /// - Precondition: all commands of this turn have left, so none of them arrives later.
+    mutating func reportEndedProposals(
+        peers: PeerLinks, machine: CoordinationMachine?, at moment: Moment
+    ) -> [CoordinationDirective] {
+        var reports: [CoordinationDirective] = []
+        while let (stream, node) = proposals.takeEnded() {
+            // The stream may have gone on in this turn. Those commands may be refused too, and
+            // nothing may follow them once the refusal is forgotten.
+            commandFailed(stream, .unknown, machine: machine, at: moment)
+            if node == service.node {
+                proposals.forget(Proposer(node: node, stream: stream))
+            } else if peers.format(of: node) != .first {
+                reports.append(.send(.proposalsEnded(stream), to: node))
+            }
+        }
+        return reports
+    }
+
+    /// A command of a client here failed, or nobody knows what became of it.
+    private mutating func commandFailed(
+        _ stream: CoordinationStream, _ failure: CommandFailure, machine: CoordinationMachine?,
+        at moment: Moment
+    ) {
+        guard machine != nil else { return }
+        service.commandFailed(stream, why: failure, at: moment, into: &directives.waiting)
+    }
+
+    /// Answers a `reconfig` with an error, here or on its client's node.
+    mutating func refuseReconfiguration(
+        _ requester: CoordinationRequester, _ error: ZooKeeperError, machine: CoordinationMachine?
+    ) -> CoordinationDirective? {
+        guard requester.owner.node == service.node else {
+            return .send(.reconfigurationRefused(requester, error), to: requester.owner.node)
+        }
+        guard let machine else { return nil }
+        service.reconfigurationRefused(
+            requester, error, machine: machine, into: &directives.waiting)
+        return nil
+    }
+
+    // MARK: Peers
+
+    @inline(never) mutating func receive(
+        _ message: CoordinationMessage, from node: NodeID, nodes: [NodeDescription],
+        replicas: ReplicaSet, at moment: Moment
+    ) -> CoordinationDirective? {
+        switch message {
+        case .proposal(let command, let stream, let term):
+            let proposer = Proposer(node: node, stream: stream)
+            return .offer(Proposal(command: command, proposer: proposer, term: term))
+        case .proposalFailed(let stream, let failure):
+            proposals.wasRefused(stream, by: node)
+            commandFailed(stream, failure, machine: replicas.coordination?.machine, at: moment)
+        case .proposalsEnded(let stream): proposals.forget(Proposer(node: node, stream: stream))
+        case .reconfiguration(let request, let requester):
+            return reconfigure(request, for: requester, nodes: nodes, replicas: replicas)
+        case .reconfigurationRefused(let requester, let error):
+            return refuseReconfiguration(requester, error, machine: replicas.coordination?.machine)
+        case .touches(let sessions):
+            guard replicas.coordination != nil else { break }
+            service.touched(sessions, at: moment, into: &directives.waiting)
+        case .silentSessions(let silent):
+            guard replicas.coordination != nil else { break }
+            service.inherit(silent, at: moment, into: &directives.waiting)
+        }
+        return nil
     }
 }

@@ -1,272 +1,235 @@
 import Base
 import Coordination
 import CoordinationService
-import LogStorage
 import Peering
 import Placement
 import Raft
 import Replication
 import Settings
-import ZooKeeperWire
 
-/// What happens to the coordination service, and what it wants from the rest of the node.
+/// What happens to the coordination server, and what it wants from the rest of the node.
 extension NodeInstance {
-    func isCoordination(_ connection: ConnectionID) -> Bool {
-        coordination?.connections.contains(connection) ?? false
-    }
-
-    // MARK: Clients
-
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        coordination?.connections.insert(connection)
-        guard replicas.coordination != nil, stopping == nil, isReady else {
-            coordination?.close(connection)
-            return
+        if replicas.coordination != nil, stopping == nil, isReady {
+            coordination?.accept(connection, from: address, at: moment)
+        } else {
+            coordination?.reject(connection)
         }
-        callCoordination { service, _, directives in
-            service.connected(connection, address: address, at: moment, into: &directives)
-        }
-    }
-
-    mutating func coordinationReceived(
-        _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment
-    ) {
-        callCoordination { service, machine, directives in
-            service.received(
-                bytes, on: connection, machine: machine, at: moment, into: &directives)
-        }
-    }
-
-    mutating func coordinationBacklog(
-        _ connection: ConnectionID, _ bytes: Int, at moment: Moment
-    ) {
-        callCoordination { service, machine, directives in
-            service.backlogChanged(
-                connection, bytes: bytes, machine: machine, at: moment, into: &directives)
-        }
-    }
-
-    mutating func coordinationClosed(_ connection: ConnectionID) {
-        coordination?.connections.remove(connection)
-        coordination?.service.closed(connection)
     }
 
     /// The node stops. Its clients connect to other nodes, and their sessions continue there.
     mutating func closeCoordinationClients(into directives: inout [NodeDirective]) {
-        for connection in (coordination?.connections ?? []).sorted() {
-            coordinationClosed(connection)
-            directives.append(.closeClient(connection))
+        directives += (coordination?.closeAll() ?? []).map { .closeClient($0) }
+    }
+
+    mutating func coordinationTimeDidAdvance(at moment: Moment) {
+        guard isReady, coordination != nil else { return }
+        noteCoordinationLeader(at: moment)
+        if replicas.hasReplica(of: GroupNumbers.coordination) {
+            carryOutSession(coordination?.advanceSession(to: moment.monotonic), at: moment)
         }
+        controllerTimeDidAdvance(at: moment)
+        coordination?.timeDidAdvance(to: moment, machine: replicas.coordination?.machine)
     }
 
     // MARK: The replica
 
-    /// This node has a new replica of the tree, perhaps with the state from the disk.
+    /// This node has a new replica of the tree, or a snapshot has replaced its state.
     mutating func coordinationReplicaBegan(at moment: Moment) {
-        coordination?.installationsCount = replicas.coordination?.installationsCount ?? 0
-        coordination?.appliedThrough = replicas.coordination?.applied ?? .zero
-        let through = coordination?.appliedThrough ?? .zero
-        callCoordination { service, machine, directives in
-            service.restored(through: through, machine: machine, at: moment, into: &directives)
-        }
+        coordination?.restored(replicas, at: moment)
         tablesDidChange(at: moment)
     }
 
     /// The replica may have applied entries, or follow another leader.
     mutating func followCoordination(at moment: Moment) {
-        guard let applied = replicas.coordination?.applied,
-            let known = coordination?.appliedThrough
-        else { return }
-        if let installations = replicas.coordination?.installationsCount,
-            installations != coordination?.installationsCount
-        {
+        switch coordination?.lag(behind: replicas) {
+        case .snapshot:
             _ = replicas.takeCoordinationEffects()
-            coordination?.installationsCount = installations
-            coordination?.appliedThrough = applied
             if isPlanted(.installationGoesUntold) {
-                return callCoordination { service, machine, directives in
-                    service.applied(
-                        [], through: applied, machine: machine, at: moment, into: &directives)
-                }
+                coordination?.applied([], by: replicas, at: moment)
+                return
             }
-            callCoordination { service, machine, directives in
-                service.restored(
-                    through: applied, machine: machine, at: moment, into: &directives)
-            }
-            tablesDidChange(at: moment)
-        } else if applied > known {
+            coordinationReplicaBegan(at: moment)
+        case .entries:
             let effects = replicas.takeCoordinationEffects()
-            coordination?.appliedThrough = applied
-            callCoordination { service, machine, directives in
-                service.applied(
-                    effects, through: applied, machine: machine, at: moment, into: &directives)
-            }
+            coordination?.applied(effects, by: replicas, at: moment)
             if effects.contains(where: \.changesTables) { tablesDidChange(at: moment) }
+        case .nothing: break
+        case nil: return
         }
         noteCoordinationLeader(at: moment)
         updateController(at: moment)
         answerTreeReads(at: moment)
     }
 
-    private func coordinationLeadership() -> CoordinationLeadership {
-        guard let leader = replicas.coordination?.leader, let term = replicas.coordination?.term
-        else { return .unknown }
-        if leader == plan.node {
-            return replicas.coordination?.isLeader == true ? .own(term) : .unknown
-        }
-        if isPlanted(.brokenLinkGoesUnnoticed) {
-            return .other(leader, term)
-        }
-        // A broken connection may have lost commands, and none of the later ones may follow them.
-        return peers.isOpen(leader, .bulk) ? .other(leader, term) : .unknown
-    }
-
     private mutating func noteCoordinationLeader(at moment: Moment) {
-        let format = storage.format
-        coordination?.service.format = format
-        changeCoordinationLeader(at: moment)
-        settleCoordinationLeader(at: moment)
-        sendSilentSessions()
+        let directive = coordination?.noteLeader(
+            replicas: replicas, peers: peers, format: storage.format, at: moment)
+        carryOut(directive, at: moment)
     }
 
-    /// After the first entry of a leader's own term, no entry of an earlier leader can follow.
-    private mutating func settleCoordinationLeader(at moment: Moment) {
-        guard let term = coordination?.leadership.term, coordination?.settledTerm != term,
-            replicas.coordination?.appliedTerm == term,
-            // The service has to know all replies before it takes a command for lost.
-            replicas.coordination?.applied == coordination?.appliedThrough
+    mutating func publishServers(at moment: Moment) {
+        carryOut(coordination?.publishServers(nodes: plan.nodes, replicas: replicas), at: moment)
+    }
+
+    /// The leader asks all nodes without a replica to create one. It adds the first learner that is
+    /// reported and, once that is committed, asks the others again.
+    mutating func spreadCoordination() {
+        let ask = PeerSection(kind: .createReplica, group: GroupNumbers.coordination, body: Bytes())
+        let nodes = CoordinationServer.nodesWithoutReplica(
+            nodes: plan.nodes, replicas: replicas, format: storage.format)
+        for node in nodes { peers.send(ask, to: node, over: .consensus) }
+    }
+
+    /// Adds a replica for which no operator waits.
+    mutating func addLearner(_ member: RaftMember, to group: ReplicaGroupID, at moment: Moment) {
+        guard replicas.isLeader(of: group), let present = replicas.raft(of: group)?.configuration,
+            !present.contains(member),
+            group != GroupNumbers.coordination
+                || present.learners.count < CoordinationServer.learnersMaximum(in: storage.format)
         else { return }
-        coordination?.settledTerm = term
-        callCoordination { service, machine, directives in
-            service.leaderSettled(machine: machine, at: moment, into: &directives)
-        }
+        // Raft refuses while another change is in progress. The next check tries again.
+        _ = change(group, .addLearner(member), at: moment)
     }
 
-    private mutating func changeCoordinationLeader(at moment: Moment) {
-        let leadership = coordinationLeadership()
-        guard coordination?.leadership != leadership else { return }
-        coordination?.leadership = leadership
-        callCoordination { service, machine, directives in
-            service.leaderChanged(
-                to: leadership, machine: machine, at: moment, into: &directives)
-        }
+    // MARK: Peers and proposals
+
+    mutating func handleCoordination(
+        _ section: PeerSection, from node: NodeID, at moment: Moment
+    ) throws(DecodeFailure) {
+        let message = try CoordinationMessage(section, from: node, to: plan.node)
+        // Reads may wait behind the refusal, and must not see entries before their watch events.
+        if case .reconfigurationRefused = message { followCoordination(at: moment) }
+        let nodes = plan.nodes
+        let directive = coordination?.receive(
+            message, from: node, nodes: nodes, replicas: replicas, at: moment)
+        carryOut(directive, at: moment)
     }
 
     mutating func coordinationPeerLost(_ node: NodeID, at moment: Moment) {
-        // The commands on this connection are lost. No later command of their clients follows: the
-        // other node sends none before it knows what became of the earlier ones.
-        coordination?.forgetRefusals(of: node)
+        coordination?.peerLost(node)
         noteCoordinationLeader(at: moment)
     }
 
-    mutating func coordinationTimeDidAdvance(at moment: Moment) {
-        guard isReady, coordination != nil else { return }
-        noteCoordinationLeader(at: moment)
-        sessionTimeDidAdvance(at: moment)
-        controllerTimeDidAdvance(at: moment)
-        callCoordination { service, machine, directives in
-            service.timeDidAdvance(to: moment, machine: machine, into: &directives)
-        }
+    /// The log has committed a command, or lost or refused it.
+    mutating func proposalEnded(_ sender: Requester, _ result: RequestResult, at moment: Moment) {
+        guard let failure = CommandFailure(result) else { return }
+        carryOut(.refuse(Proposer(sender), failure), at: moment)
     }
 
-    // MARK: Reads
+    mutating func reportEndedProposals(at moment: Moment) {
+        guard coordination?.hasEndedProposals == true else { return }
+        let reports = coordination?.reportEndedProposals(
+            peers: peers, machine: replicas.coordination?.machine, at: moment)
+        for report in reports ?? [] { carryOut(report, at: moment) }
+    }
 
-    /// Asks for the log index that the reads of this turn have to wait for. A leader with a lease
-    /// knows it at once.
+    /// How many refused connections this node remembers. None once the cluster is quiet.
+    package var refusedProposersCount: Int { coordination?.refusedProposersCount ?? 0 }
+
+    // MARK: Barriers
+
+    /// Asks for the log index that the reads of this turn have to wait for.
     mutating func askCoordinationBarrier(at moment: Moment) {
-        guard let barrier = coordination?.service.takeBarrier() else { return }
-        askBarrier(barrier, at: moment)
+        if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
 
+    /// A leader with a lease knows the index at once.
     private mutating func askBarrier(_ barrier: CoordinationBarrier, at moment: Moment) {
-        if isPlanted(.readServedWithoutBarrier) {
-            let index = coordination?.appliedThrough ?? .zero
-            return callCoordination { service, machine, directives in
-                service.readReached(
-                    barrier, at: index, machine: machine, at: moment, into: &directives)
-            }
-        }
-        guard let index = replicas.coordination?.leaseReadIndex(at: moment.monotonic) else {
-            submit(
+        var index = replicas.coordination?.leaseReadIndex(at: moment.monotonic)
+        if isPlanted(.readServedWithoutBarrier) { index = coordination?.appliedThrough }
+        guard let index else {
+            return submit(
                 Bytes(), to: GroupNumbers.coordination, as: .query, .harmless,
                 for: .barrier(barrier), at: moment)
-            return
         }
-        callCoordination { service, machine, directives in
-            service.readReached(
-                barrier, at: index, machine: machine, at: moment, into: &directives)
-        }
+        coordination?.barrierEnded(
+            barrier, index: index, machine: replicas.coordination?.machine, at: moment)
     }
 
     mutating func barrierEnded(
         _ barrier: CoordinationBarrier, _ result: RequestResult, at moment: Moment
     ) {
-        let index: LogIndex?
-        if case .done(let bytes) = result { index = Self.readIndex(bytes) } else { index = nil }
-        callCoordination { service, machine, directives in
-            if let index {
-                service.readReached(
-                    barrier, at: index, machine: machine, at: moment, into: &directives)
-            } else {
-                service.readFailed(barrier, at: moment, into: &directives)
-            }
-        }
+        var index: LogIndex?
+        if case .done(let bytes) = result { index = LogIndex(barrierAnswer: bytes) }
+        coordination?.barrierEnded(
+            barrier, index: index, machine: replicas.coordination?.machine, at: moment)
     }
 
-    static func readIndex(_ bytes: Bytes) -> LogIndex? {
-        do throws(DecodeFailure) {
-            return try CoordinationCounts(decoding: bytes).through
-        } catch {
-            // A node of another version answered. This one cannot tell what is committed.
-            return nil
-        }
-    }
+    // MARK: What the service and the server want
 
-    // MARK: What the service wants
-
-    mutating func carryOutCoordination(
-        at moment: Moment, into directives: inout [NodeDirective]
-    ) {
+    mutating func carryOutCoordination(at moment: Moment, into directives: inout [NodeDirective]) {
         let taken = coordination?.takeDirectives() ?? []
+        let now = moment.monotonic
         for directive in taken {
             switch directive {
             case .send(let connection, let bytes):
-                guard !sessionReceived(bytes, on: connection, at: moment) else { continue }
-                directives.append(.sendToClient(connection, bytes))
+                if let own = coordination?.sessionReceived(bytes, on: connection, at: now) {
+                    carryOutSession(own, at: moment)
+                } else {
+                    directives.append(.sendToClient(connection, bytes))
+                }
             case .close(let connection):
-                guard !sessionClosed(connection, at: moment) else { continue }
-                coordination?.connections.remove(connection)
-                directives.append(.closeClient(connection))
+                if let own = coordination?.sessionClosed(connection, at: now) {
+                    carryOutSession(own, at: moment)
+                } else {
+                    coordination?.forget(connection)
+                    directives.append(.closeClient(connection))
+                }
             case .pause(let connection): directives.append(.pauseClient(connection))
             case .resume(let connection): directives.append(.resumeClient(connection))
             case .propose(let command, let stream, let term):
-                propose(command, of: stream, in: term, at: moment)
+                carryOut(coordination?.propose(command, of: stream, in: term), at: moment)
             case .readBarrier(let barrier): askBarrier(barrier, at: moment)
-            case .tellLeader(let node, let sessions): sendTouches(sessions, to: node)
-            case .reconfigure(let wanted): reconfigure(wanted, at: moment)
+            case .tellLeader(let node, let sessions):
+                carryOut(.send(.touches(sessions), to: node), at: moment)
+            case .reconfigure(let wanted):
+                let nodes = plan.nodes
+                let next = coordination?.reconfigure(
+                    wanted, nodes: nodes, replicas: replicas, peers: peers)
+                carryOut(next, at: moment)
             case .word(let connection, let word):
-                let vitals = coordinationVitals(at: moment)
-                callCoordination { service, machine, directives in
-                    service.answer(
-                        word, on: connection, vitals: vitals, machine: machine, into: &directives)
-                }
-            case .observe(let observation):
-                directives.append(.observe(.coordination(observation)))
+                let vitals = CoordinationVitals(
+                    plan: plan, replicas: replicas, peers: peers, uptime: now - vitals.startedAt)
+                coordination?.answer(
+                    word, on: connection, vitals: vitals, machine: replicas.coordination?.machine)
+            case .observe(let observation): directives.append(.observe(.coordination(observation)))
             }
         }
         coordination?.reuse(taken)
     }
 
-    /// Calls the service with the tree as it is now. Without a replica there is nothing to serve.
-    mutating func callCoordination(
-        _ body: (
-            inout CoordinationServiceInstance, CoordinationMachine,
-            inout [CoordinationServiceDirective]
-        ) -> Void
-    ) {
-        guard let machine = replicas.coordination?.machine else { return }
-        coordination?.call(machine, body)
+    /// Carries out a directive, and the next one that the server gives in return.
+    private mutating func carryOut(_ directive: CoordinationDirective?, at moment: Moment) {
+        let group = GroupNumbers.coordination
+        switch directive {
+        case .send(let message, let node): peers.send(message.section, to: node, over: .bulk)
+        case .offer(let proposal):
+            let intake = intake(of: proposal.proposer.stream)
+            carryOut(coordination?.admit(proposal, to: intake), at: moment)
+        case .append(let proposal):
+            replicas.propose(proposal.command, for: proposal.proposer.requester, in: group)
+        case .refuse(let proposer, let why):
+            let next = coordination?.refuse(
+                proposer, why, peers: peers, machine: replicas.coordination?.machine, at: moment)
+            carryOut(next, at: moment)
+        case .changeVoters(let voters, let list, let requester):
+            let outcome = change(group, .setVoters(voters), at: moment)
+            if case .accepted = outcome { orderPresentVoters(of: group, at: moment) }
+            let next = coordination?.votersChanged(
+                outcome, to: list, for: requester, machine: replicas.coordination?.machine)
+            carryOut(next, at: moment)
+        case nil: break
+        }
+    }
+
+    @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
+        ProposalRouter.Intake(
+            term: replicas.coordination?.term ?? .zero,
+            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination),
+            stop: stopping == nil ? nil : canTransferLeadership ? .withTransfer : .withoutTransfer,
+            hasSpace: takesCommand(of: stream))
     }
 }

@@ -1,7 +1,12 @@
 import AdminWire
 import Base
+import Coordination
+import Replication
+import ZooKeeperWire
 
 /// Operators' reads of the coordination tree that wait until this node has applied enough.
+///
+/// They wait behind a barrier, so that they see every change that was confirmed before them.
 struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
     static let answerTimeout: Duration = .seconds(10)
@@ -19,7 +24,12 @@ struct PendingTreeReads: Sendable {
         var deadline: Instant
     }
 
+    typealias Response = (answer: AdminAnswer, connection: ConnectionID)
+
     private(set) var pending: [Pending] = []
+
+    var isEmpty: Bool { pending.isEmpty }
+    var nextDeadline: Instant? { pending.map(\.deadline).min() }
 
     mutating func wait(
         _ connection: ConnectionID, for subject: Subject, through index: LogIndex, at now: Instant
@@ -30,7 +40,26 @@ struct PendingTreeReads: Sendable {
                 deadline: now + Self.answerTimeout))
     }
 
-    var nextDeadline: Instant? { pending.map(\.deadline).min() }
+    /// Answers the reads whose log index the replica of `node` has applied.
+    ///
+    /// - Parameter voters: of the coordination group; operators are sent there without a replica.
+    mutating func answer(
+        from replicas: ReplicaSet, node: NodeID, voters: [NodeID], at now: WallTime
+    ) -> [Response] {
+        guard let replica = replicas.coordination else {
+            return take { _ in true }.map { (Self.noReplica(on: node, voters), $0.connection) }
+        }
+        return take { $0.index <= replica.applied }.map {
+            (Self.answer($0.subject, from: replica.machine, at: now), $0.connection)
+        }
+    }
+
+    mutating func expire(on node: NodeID, at now: Instant) -> [Response] {
+        take { $0.deadline <= now }.map { read in
+            let message = "\(node) has not yet applied what is committed (\(read.index))"
+            return (AdminAnswer(504, "timeout", message), read.connection)
+        }
+    }
 
     /// Removes and returns the reads for which `isOver` is true.
     mutating func take(where isOver: (Pending) -> Bool) -> [Pending] {
@@ -38,5 +67,75 @@ struct PendingTreeReads: Sendable {
         let taken = pending.filter(isOver)
         pending.removeAll(where: isOver)
         return taken
+    }
+
+    // MARK: Answers
+
+    /// Why a read cannot begin; nil if it can.
+    static func refusal(
+        of subject: Subject, replicas: ReplicaSet, node: NodeID, voters: [NodeID]
+    ) -> AdminAnswer? {
+        if case .znode(let question) = subject, let fault = ZnodePath(Bytes(question.path)).fault {
+            let message = "\(question.path) is not a path: \(fault.reason)"
+            return AdminAnswer(400, "invalid_field", message)
+        }
+        return replicas.coordination == nil ? noReplica(on: node, voters) : nil
+    }
+
+    /// The answer to a read whose barrier has ended without a log index.
+    static func refusal(afterBarrier result: RequestResult) -> AdminAnswer {
+        switch result {
+        case .done: AdminAnswer(500, "internal", "cannot decode the leader's answer")
+        case .notLeader, .lost:
+            AdminAnswer(
+                503, "no_quorum",
+                "the coordination group has no leader: no majority of its voters is connected")
+        case .unknown: AdminAnswer(504, "timeout", "the leader did not answer in time")
+        case .overloaded, .diskFull: AdminAnswer(503, "overloaded", "too many requests are waiting")
+        }
+    }
+
+    private static func noReplica(on node: NodeID, _ voters: [NodeID]) -> AdminAnswer {
+        let names = voters.map { "\($0)" }.joined(separator: ", ")
+        let message =
+            voters.isEmpty
+            ? "no node of this cluster has a replica of the coordination tree"
+            : "\(node) has no replica of the coordination tree yet; ask one of \(names)"
+        return AdminAnswer(503, "not_ready", message)
+    }
+
+    private static func answer(
+        _ subject: Subject, from machine: CoordinationMachine, at now: WallTime
+    ) -> AdminAnswer {
+        switch subject {
+        case .sessions:
+            return AdminAnswer(status: 200, body: machine.sessionsReport(at: now).encoded())
+        case .znode(let question):
+            do throws(ZooKeeperError) {
+                return AdminAnswer(status: 200, body: try machine.status(question).encoded())
+            } catch {
+                return error == .noNode
+                    ? AdminAnswer(404, "not_found", "no node \(question.path)")
+                    : AdminAnswer(500, "internal", "unexpected: \(error)")
+            }
+        }
+    }
+}
+
+extension AdminAnswer {
+    fileprivate init(_ status: Int, _ code: String, _ message: String) {
+        self.init(status: status, body: AdminError(code: code, message: message).encoded())
+    }
+}
+
+extension ZnodePathFault {
+    fileprivate var reason: String {
+        switch self {
+        case .relative: "it must begin with a slash"
+        case .endsInSlash: "it must not end in a slash"
+        case .emptyComponent(let offset): "two slashes at byte \(offset)"
+        case .relativeComponent(let offset): ". or .. before byte \(offset)"
+        case .forbiddenCharacter(let offset): "a forbidden character at byte \(offset)"
+        }
     }
 }

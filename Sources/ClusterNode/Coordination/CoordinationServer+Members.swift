@@ -1,0 +1,131 @@
+import Base
+import Coordination
+import CoordinationService
+import Peering
+import Placement
+import Raft
+import Replication
+import Settings
+import ZooKeeperWire
+
+/// The members of the coordination group, as ZooKeeper's clients see and change them.
+extension CoordinationServer {
+    /// The leader writes the members into the tree whenever they differ from it.
+    func publishServers(nodes: [NodeDescription], replicas: ReplicaSet) -> CoordinationDirective? {
+        guard case .own(let term) = leadership,
+            let raft = replicas.coordination?.raft, raft.commitIndex == raft.lastIndex,
+            let old = replicas.coordination?.machine.listedServers
+        else { return nil }
+        var list = old.listing(raft.configuration, of: nodes)
+        guard list.servers != old.servers else { return nil }
+        list.version = max(old.version + 1, raft.configurationIndex.rawValue)
+        let command = CoordinationCommand.publishConfiguration(list.text, requester: nil)
+        return propose(command.encoded(), of: .housekeeping(term))
+    }
+
+    /// A client of this node wants to change the members. The leader decides.
+    mutating func reconfigure(
+        _ wanted: CoordinationReconfiguration, nodes: [NodeDescription], replicas: ReplicaSet,
+        peers: PeerLinks
+    ) -> CoordinationDirective? {
+        guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
+            let machine = replicas.coordination?.machine
+            // As in ZooKeeper, wrong arguments are reported before the missing permission.
+            do throws(ZooKeeperError) {
+                guard let old = machine?.listedServers else { throw .systemError }
+                _ = try old.changed(by: wanted.request, nodes: nodes)
+                throw .noAuth
+            } catch {
+                return refuseReconfiguration(wanted.requester, error, machine: machine)
+            }
+        }
+        if case .other(let leader, _) = leadership, peers.format(of: leader) != .first {
+            return .send(.reconfiguration(wanted.request, for: wanted.requester), to: leader)
+        }
+        return reconfigure(wanted.request, for: wanted.requester, nodes: nodes, replicas: replicas)
+    }
+
+    /// Decides a permitted request. The listed participants become the voters.
+    mutating func reconfigure(
+        _ request: ReconfigRequest, for requester: CoordinationRequester, nodes: [NodeDescription],
+        replicas: ReplicaSet
+    ) -> CoordinationDirective? {
+        let machine = replicas.coordination?.machine
+        do throws(ZooKeeperError) {
+            guard let old = machine?.listedServers,
+                let configuration = replicas.coordination?.raft.configuration
+            else { throw .systemError }
+            let list = try old.changed(by: request, nodes: nodes)
+            let voters = nodes.map(\.id).filter {
+                list.server(UInt32($0.rawValue))?.role == .participant
+            }
+            if voters == configuration.voters.map(\.node) { return publish(list, for: requester) }
+            guard replicas.isLeader(of: GroupNumbers.coordination) else {
+                return .refuse(Proposer(requester), .noLeader)
+            }
+            return .changeVoters(voters, toPublish: list, for: requester)
+        } catch {
+            return refuseReconfiguration(requester, error, machine: machine)
+        }
+    }
+
+    /// Raft has accepted or refused the voters of `list`.
+    mutating func votersChanged(
+        _ outcome: ConfigurationChangeOutcome, to list: ServerList,
+        for requester: CoordinationRequester, machine: CoordinationMachine?
+    ) -> CoordinationDirective? {
+        switch outcome {
+        case .accepted, .unchanged: publish(list, for: requester)
+        case .refused(let refusal):
+            refuseReconfiguration(requester, ZooKeeperError(refusal), machine: machine)
+        }
+    }
+
+    private func publish(
+        _ list: ServerList, for requester: CoordinationRequester
+    ) -> CoordinationDirective? {
+        let proposer = Proposer(requester)
+        let command = CoordinationCommand.publishConfiguration(list.text, requester: requester)
+        return proposer.node == service.node
+            ? propose(command.encoded(), of: proposer.stream)
+            : .offer(Proposal(command: command.encoded(), proposer: proposer))
+    }
+
+    // MARK: Learners
+
+    /// Every node has a replica of the tree: a voter where the plan says, else a learner. Returns
+    /// the nodes that this one, as the leader, asks to create theirs.
+    static func nodesWithoutReplica(
+        nodes: [NodeDescription], replicas: ReplicaSet, format: ClusterFormat
+    ) -> [NodeID] {
+        guard replicas.isLeader(of: GroupNumbers.coordination),
+            let configuration = replicas.coordination?.raft.configuration,
+            configuration.learners.count < learnersMaximum(in: format)
+        else { return [] }
+        let members = configuration.members.map(\.node)
+        return nodes.map(\.id).filter { !members.contains($0) }
+    }
+
+    static func learnersMaximum(in format: ClusterFormat) -> Int {
+        if isPlanted(.fewCoordinationLearners) { return 7 }
+        return format < .rules
+            ? RaftConfiguration.learnersMaximumInFirstFormat : RaftConfiguration.learnersMaximum
+    }
+}
+
+extension Proposer {
+    fileprivate init(_ requester: CoordinationRequester) {
+        self.init(node: requester.owner.node, stream: .connection(requester.owner.connection))
+    }
+}
+
+extension ZooKeeperError {
+    fileprivate init(_ refusal: ConfigurationChangeRefusal) {
+        switch refusal {
+        case .changeRunning, .transferRunning: self = .reconfigInProgress
+        case .unknownMember, .notALearner, .tooManyVoters, .tooManyLearners: self = .badArguments
+        case .lagging, .quorumAtRisk, .noVoters: self = .newConfigNoQuorum
+        case .notLeader, .nothingCommittedInTerm: self = .operationTimeout
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import Base
+import Coordination
+import CoordinationService
+import Peering
+import Raft
+import Replication
+import Settings
+
+extension CoordinationVitals {
+    /// The answers to ZooKeeper's four-letter words, as far as they concern the node.
+    init(plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks, uptime: Duration) {
+        self.init()
+        guard let raft = replicas.coordination?.raft else { return }
+        let configuration = raft.configuration
+        if raft.isLeader {
+            mode = configuration.voters.count == 1 ? .standalone : .leader
+            let others = raft.followers.filter { peers.isOpen($0.node, .consensus) }
+            learnersCount = others.count
+            syncedFollowersCount = others.count { $0.isVoter && $0.mode == .replicate }
+            syncedObserversCount = others.count { !$0.isVoter && $0.mode == .replicate }
+        } else {
+            mode = configuration.isVoter(raft.identity.member) ? .follower : .observer
+        }
+        quorumSize = configuration.voters.count
+        self.uptime = uptime
+        if let list = replicas.coordination?.machine.listedServers {
+            membership = list.servers.map(\.line)
+            membershipVersion = String(list.version, radix: 16)
+        }
+        if let own = plan.nodes.first(where: { $0.id == plan.node }) {
+            clientPort = own.coordinationAddress.flatMap(ServerList.port)
+            quorumPort = ServerList.port(of: own.peerAddress)
+            if !own.host.isEmpty { environment = [("host.name", own.host)] }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+public import Base
+import Placement
+import Raft
+import Replication
+import ZooKeeperWire
+
+/// How the node itself uses the coordination tree: through its own session, and for operators.
+extension NodeInstance {
+    /// The registered nodes, from this node's replica of the tree; nil without a replica.
+    public var registeredNodes: [NodeID]? { replicas.coordination?.machine.registeredNodes }
+
+    /// Whether this incarnation of the node is registered, as far as it knows.
+    public var isRegistered: Bool { coordination?.session.stage == .registered }
+
+    /// Whether the session is over, or was never there.
+    @inline(never) var hasLeft: Bool {
+        coordination?.session.stage == .left || !replicas.hasReplica(of: GroupNumbers.coordination)
+    }
+
+    /// Changes the cluster's tables, all or nothing. `tableChangeFinished` gets the result. Returns
+    /// false while this node has no session.
+    mutating func changeTables(
+        _ operations: [MultiOperation], for change: TableChange, at moment: Moment
+    ) -> Bool {
+        guard let send = coordination?.changeTables(operations, for: change) else { return false }
+        carryOutSession([send], at: moment)
+        return true
+    }
+
+    mutating func carryOutSession(_ directives: [ClusterSession.Directive]?, at moment: Moment) {
+        for directive in directives ?? [] {
+            switch directive {
+            case .connect(let connection):
+                guard replicas.coordination != nil else { continue }
+                coordination?.connectSession(connection, at: moment)
+            case .send(let bytes):
+                guard let connection = coordination?.session.connection else { return }
+                coordination?.received(
+                    bytes, on: connection, machine: replicas.coordination?.machine, at: moment)
+            case .disconnect(let connection): coordination?.closed(connection)
+            case .finished(let change, let error): tableChangeFinished(change, error, at: moment)
+            }
+        }
+    }
+
+    // MARK: Operators' reads
+
+    mutating func readTree(
+        _ subject: PendingTreeReads.Subject, for connection: ConnectionID, at moment: Moment
+    ) {
+        let group = GroupNumbers.coordination
+        let refusal = PendingTreeReads.refusal(
+            of: subject, replicas: replicas, node: plan.node, voters: router.voters(of: group))
+        if let refusal { return admin.respond(refusal, to: connection) }
+        guard let index = replicas.coordination?.raft.leaseReadIndex(at: moment.monotonic) else {
+            return submit(
+                Bytes(), to: group, as: .query, .harmless,
+                for: .admin(connection, .readTree(subject)), at: moment)
+        }
+        admin.pendingTreeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
+        answerTreeReads(at: moment)
+    }
+
+    /// The leader named the log index that this node has to apply first, or no leader answered.
+    mutating func treeReadBarrierEnded(
+        _ subject: PendingTreeReads.Subject, for connection: ConnectionID,
+        _ result: RequestResult, at moment: Moment
+    ) {
+        guard case .done(let bytes) = result, let index = LogIndex(barrierAnswer: bytes) else {
+            return admin.respond(PendingTreeReads.refusal(afterBarrier: result), to: connection)
+        }
+        admin.pendingTreeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
+        answerTreeReads(at: moment)
+    }
+
+    mutating func answerTreeReads(at moment: Moment) {
+        guard !admin.pendingTreeReads.isEmpty else { return }
+        let voters = router.voters(of: GroupNumbers.coordination)
+        let responses = admin.pendingTreeReads.answer(
+            from: replicas, node: plan.node, voters: voters, at: moment.wall)
+        for (answer, connection) in responses { admin.respond(answer, to: connection) }
+    }
+
+    mutating func expireTreeReads(at now: Instant) {
+        let responses = admin.pendingTreeReads.expire(on: plan.node, at: now)
+        for (answer, connection) in responses { admin.respond(answer, to: connection) }
+    }
+}

@@ -1,0 +1,55 @@
+import Base
+import CoordinationService
+import Replication
+
+/// A command of the coordination service on its way to the log.
+struct Proposal: Sendable {
+    var command: Bytes
+    var proposer: Proposer
+    /// The one term in which the command may reach the log; nil for any.
+    var term: Term?
+}
+
+/// A client's connection on some node, or the leader itself.
+struct Proposer: Hashable, Sendable {
+    var node: NodeID
+    var stream: CoordinationStream
+
+    /// The name under which the replica reports a failed command.
+    var requester: Requester { Requester(node: node, request: stream.request) }
+}
+
+extension Proposer {
+    init(_ requester: Requester) {
+        self.init(node: requester.node, stream: CoordinationStream(requester.request))
+    }
+}
+
+extension CoordinationStream {
+    /// This bit is set in the request ids of proposals, and in no others.
+    static let requestMark: UInt64 = 1 << 63
+
+    init(_ request: RequestID) {
+        self = .connection(ConnectionID(request.rawValue & ~Self.requestMark))
+    }
+
+    var request: RequestID {
+        switch self {
+        // Nothing waits for its result.
+        case .housekeeping: RequestID(Self.requestMark)
+        case .connection(let connection): RequestID(Self.requestMark | connection.rawValue)
+        }
+    }
+}
+
+extension CommandFailure {
+    /// Why the log lost or refused a command; nil if it committed the command.
+    init?(_ result: RequestResult) {
+        switch result {
+        case .done: return nil
+        case .notLeader: self = .noLeader
+        case .overloaded, .diskFull: self = .overloaded
+        case .lost, .unknown: self = .unknown
+        }
+    }
+}

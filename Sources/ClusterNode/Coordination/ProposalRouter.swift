@@ -1,0 +1,102 @@
+import Base
+import CoordinationService
+import Peering
+import Settings
+
+/// Takes the commands of coordination clients to the group's leader, and admits them there.
+///
+/// They go there directly, and at most once in a term. A node learns the result when its own
+/// replica applies the command, so only failures are sent back.
+struct ProposalRouter: Sendable {
+    /// Whether this node's log takes a command now.
+    struct Intake: Sendable {
+        enum Stop: Sendable { case withTransfer, withoutTransfer }
+
+        var term: Term
+        /// The node is ready and leads the group.
+        var isLeading: Bool
+        /// How the node stops; nil while it runs.
+        var stop: Stop?
+        var hasSpace: Bool
+    }
+
+    private let own: NodeID
+    /// Proposers of whose commands this node has refused one. None of their later commands may go
+    /// into the log, also if this node leads again before they arrive. So they are remembered until
+    /// their node has stopped their stream, or the link to it breaks.
+    private var refused: Set<Proposer> = []
+    /// Connections here with a command that was refused in this turn, and the node that did so.
+    private var ended: [(stream: CoordinationStream, refusedBy: NodeID)] = []
+
+    init(own: NodeID) { self.own = own }
+
+    var refusedCount: Int { refused.count }
+    var hasEnded: Bool { !ended.isEmpty }
+
+    // MARK: On the client's node
+
+    func route(
+        _ proposal: Proposal, under leadership: CoordinationLeadership
+    ) -> CoordinationDirective? {
+        let stream = proposal.proposer.stream
+        switch leadership {
+        case .own(let term):
+            if case .housekeeping(let wanted) = stream, wanted != term { return nil }
+            return .offer(proposal)
+        case .other(let leader, _):
+            // Only the leader itself does this work.
+            if case .housekeeping = stream { return nil }
+            return .send(.proposal(proposal.command, stream, proposal.term), to: leader)
+        case .unknown: return .refuse(proposal.proposer, .noLeader)
+        }
+    }
+
+    mutating func wasRefused(_ stream: CoordinationStream, by node: NodeID) {
+        ended.append((stream, node))
+    }
+
+    /// Returns a stream that was refused in this turn, and the node that did so.
+    mutating func takeEnded() -> (stream: CoordinationStream, refusedBy: NodeID)? {
+        ended.popLast()
+    }
+
+    // MARK: On the node that should be the leader
+
+    func admit(_ proposal: Proposal, to intake: Intake) -> CoordinationDirective? {
+        let proposer = proposal.proposer
+        let term = proposal.term ?? intake.term
+        // The client's node will learn of the later term, and propose the command again.
+        if term < intake.term { return nil }
+        guard intake.isLeading, term == intake.term, !isRefused(proposer) else {
+            return .refuse(proposer, .noLeader)
+        }
+        return switch intake.stop {
+        case .withTransfer: .refuse(proposer, .noLeader)
+        case .withoutTransfer: .refuse(proposer, .overloaded)
+        case nil: intake.hasSpace ? .append(proposal) : .refuse(proposer, .overloaded)
+        }
+    }
+
+    /// Whether this node refused an earlier command of the same client.
+    private func isRefused(_ proposer: Proposer) -> Bool {
+        if isPlanted(.refusedStreamGoesOn) { return false }
+        return refused.contains(proposer)
+    }
+
+    /// Refuses all later commands of the proposer. Returns whether the proposer has to be told.
+    mutating func refuse(_ proposer: Proposer, peers: PeerLinks) -> Bool {
+        // The leader repeats its own commands. A client's stream stops.
+        if case .housekeeping = proposer.stream { return false }
+        // Without a link, no command of that node is on its way.
+        guard proposer.node == own || peers.isOpen(proposer.node, .bulk) else { return false }
+        refused.insert(proposer)
+        return true
+    }
+
+    /// The proposer's node has stopped the stream.
+    mutating func forget(_ proposer: Proposer) { refused.remove(proposer) }
+
+    /// The commands on the link to this node are lost. No later command of their clients follows:
+    /// the other node sends none before it knows what became of the earlier ones.
+    mutating func peerLost(_ node: NodeID) { refused = refused.filter { $0.node != node } }
+}

@@ -1,0 +1,85 @@
+import Base
+import Raft
+import Settings
+import ZooKeeperWire
+
+/// How the list follows the group's configuration, and clients' requests.
+extension ServerList {
+    /// The members of the group, and the servers of this list that are not nodes.
+    func listing(_ configuration: RaftConfiguration, of nodes: [NodeDescription]) -> ServerList {
+        var list = ServerList(version: version)
+        for server in servers where nodes.numbered(server.number) == nil { list.set(server) }
+        for member in configuration.members {
+            guard let node = nodes.numbered(UInt32(member.node.rawValue)) else { continue }
+            let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
+            // ZooKeeper's parser demands two different ports. Elections have none of their own.
+            let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
+            let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""
+            let number = UInt32(member.node.rawValue)
+            list.set(
+                ServerList.Server(
+                    number: number, role: role,
+                    line: "server.\(number)=\(address):0:\(role.rawValue)\(clientAddress)"))
+        }
+        return list
+    }
+
+    /// The next version of the list, as a client's `reconfig` wants it.
+    func changed(
+        by request: ReconfigRequest, nodes: [NodeDescription]
+    ) throws(ZooKeeperError) -> ServerList {
+        var list = self
+        // Some clients cannot send null, and send an empty text instead.
+        var request = request
+        if request.joining?.isEmpty == true { request.joining = nil }
+        if request.leaving?.isEmpty == true { request.leaving = nil }
+        if request.newMembers?.isEmpty == true { request.newMembers = nil }
+        let texts = [request.joining, request.leaving, request.newMembers].compactMap { $0 }
+        guard texts.allSatisfy({ $0.count <= Self.requestTextBytesMaximum }) else {
+            throw .badArguments
+        }
+        var joining: [ServerList.Server] = []
+        var leaving: [UInt32] = []
+        if let text = request.newMembers {
+            guard let servers = ServerList.servers(text), request.joining == nil,
+                request.leaving == nil
+            else { throw .badArguments }
+            joining = servers
+            leaving = list.servers.map(\.number).filter { number in
+                !servers.contains { $0.number == number }
+            }
+        }
+        if let text = request.joining {
+            guard let servers = ServerList.servers(text) else { throw .badArguments }
+            joining = servers
+        }
+        if let text = request.leaving {
+            guard let numbers = ServerList.numbers(text) else { throw .badArguments }
+            leaving = numbers
+        }
+        guard request.currentConfigID == -1 || request.currentConfigID == Int64(list.version)
+        else { throw .badVersion }
+        for number in leaving { list.remove(number) }
+        for server in joining {
+            // A server that is not a node may be listed, and never votes.
+            guard nodes.numbered(server.number) != nil || server.role == .observer else {
+                throw .newConfigNoQuorum
+            }
+            list.set(server)
+        }
+        list.version += 1
+        guard list.text.count <= Self.listBytesMaximum else { throw .badArguments }
+        return list
+    }
+
+    /// Servers that are no nodes have lines as clients write them.
+    private static let listBytesMaximum = 1 << 20
+    /// Room for 255 servers. Anybody can have a request checked, at a step for each pair of them.
+    private static let requestTextBytesMaximum = 32 << 10
+}
+
+extension [NodeDescription] {
+    fileprivate func numbered(_ number: UInt32) -> NodeDescription? {
+        first { UInt32($0.id.rawValue) == number }
+    }
+}
