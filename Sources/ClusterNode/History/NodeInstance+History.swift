@@ -115,17 +115,20 @@ extension NodeInstance {
         }
     }
 
-    /// Refuses runs that would be taken for the group's own, and holes that nobody can fill.
-    func checkRuns(among files: [FileName]) throws(NodeStartFailure) {
-        for replica in replicas.messages where replica.machine.lastSeal.number > 0 {
-            let (group, lineage) = (replica.group, replica.machine.lastSeal.lineage)
-            for name in files.compactMap(RunName.init)
-            where name.group == group && name.last.lineage != lineage {
-                throw .otherLineage(name.file)
-            }
-            if replica.runSources.isEmpty, let seals = history.missingSeals(of: group).first {
-                throw .runsMissing(group, seals: seals)
-            }
+    private mutating func repair(_ damage: LogDamage, at moment: Moment) {
+        guard let directive = repairs.begin(damage.file, storage: storage) else { return }
+        history.noteDamage(of: damage.file, damage.what)
+        switch directive {
+        case .saveSnapshot(let group): drive(group, .snapshotDamaged, at: moment)
+        case .saveMarks: rollback.saveAgain(at: moment.monotonic)
+        case .leaveSegment: storage.log.leave(damaged: damage.file)
+        }
+    }
+
+    /// - Parameter rewritten: a file that has just been written under its old name.
+    mutating func finishRepairs(rewritten: FileName? = nil) {
+        for file in repairs.finish(rewritten: rewritten, storage: storage) {
+            history.noteRepair(of: file)
         }
     }
 }

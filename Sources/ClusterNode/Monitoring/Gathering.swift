@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import Gateway
 
 /// An operator's request that waits for the parts of all nodes.
 struct Gathering: Sendable {
@@ -7,8 +8,6 @@ struct Gathering: Sendable {
     /// do not lead it, whereas a new kind of section would end their connection.
     static let group = ReplicaGroupID(.max)
     static let timeout: Duration = .seconds(1)
-    /// More at once are refused.
-    static let countMaximum = 64
 
     let connection: ConnectionID
     /// Nil for `/metrics`.
@@ -47,5 +46,19 @@ struct Gathering: Sendable {
         let missing = (survey.silent + survey.unreported).sorted()
         events.missing = missing
         history?.missing = missing
+    }
+
+    /// Nil for `/metrics`, which needs the readings of this node as well.
+    func answer(with overview: Overview) -> AdminAnswer? {
+        guard let request else { return nil }
+        let body: Bytes? =
+            switch request {
+            case .problems: Problem.encodeList(overview.problems)
+            case .overview: overview.encoded()
+            case .history: history?.encoded()
+            case .events: events.encoded()
+            }
+        return body.map { AdminAnswer(status: 200, body: $0) }
+            ?? AdminAnswer(failing: .failed(.notReady))
     }
 }

@@ -1,33 +1,150 @@
 import AdminWire
 import Base
 import Gateway
+import Placement
+import Replication
+import Settings
 
-/// What a node remembers for operators. It has no timer: the shell calls `NodeInstance.sample`, and
-/// a simulated node never samples.
+/// What a node remembers for operators. Nothing here changes what the node does.
+///
+/// It has no timer for samples: the shell calls `NodeInstance.sample`, and a simulated node never
+/// samples.
 struct NodeMonitor: Sendable {
     /// The period of present rates.
-    static let recentSeconds = 10
+    private static let recentSeconds = 10
     private static let eventsMaximum = 10_000
+    private static let versionCheckInterval: Duration = .seconds(60)
 
-    var isOn = false
-    var pages: [StaticPage] = []
+    /// The files of the operator's page.
+    private(set) var pages: [StaticPage] = []
+    private var isOn = false
     /// `replicas` of the configuration file.
-    var replicasCount = Int.max
-    var history = SampleHistory()
-    var lines = RecentValues<(time: WallTime, line: LogLine)>(capacity: eventsMaximum)
-    var ages = SymptomAges()
+    private var replicasCount = Int.max
+    private var history = SampleHistory()
+    private var lines = RecentValues<(time: WallTime, line: LogLine)>(capacity: eventsMaximum)
+    private var ages = SymptomAges()
     /// The counts of all error codes at the last samples.
-    var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
+    private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
     var digested: [GroupStatus] = []
-    var hasMixedVersions = false
-    var nextVersionCheck = Instant(nanoseconds: 0)
+    private var hasMixedVersions = false
+    private var nextVersionCheck = Instant(nanoseconds: 0)
     var elections = SortedMap<ReplicaGroupID, UInt64>()
-    var commits = Histogram()
-    /// The one batch of each group that is being timed.
-    var timedBatches = SortedMap<ReplicaGroupID, (last: LogIndex, since: Instant)>()
+    private var commits = CommitTimer()
+    private var gatherings = Gatherings()
+
+    mutating func begin(pages: [StaticPage], replicasCount: Int) {
+        (isOn, self.pages, self.replicasCount) = (true, pages, replicasCount)
+    }
+
+    // MARK: Samples
+
+    mutating func sample(
+        _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)], plan: NodePlan,
+        replicas: ReplicaSet, peers: PeerLinks
+    ) {
+        for line in logged { lines.append(line) }
+        refusals.append(readings.traffic.refusals.map(\.count))
+        history.add(readings.totals, at: readings.moment.monotonic)
+        _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
+    }
+
+    /// The check decodes all registrations, which costs too much for each sample.
+    func isVersionCheckDue(at now: Instant) -> Bool { nextVersionCheck <= now }
+
+    mutating func checkVersions(of nodes: [NodeRegistration], plan: NodePlan, at now: Instant) {
+        nextVersionCheck = now + Self.versionCheckInterval
+        hasMixedVersions = nodes.contains {
+            $0.version != plan.version || $0.formats != plan.formats
+        }
+    }
+
+    private mutating func noteSymptoms(
+        _ readings: NodeReadings, plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
+    ) -> [Symptom] {
+        let finder = SymptomFinder(
+            node: plan.node, readings: readings, recent: recentFigures,
+            failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
+            secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
+            hasMixedVersions: hasMixedVersions, replicasCount: replicasCount)
+        let (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
+        return ages.note(seen, lags: lags, at: readings.moment.monotonic)
+    }
+
+    private var recentFigures: Figures {
+        history.figures(overSeconds: Self.recentSeconds) ?? Figures()
+    }
+
+    private func recentRefusals(in traffic: GatewayTraffic) -> [(code: String, isFailure: Bool)] {
+        zip(traffic.refusals, refusals.first ?? [])
+            .filter { now, earlier in now.count > earlier }
+            .map { now, _ in (now.code, now.isFailure) }
+    }
+
+    // MARK: Replicas
+
+    /// The group's leader may have proposed a batch.
+    mutating func beginTiming(_ group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) {
+        if isOn { commits.begin(group, replicas: replicas, at: now) }
+    }
+
+    /// The replica may have applied entries.
+    mutating func endTiming(_ group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) {
+        commits.end(group, replicas: replicas, at: now)
+    }
+
+    mutating func becameCandidate(in group: ReplicaGroupID) { elections[group, default: 0] += 1 }
+
+    /// Digests are slow to compute, so reports repeat those that an operator asked for last.
+    mutating func rememberDigests(of groups: [GroupStatus]) { digested = groups }
+
+    // MARK: Reports
+
+    /// Nil if the node does not watch itself.
+    mutating func health(
+        _ readings: NodeReadings, plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
+    ) -> NodeHealth? {
+        guard isOn else { return nil }
+        var health = NodeHealth()
+        health.symptoms = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
+        health.figures = recentFigures
+        health.refusals = recentRefusals(in: readings.traffic).map(\.code)
+        health.digested = digested.filter { $0.replica == replicas.replicaID(of: $0.group) }
+        return health
+    }
+
+    func metrics(
+        _ readings: NodeReadings, groups: [GroupStatus], problems: [Problem], plan: NodePlan,
+        replicas: ReplicaSet, hooks: HookDispatcher
+    ) -> AdminAnswer {
+        MetricsPage(
+            readings: readings, groups: groups, problems: problems, commits: commits.durations,
+            elections: elections
+        ).answer(plan: plan, replicas: replicas, hooks: hooks)
+    }
+
+    /// This node's part of a gathering; nil if that is its `StatusReport`.
+    ///
+    /// A question of a later version gets `notLeader`. The node that asks then lists this one as
+    /// unreported.
+    func part(for question: RoutedRequest, of node: NodeID, at time: WallTime) -> RequestResult? {
+        let asked: AdminRequest
+        do throws(AdminRequest.Refusal) {
+            asked = try AdminRequest(
+                method: "GET", target: question.payload.text ?? "", body: Bytes())
+        } catch {
+            return .notLeader(leader: nil)
+        }
+        return switch asked {
+        case .status: nil
+        case .monitor(.history(let span)):
+            .done(history.points(spanSeconds: span, at: time).encoded())
+        case .monitor(.events(let filter)): .done(events(filter, of: node))
+        default: .notLeader(leader: nil)
+        }
+    }
 
     /// As JSON.
-    func events(_ filter: MonitorRequest.EventFilter, of node: NodeID) -> Bytes {
+    private func events(_ filter: MonitorRequest.EventFilter, of node: NodeID) -> Bytes {
         var found: [String] = []
         for (time, line) in lines.reversed() {
             guard found.count < filter.limit else { break }
@@ -36,5 +153,34 @@ struct NodeMonitor: Sendable {
             }
         }
         return Bytes("{\"events\":[\(found.reversed().joined(separator: ","))]}")
+    }
+
+    // MARK: Gatherings
+
+    /// - Parameters:
+    ///   - request: nil for `/metrics`.
+    ///   - moment: with the wall time that the nodes agree on.
+    mutating func gather(
+        _ request: MonitorRequest?, for connection: ConnectionID, plan: NodePlan, peers: PeerLinks,
+        at moment: Moment
+    ) -> [Gatherings.Directive] {
+        let planned = plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) }
+        let gathering = Gathering(
+            connection: connection, request: request,
+            deadline: moment.monotonic + Gathering.timeout,
+            survey: ClusterSurvey(time: moment.wall, planned: planned))
+        return gatherings.begin(gathering, plan: plan, peers: peers, at: moment.monotonic)
+    }
+
+    mutating func receive(
+        _ part: RequestResult, for request: RequestID, from node: NodeID
+    ) -> [Gatherings.Directive] {
+        gatherings.receive(part, for: request, from: node)
+    }
+
+    var nextDeadline: Instant? { gatherings.nextDeadline }
+
+    mutating func timeDidAdvance(to now: Instant) -> [Gatherings.Directive] {
+        gatherings.timeDidAdvance(to: now)
     }
 }

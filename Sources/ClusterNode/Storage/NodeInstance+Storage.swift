@@ -1,10 +1,13 @@
 import Base
 import HistoryStorage
 import LogStorage
+import Peering
+import Placement
 import Raft
 import Replication
+import Settings
 
-/// What the node's storage reports, and what it wants written.
+/// What the node's storage and its `RollbackGuard` want from the rest of the node.
 extension NodeInstance {
     mutating func carryOutStorage(at moment: Moment, into directives: inout [NodeDirective]) {
         let taken = storage.takeDirectives()
@@ -58,5 +61,117 @@ extension NodeInstance {
         observations.append(
             .snapshotKept(material.group, material.position.index, bytes: material.body.count))
         drive(material.group, .snapshotSaved(material, as: file), at: moment)
+    }
+
+    // MARK: Rolled-back disks
+
+    /// A connection to the peer opened: the first section on it tells what this node remembers.
+    mutating func peerConnected(_ node: NodeID, at moment: Moment) {
+        guard peers.speaks(.rules, with: node) else { return rollback.peerIsSilent(node) }
+        reportLog(to: node, at: moment)
+    }
+
+    mutating func sendLogReports(at moment: Moment) {
+        guard rollback.beginReportsIfDue(at: moment.monotonic) else { return }
+        for node in plan.nodes.map(\.id) where peers.speaks(.rules, with: node) {
+            reportLog(to: node, at: moment)
+        }
+    }
+
+    private mutating func reportLog(to node: NodeID, at moment: Moment) {
+        let report = rollback.report(
+            to: node, durableFrame: storage.durableFrame, hasRecorded: storage.hasRecorded,
+            running: peers.runningProcesses(at: moment))
+        sendSection(.logReport, report.encoded(), of: GroupNumbers.coordination, to: node)
+    }
+
+    mutating func receive(_ report: LogReport, from node: NodeID, at moment: Moment) {
+        guard let process = peers.process(of: node) else { return }
+        if !rollback.takesPart { peers.trust(report.running, at: moment) }
+        if report.hasActed { peers.confirm(node, at: moment) }
+        rollback.receive(
+            report, from: node, process, own: storage.incarnation,
+            hasActed: rollback.hasActed(hasRecorded: storage.hasRecorded),
+            at: moment.monotonic)
+    }
+
+    mutating func carryOutRollback(at moment: Moment, into directives: inout [NodeDirective]) {
+        let taken = rollback.takeDirectives()
+        for directive in taken {
+            switch directive {
+            case .save(let marks): storage.save(marks)
+            case .takePart: beginIfReady(at: moment)
+            case .leaveLog(let mark, let node):
+                directives.append(
+                    .observe(.rolledBack(frame: rollback.began.frame, remembered: mark, by: node)))
+                storage.leaveLog()
+            case .foundRolledBack(let node, let mark):
+                directives.append(
+                    .observe(
+                        .peerRolledBack(
+                            node, remembered: mark, standsAside: rollback.phase == .standingAside)))
+            }
+        }
+        rollback.reuse(taken)
+    }
+
+    /// The node takes part from now on.
+    mutating func beginIfReady(at moment: Moment) {
+        guard isReady else { return }
+        history.begin(at: moment.monotonic)
+        recoverCoordinationIfOrdered(at: moment)
+        advanceTime(to: moment)
+    }
+
+    // MARK: Full disks
+
+    /// Why a leader here takes no commands; nil if it does. Seals that wait for the disk hold
+    /// memory, so they stop their group.
+    func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
+        guard storage.takesCommands(in: group) else { return .diskFull }
+        guard replicas.isBackedUp(group) else { return nil }
+        return history.isOutOfSpace ? .diskFull : .overloaded
+    }
+
+    /// A command that no majority can store is refused, or its client would wait in vain.
+    func refusalOfPeers(in group: ReplicaGroupID, at moment: Moment) -> RequestResult? {
+        let isBlocked = storage.fullPeers.block(group, router: router, at: moment.monotonic)
+        return isBlocked ? .diskFull : nil
+    }
+
+    mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
+        if replicas.isLeader(of: group) { storage.fullPeers.note(node, in: group, at: now) }
+    }
+
+    /// As much of a message to a replica here as may be handled; nil if that is nothing.
+    mutating func fitting(
+        _ message: RaftMessage, from leader: NodeID, in group: ReplicaGroupID
+    ) -> RaftMessage? {
+        guard case .append(let request) = message, let refusal = refusalOfCommands(in: group),
+            let shortened = storage.withoutCommands(request)
+        else { return message }
+        if refusal == .diskFull, storage.format >= .rules {
+            sendSection(.noSpace, Bytes(), of: group, to: leader)
+        }
+        return shortened.entries.isEmpty ? nil : .append(shortened)
+    }
+
+    /// Asks the voters of the groups that this node leads to take over. Those with space do.
+    mutating func offerLeaderships(at moment: Moment) {
+        guard storage.level > .ample, storage.format >= .rules else { return }
+        for group in replicas.groups where replicas.isLeader(of: group) {
+            guard reconciler.canTransfer(group, at: moment.monotonic),
+                let raft = replicas.raft(of: group)
+            else { continue }
+            for follower in raft.followers where follower.isVoter {
+                sendSection(.offer, Bytes(), of: group, to: follower.node)
+            }
+        }
+    }
+
+    private mutating func sendSection(
+        _ kind: PeerSection.Kind, _ body: Bytes, of group: ReplicaGroupID, to node: NodeID
+    ) {
+        peers.send(PeerSection(kind: kind, group: group, body: body), to: node, over: .consensus)
     }
 }

@@ -1,5 +1,6 @@
 import Base
 import LogStorage
+import Placement
 import Raft
 import Replication
 import Settings
@@ -85,6 +86,7 @@ package struct NodeStorage: Sendable {
     /// Until then the disk counts as full, because it refused to write.
     var fullUntil: Instant?
     var postponed = PostponedSnapshots()
+    var fullPeers = FullPeers()
 
     package init(
         _ log: WriteAheadLog, startToken: StorageToken, cluster: UInt64, segmentBytes: Int,
@@ -295,6 +297,22 @@ package struct NodeStorage: Sendable {
     }
 
     package var hasLeftFiles: Bool { !leftFiles.isEmpty }
+
+    /// Removes the log that this node left, once it is a voter again wherever the tables want it.
+    mutating func removeLeftFilesIfWhole(
+        plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
+    ) {
+        guard hasLeftFiles else { return }
+        for group in plan.groups {
+            guard let assignment = tables.assignments[group.id] else { return }
+            guard assignment.voters.contains(plan.node) else { continue }
+            guard let raft = replicas.raft(of: group.id),
+                raft.configurationIndex <= raft.commitIndex,
+                raft.configuration.isVoter(raft.identity.member)
+            else { return }
+        }
+        removeLeftFiles()
+    }
 
     /// This node has replicas of everything again, so nobody needs the log that it left.
     package mutating func removeLeftFiles() {

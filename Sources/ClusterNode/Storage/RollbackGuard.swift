@@ -44,10 +44,13 @@ package struct RollbackGuard: Sendable {
     /// What peers tell is saved this long after the first change, and after a peer's last start.
     /// So folders that are copied one node after the other, within seconds, still fit together.
     private static let saveDelay: Duration = .seconds(10)
+    static let reportInterval: Duration = .seconds(1)
 
     package private(set) var phase: Phase
     /// How far the log reached at the start. Its number is 0 until it has one.
     package private(set) var began: LogMark
+    /// When all peers are told again how far the log reaches.
+    private(set) var nextReport: Instant
     private var saved: LogMarks
     /// Whether the log was empty when this process began.
     private let isNew: Bool
@@ -75,6 +78,7 @@ package struct RollbackGuard: Sendable {
         heard = self.saved.peers
         began = LogMark(log: frame == nil ? 0 : self.saved.log, frame: frame ?? 0)
         awaited = Set(peers)
+        nextReport = now + Self.reportInterval
         phase = .asking(until: now + Self.answerTimeout)
         if frame != nil, self.saved.isLeft { phase = .standingAside }
         decideIfAllAnswered()
@@ -86,6 +90,31 @@ package struct RollbackGuard: Sendable {
     package mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     package func remembered(of node: NodeID) -> ReportedMark? { heard[node] }
+
+    /// Whether this process may have voted or acknowledged entries.
+    ///
+    /// - Parameter hasRecorded: whether it has added anything to its log.
+    func hasActed(hasRecorded: Bool) -> Bool { takesPart && hasRecorded }
+
+    // MARK: Reports to peers
+
+    /// Returns whether all peers are to get a report now.
+    mutating func beginReportsIfDue(at now: Instant) -> Bool {
+        guard nextReport <= now else { return false }
+        nextReport = now + Self.reportInterval
+        return true
+    }
+
+    /// - Parameter running: the processes that this node is connected to.
+    func report(
+        to node: NodeID, durableFrame: UInt64, hasRecorded: Bool,
+        running: SortedMap<NodeID, Incarnation>
+    ) -> LogReport {
+        LogReport(
+            mark: LogMark(log: began.log, frame: durableFrame), began: began,
+            hasActed: hasActed(hasRecorded: hasRecorded), ofReceiver: heard[node],
+            running: takesPart ? running : SortedMap())
+    }
 
     // MARK: Answers of peers
 
@@ -228,5 +257,4 @@ package struct RollbackGuard: Sendable {
 
     /// The disk had no space. A new log waits for its number.
     package mutating func couldNotSave(at now: Instant) { saveAt = now + Self.saveDelay }
-
 }

@@ -15,11 +15,26 @@ private enum Threshold {
 }
 
 /// What this node sees of itself, its peers and its groups.
-extension NodeInstance {
-    mutating func noteSymptoms(at moment: Moment) -> [Symptom] {
-        var seen = serviceSymptoms + machineSymptoms(at: moment)
+struct SymptomFinder {
+    let node: NodeID
+    let readings: NodeReadings
+    /// The rates of the last seconds.
+    let recent: Figures
+    /// The codes of the failures that clients got in that time.
+    let failureCodes: [String]
+    let secondsUntilDiskIsFull: Double?
+    let hasMixedVersions: Bool
+    /// `replicas` of the configuration file.
+    let replicasCount: Int
+
+    /// Returns the symptoms, and how many entries each replica lacks that is behind.
+    func find(
+        plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
+    ) -> (seen: [Symptom], lags: [Symptom: Int]) {
+        let now = readings.moment.monotonic
+        var seen = serviceSymptoms + diskSymptoms + machineSymptoms
         for node in plan.nodes where node.id != plan.node {
-            guard let silence = peers.silence(of: node.id, at: moment.monotonic) else { continue }
+            guard let silence = peers.silence(of: node.id, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node.id)
             symptom.seconds = UInt32(clamping: silence.components.seconds)
             seen.append(symptom)
@@ -32,14 +47,14 @@ extension NodeInstance {
             guard replicas.isLeader(of: group.id), let raft = replicas.raft(of: group.id) else {
                 continue
             }
-            let wanted = PlannedGroup(group, replicasCount: monitor.replicasCount).votersCount
+            let wanted = PlannedGroup(group, replicasCount: replicasCount).votersCount
             if raft.configuration.voters.count < wanted {
                 seen.append(Symptom(.votersMissing, group: group.id))
             }
-            let inStep = raft.membersInStep(at: moment.monotonic)
+            let inStep = raft.membersInStep(at: now)
             for follower in raft.followers where !inStep.contains(follower.member) {
                 // The time in which a node was away does not count against its replicas.
-                guard peers.silence(of: follower.member.node, at: moment.monotonic) == nil else {
+                guard peers.silence(of: follower.member.node, at: now) == nil else {
                     continue
                 }
                 let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group.id)
@@ -47,45 +62,45 @@ extension NodeInstance {
                 seen.append(symptom)
             }
         }
-        return monitor.ages.note(seen, lags: lags, at: moment.monotonic)
+        return (seen, lags)
     }
 
     private var serviceSymptoms: [Symptom] {
-        var seen = hooks.parked.map { Symptom(.hookParked, detail: $0) }
-        if problems.count > seen.count { seen.append(own(.nodeNotice)) }
-        if isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
-        if !isFenced, state != .ready { seen.append(own(.nodeNotReady)) }
-        if !obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
-        if monitor.hasMixedVersions {
+        var seen = readings.parkedHooks.map { Symptom(.hookParked, detail: $0) }
+        if readings.notices.count > seen.count { seen.append(own(.nodeNotice)) }
+        if readings.isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
+        if !readings.isFenced, readings.state != .ready { seen.append(own(.nodeNotReady)) }
+        if !readings.obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
+        if hasMixedVersions {
             seen.append(Symptom(.versionsMixed, detail: "the nodes run different versions"))
         }
-        let recent = recentFigures
         if recent[.failed] > recent[.requests] * Threshold.failedShare {
             // A refused connection is no request.
             let percent = Int(100 * recent[.failed] / max(recent[.requests], recent[.failed]))
-            let codes = recentRefusals.filter(\.isFailure).map(\.code).joined(separator: ", ")
+            let codes = failureCodes.joined(separator: ", ")
             seen.append(own(.clientsRefused, "\(percent)% of the requests fail (\(codes))"))
         }
         return seen
     }
 
-    private func machineSymptoms(at moment: Moment) -> [Symptom] {
-        var seen = diskSymptoms
+    private var machineSymptoms: [Symptom] {
+        let (vitals, wall) = (readings.vitals, readings.moment.wall)
+        var seen: [Symptom] = []
         if let limit = vitals.memoryBytesMaximum,
             Double(vitals.residentBytes) > Double(limit) * Threshold.memoryShare
         {
             let used = "\(vitals.residentBytes >> 20) of \(limit >> 20) MiB of memory are in use"
             seen.append(own(.memoryFullSoon, used))
         }
-        let offset = peers.agreedOffset(at: moment)
+        let offset = readings.clockOffsetMilliseconds
         if abs(offset) > Threshold.clockMilliseconds {
             let direction = offset < 0 ? "ahead" : "behind"
             seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))
         }
         if let end = vitals.certificateEnd,
-            end.milliseconds - moment.wall.milliseconds < Threshold.certificateMilliseconds
+            end.milliseconds - wall.milliseconds < Threshold.certificateMilliseconds
         {
-            let verb = end < moment.wall ? "ended" : "ends"
+            let verb = end < wall ? "ended" : "ends"
             seen.append(own(.certificateEnds, "the certificate \(verb) at \(end.iso8601)"))
         }
         return seen
@@ -93,24 +108,24 @@ extension NodeInstance {
 
     private var diskSymptoms: [Symptom] {
         var seen: [Symptom] = []
-        switch storage.level {
+        switch readings.spaceLevel {
         case .full: seen.append(own(.diskFull))
         case .low:
-            let free = (storage.space?.freeBytes ?? 0) >> 20
+            let free = (readings.space?.freeBytes ?? 0) >> 20
             seen.append(own(.diskFullSoon, "only \(free) MiB are free on the disk"))
         case .ample:
-            if let left = monitor.history.secondsUntilDiskIsFull, left < Threshold.diskSeconds {
+            if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {
                 let hours = Int(left / 3_600) + 1
                 seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
             }
         }
-        if let seconds = recentFigures.meanSyncSeconds, seconds > Threshold.syncSeconds {
+        if let seconds = recent.meanSyncSeconds, seconds > Threshold.syncSeconds {
             seen.append(own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms"))
         }
         return seen
     }
 
     private func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
-        Symptom(code, node: plan.node, detail: detail)
+        Symptom(code, node: node, detail: detail)
     }
 }

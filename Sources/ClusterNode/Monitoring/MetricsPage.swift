@@ -1,25 +1,34 @@
 import AdminWire
 import Base
 import Gateway
+import HTTPWire
 import Messages
 import Replication
 import Settings
 
-/// A reading for each row of the table `Metric`.
-extension NodeInstance {
-    func metrics(problems: [Problem], at moment: Moment) -> Bytes {
-        let groups = groups(digests: false, at: moment.monotonic)
+/// The response to `/metrics`: a reading for each row of the table `Metric`.
+struct MetricsPage {
+    let readings: NodeReadings
+    let groups: [GroupStatus]
+    /// Of the whole cluster.
+    let problems: [Problem]
+    let commits: Histogram
+    let elections: SortedMap<ReplicaGroupID, UInt64>
+
+    func answer(plan: NodePlan, replicas: ReplicaSet, hooks: HookDispatcher) -> AdminAnswer {
         var text = MetricsText()
         for metric in Metric.allCases {
-            text.write(metric, read(metric, groups: groups, problems: problems, at: moment))
+            text.write(metric, read(metric, plan: plan, replicas: replicas, hooks: hooks))
         }
-        return text.take()
+        var answer = AdminAnswer(status: 200, body: text.take())
+        answer.headers = ["Content-Type": MetricsText.contentType]
+        return answer
     }
 
     private func read(
-        _ metric: Metric, groups: [GroupStatus], problems: [Problem], at moment: Moment
+        _ metric: Metric, plan: NodePlan, replicas: ReplicaSet, hooks: HookDispatcher
     ) -> MetricsText.Reading {
-        let (counters, traffic) = (gateway.instance.counters, gateway.instance.traffic)
+        let (counters, traffic, vitals) = (readings.counters, readings.traffic, readings.vitals)
         func byGroup(_ value: (GroupStatus) -> UInt64) -> MetricsText.Reading {
             .counts(groups.map { ($0.group.digits, value($0)) })
         }
@@ -34,7 +43,7 @@ extension NodeInstance {
                 ("refused", traffic.messagesRefused),
             ])
         case .sendSeconds: return .durations(traffic.sends)
-        case .commitSeconds: return .durations(monitor.commits)
+        case .commitSeconds: return .durations(commits)
         case .syncSeconds: return .durations(vitals.syncs)
         case .requests:
             return .samples(
@@ -48,37 +57,41 @@ extension NodeInstance {
             return .counts([("true", counters.sessions - away), ("false", away)])
         case .connections: return .count(counters.connections)
         case .reconnects: return .count(traffic.reconnects)
-        case .requestsWaiting: return .count(router.waitingCount)
+        case .requestsWaiting: return .count(readings.requestsWaiting)
         case .hookWaiting:
-            return .counts(plan.settings.hooks.map { ($0.name, entriesWaiting(for: $0)) })
+            let readers = hooks.readers.filter { $0.group != plan.membershipGroup?.id }
+            return .counts(
+                plan.settings.hooks.map {
+                    ($0.name, entriesWaiting(for: $0, readers, in: replicas))
+                })
         case .groupLeader: return byGroup { $0.role == .leader ? 1 : 0 }
-        case .elections: return byGroup { monitor.elections[$0.group] ?? 0 }
+        case .elections: return byGroup { elections[$0.group] ?? 0 }
         case .replicaLagEntries: return byGroup(\.lagEntries)
         case .groupTerm: return byGroup(\.term.rawValue)
         case .groupCommit: return byGroup(\.commit.rawValue)
         case .groupApplied: return byGroup(\.applied.rawValue)
         case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
-        case .logSegments: return .count(storage.segmentsCount)
-        case .diskFreeBytes: return .count(storage.space?.freeBytes ?? 0)
-        case .diskUsedBytes: return .count(storage.space?.usedBytes ?? 0)
-        case .diskFull: return .number(storage.level == .full ? 1 : 0)
+        case .logSegments: return .count(readings.segmentsCount)
+        case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
+        case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)
+        case .diskFull: return .number(readings.spaceLevel == .full ? 1 : 0)
         case .cpuSeconds: return .number(vitals.cpu.seconds)
         case .residentBytes: return .count(vitals.residentBytes)
         case .longestTurnSeconds: return .number(vitals.longestTurn.seconds)
-        case .clockOffsetSeconds: return .number(Double(-peers.agreedOffset(at: moment)) / 1_000)
-        case .dropped: return .counts(peers.droppedCounts.map { ($0.reason, $0.count) })
+        case .clockOffsetSeconds: return .number(Double(-readings.clockOffsetMilliseconds) / 1_000)
+        case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
         case .buildInfo: return .counts([(plan.version, 1)])
         }
     }
 
     /// In the groups that this node leads, for the slower of the hook's readers.
-    private func entriesWaiting(for hook: HookSettings) -> Int {
+    private func entriesWaiting(
+        for hook: HookSettings, _ readers: [HookReader], in replicas: ReplicaSet
+    ) -> Int {
         var counts = SortedMap<ReplicaGroupID, Int>()
-        for reader in hooks.readers
-        where reader.hook == hook && reader.group != plan.membershipGroup?.id {
+        for reader in readers where reader.hook == hook {
             let query = MessageQuery.backlog(reader: reader.name, after: ChatID(0), except: [])
-            guard let bytes = replicas.answer(query.encoded(), of: reader.group),
-                case .page(.backlog(let spans)) = ClusterResponse(.done(bytes), .messageAnswer)
+            guard case .backlog(let spans)? = replicas.messageAnswer(to: query, in: reader.group)
             else { continue }
             let count = spans.reduce(0) { $0 + Int($1.through.rawValue) - Int($1.after.rawValue) }
             counts[reader.group] = max(count, counts[reader.group] ?? 0)

@@ -1,0 +1,88 @@
+import AdminWire
+import Base
+import Peering
+import Replication
+import Settings
+
+/// The operators' requests that wait for the parts of all nodes.
+///
+/// One admin port answers for the whole cluster. Peers are asked only when an operator asks.
+struct Gatherings: Sendable {
+    enum Directive: Sendable {
+        case send(PeerSection, to: NodeID)
+        /// Pass this node's own part to `receive`.
+        case addOwnPart(RoutedRequest)
+        /// All nodes have answered, or the time is over.
+        case answer(Gathering)
+        /// Too many requests wait.
+        case refuse(ConnectionID)
+        case observe(Observation)
+    }
+
+    private static let countMaximum = 64
+
+    /// The first one has the earliest deadline.
+    private var waiting = SortedMap<RequestID, Gathering>()
+    private var lastRequest: UInt64 = 0
+
+    mutating func begin(
+        _ new: Gathering, plan: NodePlan, peers: PeerLinks, at now: Instant
+    ) -> [Directive] {
+        guard waiting.count < Self.countMaximum else { return [.refuse(new.connection)] }
+        var gathering = new
+        lastRequest += 1
+        let question = RoutedRequest(
+            request: RequestID(lastRequest), group: Gathering.group, stream: 0,
+            kind: .query, payload: Bytes(gathering.question.target))
+        let section = PeerSection(kind: .request, group: Gathering.group, body: question.encoded())
+        var directives: [Directive] = []
+        gathering.awaited = [plan.node]
+        for node in plan.nodes.map(\.id) where node != plan.node {
+            let mayBeIdle = peers.isOpen(node, .bulk) && peers.format(of: node) == .first
+            if mayBeIdle || peers.silence(of: node, at: now) == nil {
+                gathering.awaited.append(node)
+                directives.append(.send(section, to: node))
+            } else {
+                gathering.survey.silent.append(node)
+            }
+        }
+        waiting[question.request] = gathering
+        return directives + [.addOwnPart(question)]
+    }
+
+    mutating func receive(
+        _ result: RequestResult, for request: RequestID, from node: NodeID
+    ) -> [Directive] {
+        guard var gathering = waiting[request], gathering.awaited.contains(node) else { return [] }
+        var directives: [Directive] = []
+        gathering.awaited.removeAll { $0 == node }
+        do throws(AdminFailure) {
+            if case .done(let part) = result {
+                try gathering.add(part)
+            } else {
+                gathering.survey.unreported.append(node)
+            }
+        } catch {
+            gathering.survey.unreported.append(node)
+            directives.append(.observe(.nonsense(from: node, what: "report: \(error)")))
+        }
+        waiting[request] = gathering
+        return gathering.awaited.isEmpty ? directives + end(request) : directives
+    }
+
+    var nextDeadline: Instant? { waiting.first?.value.deadline }
+
+    mutating func timeDidAdvance(to now: Instant) -> [Directive] {
+        var directives: [Directive] = []
+        while let first = waiting.first, first.value.deadline <= now {
+            directives += end(first.key)
+        }
+        return directives
+    }
+
+    private mutating func end(_ request: RequestID) -> [Directive] {
+        guard var gathering = waiting.removeValue(forKey: request) else { return [] }
+        gathering.close()
+        return [.answer(gathering)]
+    }
+}

@@ -1,0 +1,81 @@
+import AdminWire
+import Base
+import Placement
+import Raft
+import Settings
+
+/// What a node reports about its replicas.
+extension GroupStatus {
+    /// One for each group with a replica here, without its digest.
+    static func list(
+        _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables, at now: Instant
+    ) -> [GroupStatus] {
+        plan.groups.compactMap { group in
+            guard let raft = replicas.raft(of: group.id) else { return nil }
+            var status = GroupStatus(
+                group: group.id, kind: Kind(group.kind), node: plan.node, role: Role(raft.role),
+                leader: raft.leader, term: raft.term)
+            status.commit = raft.commitIndex
+            status.applied = replicas.applied(of: group.id)
+            status.first = raft.firstIndex
+            status.last = raft.lastIndex
+            status.lastTerm = raft.lastTerm
+            let preferred = tables.assignments[group.id]?.preferredLeader ?? group.preferredLeader
+            status.describe(raft, preferred: preferred, at: now)
+            return status
+        }
+    }
+
+    /// Slow: the digest is a hash over the replica's whole state.
+    func withDigest(from replicas: ReplicaSet) -> GroupStatus {
+        var status = self
+        status.digest = replicas.digest(of: group)
+        return status
+    }
+
+    /// The voters and learners of the group, as this replica knows them.
+    private mutating func describe(
+        _ raft: RaftInstance, preferred: NodeID, at now: Instant
+    ) {
+        let configuration = raft.configuration
+        if !configuration.isEmpty, !configuration.isVoter(raft.identity.member) { role = .learner }
+        replica = raft.identity.replica
+        isJoint = configuration.isJoint
+        holdsLease = raft.leaseReadIndex(at: now) != nil
+        self.preferred = preferred
+        waitsFor = raft.awaitedInitialVoters
+        let followers = raft.followers
+        let inStep = raft.membersInStep(at: now)
+        members = configuration.members.map { member in
+            GroupMember(
+                node: member.node, replica: member.replica,
+                standing: GroupMember.Standing(of: member, in: configuration),
+                match: followers.first { $0.member == member }?.match,
+                isInStep: raft.role == .leader ? inStep.contains(member) : nil)
+        }
+    }
+}
+
+extension GroupMember.Standing {
+    fileprivate init(of member: RaftMember, in configuration: RaftConfiguration) {
+        let stays = configuration.voters.contains(member)
+        let leaves = configuration.outgoing.contains(member)
+        self =
+            switch (stays, leaves) {
+            case (true, true): .voter
+            case (true, false): configuration.isJoint ? .incoming : .voter
+            case (false, true): .outgoing
+            case (false, false): .learner
+            }
+    }
+}
+
+extension GroupStatus.Role {
+    init(_ role: RaftRole) {
+        switch role {
+        case .leader: self = .leader
+        case .follower: self = .follower
+        case .candidate, .preCandidate: self = .candidate
+        }
+    }
+}

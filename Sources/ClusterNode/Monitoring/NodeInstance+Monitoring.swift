@@ -1,0 +1,118 @@
+import AdminWire
+public import Base
+public import Gateway
+import Peering
+import Replication
+import Settings
+
+/// What the monitor reads of the other components, and what it wants from peers and operators.
+extension NodeInstance {
+    /// - Parameters:
+    ///   - pages: the operator's page.
+    ///   - replicasCount: `replicas` of the configuration file.
+    public mutating func beginMonitoring(pages: [StaticPage], replicasCount: Int) {
+        monitor.begin(pages: pages, replicasCount: replicasCount)
+    }
+
+    /// Call it once a second, after setting `vitals`, with the lines that were logged since.
+    public mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
+        if monitor.isVersionCheckDue(at: moment.monotonic) {
+            monitor.checkVersions(of: registrations?.values ?? [], plan: plan, at: moment.monotonic)
+        }
+        monitor.sample(
+            readings(at: moment), logged: logged, plan: plan, replicas: replicas, peers: peers)
+    }
+
+    var state: NodeStatus.State {
+        if stopping != nil { return .stopping }
+        let isWhole = isReady && acceptsClients && !replicas.hasStopped
+        return isWhole && reachesMembership ? .ready : .starting
+    }
+
+    /// Nobody can log in without the membership group. A message group costs its own chats only.
+    private var reachesMembership: Bool {
+        guard let group = plan.membershipGroup?.id else { return true }
+        let leader =
+            replicas.isMember(of: group) ? replicas.leader(of: group) : router.leader(of: group)
+        return leader.map(reaches) ?? false
+    }
+
+    func readings(at moment: Moment) -> NodeReadings {
+        NodeReadings(
+            moment: moment, state: state, isFenced: isFenced, rollbackPhase: rollback.phase,
+            hasStoppedReplica: replicas.hasStopped, notices: problems, parkedHooks: hooks.parked,
+            counters: gateway.instance.counters, traffic: gateway.instance.traffic,
+            requestsWaiting: router.waitingCount, dropped: peers.droppedCounts,
+            clockOffsetMilliseconds: peers.agreedOffset(at: moment),
+            incarnation: storage.incarnation, segmentsCount: storage.segmentsCount,
+            space: storage.space, spaceLevel: storage.level, vitals: vitals)
+    }
+
+    mutating func report(at moment: Moment) -> StatusReport {
+        let readings = readings(at: moment)
+        var report = StatusReport(
+            cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
+            groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
+        report.health = monitor.health(readings, plan: plan, replicas: replicas, peers: peers)
+        return report
+    }
+
+    // MARK: Gatherings
+
+    /// - Parameter request: nil for `/metrics`.
+    mutating func gather(
+        _ request: MonitorRequest?, for connection: ConnectionID, at moment: Moment
+    ) {
+        let directives = monitor.gather(
+            request, for: connection, plan: plan, peers: peers, at: agreed(moment))
+        carryOutGatherings(directives, at: moment)
+    }
+
+    mutating func gathered(
+        _ part: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
+    ) {
+        carryOutGatherings(monitor.receive(part, for: request, from: node), at: moment)
+    }
+
+    mutating func endLateGatherings(at moment: Moment) {
+        carryOutGatherings(monitor.timeDidAdvance(to: moment.monotonic), at: moment)
+    }
+
+    mutating func sendPart(for question: RoutedRequest, to node: NodeID, at moment: Moment) {
+        let body = part(for: question, at: moment).encoded(for: question.request)
+        peers.send(
+            PeerSection(kind: .reply, group: Gathering.group, body: body), to: node, over: .bulk)
+    }
+
+    private mutating func part(for question: RoutedRequest, at moment: Moment) -> RequestResult {
+        monitor.part(for: question, of: plan.node, at: agreed(moment).wall)
+            ?? .done(report(at: moment).encoded())
+    }
+
+    private mutating func carryOutGatherings(
+        _ directives: [Gatherings.Directive], at moment: Moment
+    ) {
+        for directive in directives {
+            switch directive {
+            case .send(let section, let node): peers.send(section, to: node, over: .bulk)
+            case .addOwnPart(let question):
+                let own = part(for: question, at: moment)
+                gathered(own, for: question.request, from: plan.node, at: moment)
+            case .answer(let gathering):
+                admin.respond(answer(to: gathering, at: moment), to: gathering.connection)
+            case .refuse(let connection):
+                admin.respond(AdminAnswer(failing: .failed(.overloaded)), to: connection)
+            case .observe(let observation): observations.append(observation)
+            }
+        }
+    }
+
+    private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
+        let overview = Overview(survey: gathering.survey, ring: ringStatus(runs: false))
+        if let answer = gathering.answer(with: overview) { return answer }
+        let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
+        return monitor.metrics(
+            readings(at: moment), groups: groups, problems: overview.problems, plan: plan,
+            replicas: replicas, hooks: hooks)
+    }
+}

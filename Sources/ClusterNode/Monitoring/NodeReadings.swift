@@ -1,0 +1,68 @@
+import AdminWire
+import Base
+import Gateway
+
+/// The state and the counters of a node's components at one moment. The status, the samples, the
+/// symptoms and the metrics are made from them.
+struct NodeReadings: Sendable {
+    let moment: Moment
+    let state: NodeStatus.State
+    let isFenced: Bool
+    let rollbackPhase: RollbackGuard.Phase
+    let hasStoppedReplica: Bool
+    /// What operators should know although the node works, as sentences.
+    let notices: [String]
+    /// Those of the notices that are about parked hooks.
+    let parkedHooks: [String]
+    let counters: GatewayCounters
+    let traffic: GatewayTraffic
+    let requestsWaiting: Int
+    let dropped: [DroppedCount]
+    /// How far the time that all nodes agree on is ahead of this node's clock.
+    let clockOffsetMilliseconds: Int64
+    let incarnation: Incarnation
+    let segmentsCount: Int
+    /// Nil until the shell has measured it.
+    let space: DiskSpace?
+    let spaceLevel: SpaceLevel
+    let vitals: NodeVitals
+
+    /// Why the node takes no part, or not in all groups, until an operator acts.
+    var obstacles: [String] {
+        var obstacles: [String] = []
+        if rollbackPhase == .standingAside {
+            obstacles.append(
+                "takes no part, since the others have gone on with an older copy of a disk: delete"
+                    + " its data directory to follow them")
+        }
+        if hasStoppedReplica {
+            obstacles.append("a replica has stopped: see the errors in the node's log")
+        }
+        return obstacles
+    }
+
+    /// Counted since the start. Two of them give the rates between.
+    var totals: Figures {
+        let refusals = traffic.refusals
+        var totals = Figures()
+        totals.count(sends: traffic.sends)
+        totals[.requests] = Double(counters.requests + counters.frames)
+        totals[.refused] = refusals.reduce(0) { $0 + Double($1.count) }
+        totals[.failed] = refusals.reduce(0) { $0 + ($1.isFailure ? Double($1.count) : 0) }
+        totals[.pushes] = Double(counters.delivered)
+        totals[.reconnects] = Double(traffic.reconnects)
+        totals[.cpuSeconds] = vitals.cpu.seconds
+        totals[.syncs] = Double(vitals.syncs.count)
+        totals[.syncSeconds] = Double(vitals.syncs.sumMicroseconds) / 1e6
+        totals[.users] = Double(traffic.usersCount)
+        totals[.sessions] = Double(counters.sessions)
+        totals[.memoryBytes] = Double(vitals.residentBytes)
+        totals[.diskFreeBytes] = Double(space?.freeBytes ?? 0)
+        totals[.diskUsedBytes] = Double(space?.usedBytes ?? 0)
+        return totals
+    }
+}
+
+extension Duration {
+    var seconds: Double { Double(nanoseconds) / 1e9 }
+}

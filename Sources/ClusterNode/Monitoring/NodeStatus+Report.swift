@@ -1,0 +1,37 @@
+import AdminWire
+import Base
+import Gateway
+import Settings
+
+/// What a node reports about itself.
+extension NodeStatus {
+    init(_ readings: NodeReadings, plan: NodePlan) {
+        let vitals = readings.vitals
+        self.init(
+            node: plan.node, pid: vitals.pid,
+            url: plan.nodes.first { $0.id == plan.node }?.clientURL ?? "", state: readings.state,
+            incarnation: readings.incarnation)
+        uptimeSeconds = (readings.moment.monotonic - vitals.startedAt).seconds
+        cpuSeconds = vitals.cpu.seconds
+        rssBytes = vitals.residentBytes
+        connections = UInt64(readings.counters.connections)
+        obstacles = readings.obstacles
+        dropped = readings.dropped.filter { $0.count > 0 }
+        if let space = readings.space {
+            disk = Disk(readings.spaceLevel)
+            diskFreeBytes = UInt64(space.freeBytes)
+        }
+        longestTurnMicroseconds = UInt64(max(0, vitals.longestTurn.nanoseconds / 1_000))
+        problems = readings.notices
+    }
+}
+
+extension NodeStatus.Disk {
+    init(_ level: SpaceLevel) {
+        switch level {
+        case .ample: self = .ample
+        case .low: self = .low
+        case .full: self = .full
+        }
+    }
+}

@@ -1,0 +1,28 @@
+import AdminWire
+import Base
+import Messages
+import Placement
+import Replication
+import Settings
+
+/// What a node reports about its message groups.
+extension ShardStatus {
+    /// One for each message group with a replica here.
+    static func list(
+        _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables,
+        router: RequestRouter<RequestPurpose>
+    ) -> [ShardStatus] {
+        plan.messageGroups.compactMap { group in
+            guard let shard = group.shard, replicas.hasReplica(of: group.id) else { return nil }
+            var status = ShardStatus(
+                shard: shard, group: group.id, replicas: router.voters(of: group.id),
+                leader: replicas.leader(of: group.id),
+                partitions: UInt64(tables.partitions.partitions(of: shard).count))
+            let answer = replicas.messageAnswer(to: .counts, in: group.id)
+            if case .counts(let chats, let entries, let remembered)? = answer {
+                (status.chats, status.entries, status.remembered) = (chats, entries, remembered)
+            }
+            return status
+        }
+    }
+}

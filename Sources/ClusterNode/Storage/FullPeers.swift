@@ -1,0 +1,25 @@
+import Base
+import Replication
+
+/// The followers that have said that they have no space for commands, in the groups that this node
+/// leads.
+struct FullPeers: Sendable {
+    /// A follower says so again each time that it is sent the commands.
+    private static let validity: Duration = .milliseconds(1_500)
+
+    private var fullUntil = SortedMap<ReplicaGroupID, SortedMap<NodeID, Instant>>()
+
+    mutating func note(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
+        fullUntil[group, default: SortedMap()][node] = now + Self.validity
+    }
+
+    /// Whether the other voters are too few for a majority.
+    func block(
+        _ group: ReplicaGroupID, router: RequestRouter<RequestPurpose>, at now: Instant
+    ) -> Bool {
+        guard let full = fullUntil[group] else { return false }
+        let voters = router.voters(of: group)
+        let count = voters.count { full[$0].map { $0 > now } ?? false }
+        return count > 0 && 2 * count >= voters.count
+    }
+}

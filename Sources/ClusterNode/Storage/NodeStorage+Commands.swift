@@ -1,0 +1,45 @@
+import Base
+import CoordinationService
+import Placement
+import Raft
+
+/// Which commands a node takes while its disk is full.
+///
+/// A full disk takes no commands, neither from clients nor from leaders on other nodes. Terms,
+/// votes, configurations and rules are small and still written, so the node keeps its place in its
+/// groups, can lead them and serves reads. The coordination group keeps the nodes registered, so it
+/// goes on until the reserve is nearly used up.
+extension NodeStorage {
+    func takesCommands(in group: ReplicaGroupID) -> Bool {
+        level < .full || group == GroupNumbers.coordination && !isReserveSpent
+    }
+
+    /// Whether the command of a client of the coordination service may go into the log. A node's
+    /// own session only registers it and writes the cluster's tables.
+    func takesCommand(of stream: CoordinationStream) -> Bool {
+        guard level == .full else { return true }
+        guard !isReserveSpent else { return false }
+        return switch stream {
+        case .housekeeping: true
+        case .connection(let connection): ClusterSession.isOwn(connection)
+        }
+    }
+
+    /// The request up to the first command that must wait; nil if it has none. Commands that are
+    /// left out look lost to the leader, which sends them again.
+    ///
+    /// A new leader serves no reads before the commands that it has inherited are committed. So the
+    /// reserve takes those.
+    func withoutCommands(_ request: RaftMessage.AppendRequest) -> RaftMessage.AppendRequest? {
+        let takesInherited = !isReserveSpent
+        let entries = request.entries.prefix { entry in
+            entry.kind != .command
+                || takesInherited && entry.term < request.term && entry.index > request.commit
+        }
+        guard entries.count < request.entries.count else { return nil }
+        let previous = SnapshotPosition(index: request.previousIndex, term: request.previousTerm)
+        return RaftMessage.AppendRequest(
+            term: request.term, previous: previous, commit: request.commit,
+            round: request.round, entries: Array(entries))
+    }
+}
