@@ -32,10 +32,16 @@ struct Module {
     var optimizesTests = false
     /// Its pages, scripts and style sheets are compiled in, see Sources/EmbedFiles.
     var embedsFiles = false
+    /// The checked-out commit is compiled in, see Sources/EmbedCommit.
+    var embedsCommit = false
     /// Modules that only the tests need, such as the other end of a protocol.
     var testUses: [String] = []
     /// Folders beside the tests that they read by themselves.
     var testFiles: [String] = []
+
+    var plugins: [String] {
+        (embedsFiles ? ["EmbedFiles"] : []) + (embedsCommit ? ["EmbedCommit"] : [])
+    }
 }
 
 let modules: [Module] = [
@@ -126,6 +132,10 @@ let modules: [Module] = [
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
         servesClients: true,
         hasTests: false),
+    // In this layer so that only programs can use it: it changes with each commit.
+    Module(
+        name: "BuildInfo", layer: .node, kind: .pure, uses: [], hasTests: false,
+        embedsCommit: true),
     // Programs.
     Module(
         name: "terminalchat", layer: .programs, kind: .io, uses: ["ChatClient"], hasTests: false),
@@ -133,7 +143,7 @@ let modules: [Module] = [
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
-            "WebClient", "Manual", "SystemIO", "CSystem", "Base", "Settings",
+            "BuildInfo", "WebClient", "Manual", "SystemIO", "CSystem", "Base", "Settings",
         ],
         testUses: [
             "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",
@@ -141,7 +151,7 @@ let modules: [Module] = [
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [
-            "Backup", "HistoryStorage", "LogStorage",
+            "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings",
             "Credentials",
@@ -238,12 +248,14 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 
 func target(_ module: Module) -> Target {
     let uses = module.uses.map { Target.Dependency.byName(name: $0) }
-    let settings = module.servesClients ? common : common + fast
+    // The `fast` flags would put the commit into its module's interface, and programs would be
+    // recompiled after each commit.
+    let settings = module.servesClients || module.embedsCommit ? common : common + fast
     if module.name == "CSystem" {
         return .target(name: module.name, linkerSettings: [.linkedLibrary("crypt")])
     }
     let path = "\(module.kind == .test ? "ChaosTests" : "Sources")/\(module.name)"
-    let plugins: [Target.PluginUsage] = module.embedsFiles ? ["EmbedFiles"] : []
+    let plugins = module.plugins.map { Target.PluginUsage.plugin(name: $0) }
     return module.layer == .programs
         ? .executableTarget(
             name: module.name, dependencies: uses, path: path, swiftSettings: settings,
@@ -268,9 +280,9 @@ let programs: [Product] = built.filter { $0.layer == .programs }.map {
 let libraries: [Product] = built.filter { $0.name == "ChatClient" }.map {
     .library(name: $0.name, targets: [$0.name])
 }
-let plugins: [Target] =
-    built.contains(where: \.embedsFiles)
-    ? [.plugin(name: "EmbedFiles", capability: .buildTool(), path: "Sources/EmbedFiles")] : []
+let plugins: [Target] = Set(built.flatMap(\.plugins)).sorted().map {
+    .plugin(name: $0, capability: .buildTool(), path: "Sources/\($0)")
+}
 
 let package = Package(
     name: "Rookery",

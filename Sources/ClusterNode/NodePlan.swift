@@ -16,6 +16,8 @@ public struct NodePlan: Sendable {
     public var settings: NodeSettings
     /// The cluster formats that the node reads. Tests narrow them, to run older programs.
     public var formats = ClusterFormat.supported
+    /// What the program was built from, for operators; nil if that is unknown.
+    public var commit: String?
     /// An operator says that the coordination group lost its majority for good, and that its
     /// replica here has this term.
     public var lostCoordinationTerm: Term?

@@ -1,4 +1,5 @@
 import Base
+import BuildInfo
 import ClusterNode
 import Configuration
 import Gateway
@@ -19,7 +20,7 @@ enum ChatNodeCommand {
           --json             print the log as JSON, one object a line
           --log-level LEVEL  leave out lines below debug, info, warn or error (default: info)
           --test-echo        for WebSocket test suites: /echo sends every message back
-          --version          print the version
+          --version          print the version and the commit
 
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
@@ -45,7 +46,7 @@ enum ChatNodeCommand {
         case .help:
             print(help, terminator: "")
         case .version:
-            print("chatnode \(Release.version)")
+            print("chatnode \(Release.version) (commit \(Build.commit ?? "unknown"))")
         case .wrong(let what):
             StandardError.write("chatnode: \(what)\n\n\(help)")
             exit(2)
@@ -89,6 +90,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
+        plan.commit = Build.commit
         plan.restoreAll = { SharedRestoration.restore($0) }
         let shell: NodeShell
         do throws(ShellFailure) {

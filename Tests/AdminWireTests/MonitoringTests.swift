@@ -70,6 +70,47 @@ import Testing
         #expect(Diagnosis.problems(in: survey).map(\.code) == ["node_silent"])
     }
 
+    /// One report for each of these nodes.
+    private func survey(of nodes: [(version: String, commit: String?, uptime: Double)])
+        -> ClusterSurvey
+    {
+        var survey = ClusterSurvey(time: WallTime(milliseconds: 1_000_000_000), planned: [])
+        for (number, node) in zip(UInt16(1)..., nodes) {
+            var status = NodeStatus(
+                node: NodeID(number), pid: 1, url: "", state: .ready, incarnation: Incarnation(1))
+            status.uptimeSeconds = node.uptime
+            var health = NodeHealth()
+            (health.version, health.commit) = (node.version, node.commit)
+            var report = StatusReport(cluster: "tests", node: status, groups: [])
+            report.health = health
+            survey.reports.append(report)
+        }
+        return survey
+    }
+
+    @Test("two commits are mixed versions after a day side by side", arguments: [86_399, 86_400])
+    func mixedCommits(seconds: Int) throws {
+        let survey = survey(of: [
+            ("0.5", "aa", 900_000), ("0.5", "bb", Double(seconds)), ("0.5", "bb", 5),
+        ])
+        let problems = Diagnosis.problems(in: try ClusterSurvey.decode(survey.encoded()))
+        #expect(problems.map(\.code) == ["versions_mixed"])
+        #expect(
+            problems.first?.what
+                == "the nodes run different commits of version 0.5: aa on n1; bb on n2, n3")
+        #expect(problems.first?.isPending == (seconds < 86_400))
+    }
+
+    @Test("commits count only if they are known and of the same version")
+    func otherCommits() throws {
+        let survey = survey(of: [
+            ("0.5", "aa", 900_000), ("0.5", "aa", 900_000), ("0.5", nil, 900_000),
+            ("0.4", nil, 900_000), ("0.6", "bb", 900_000),
+        ])
+        #expect(Diagnosis.problems(in: survey).isEmpty)
+        try expectRoundTrip(survey)
+    }
+
     @Test("reads back an overview")
     func roundTrip() throws {
         let ring = RingStatus(node: NodeID(1), isFenced: false, epoch: RingEpoch(1), nodes: [])

@@ -94,7 +94,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .clockOffsetSeconds:
             (.gauge, [], "How far this clock is ahead of the median of all nodes.")
         case .dropped: (.counter, ["reason"], "Messages of peers that were dropped, by reason.")
-        case .buildInfo: (.gauge, ["version"], "Always 1.")
+        case .buildInfo: (.gauge, ["version", "commit"], "Always 1.")
         }
     }
 }

@@ -36,8 +36,8 @@ public struct Diagnosis {
                 let free = "\($0.diskFreeBytes >> 20) MiB are free on its disk"
                 return problem(code, "\($0.node) rejects writes: \(free)", on: $0.node)
             }
-        case .versionsMixed, .hookParked:
-            Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
+        case .versionsMixed: distinct(code) + mixedCommits
+        case .hookParked: distinct(code)
         case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused:
             seen(code).compactMap { symptom in
@@ -78,6 +78,25 @@ public struct Diagnosis {
             node.problems.filter { !parked.contains($0) }.map {
                 problem(.nodeNotice, "\(node.node): \($0)", on: node.node)
             }
+        }
+    }
+
+    /// Nodes notice other versions by themselves, but only their reports have the commit. A node
+    /// that does not know its commit differs from no other.
+    private var mixedCommits: [Problem] {
+        var versions = SortedMap<String, SortedMap<String, [NodeStatus]>>()
+        for report in survey.reports {
+            guard let health = report.health, let commit = health.commit else { continue }
+            versions[health.version, default: SortedMap()][commit, default: []].append(report.node)
+        }
+        return versions.compactMap { version, commits in
+            // Two commits have run side by side since the second of them started.
+            let ages = commits.values.compactMap { $0.map(\.uptimeSeconds).max() }.sorted()
+            guard let seconds = ages.dropLast().last else { return nil }
+            let list = commits.map { "\($0) on \(names($1.map(\.node)))" }.joined(separator: "; ")
+            return problem(
+                .versionsMixed, "the nodes run different commits of version \(version): \(list)",
+                on: nil, seconds: UInt32(min(max(0, seconds), Double(UInt32.max))))
         }
     }
 
@@ -160,6 +179,11 @@ public struct Diagnosis {
 
     private func seen(_ code: ProblemCode) -> [Symptom] {
         symptoms.filter { $0.code == code.rawValue }
+    }
+
+    /// One problem for what several nodes see alike.
+    private func distinct(_ code: ProblemCode) -> [Problem] {
+        Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
 
     /// The longest, since a node that has just started has seen little.

@@ -3,6 +3,8 @@ public import Base
 /// What a node knows from watching itself over time.
 public struct NodeHealth: AdminShape {
     public var version = Release.version
+    /// What the node's program was built from. Nil if it does not know, and from version 0.4.
+    public var commit: String?
     public var symptoms: [Symptom] = []
     /// Of the last 10 seconds.
     public var figures = Figures()
@@ -16,6 +18,7 @@ public struct NodeHealth: AdminShape {
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("version", version)
+        json.member("commit", ifAny: commit)
         json.member("symptoms", symptoms)
         json.member("figures", shape: figures)
         json.member("refusals", texts: refusals)
@@ -26,6 +29,7 @@ public struct NodeHealth: AdminShape {
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "health")
         version = try fields.text("version")
+        commit = try fields.textIfAny("commit")
         symptoms = try fields.list("symptoms")
         figures = try fields.shape("figures")
         refusals = try fields.textsIfAny("refusals")

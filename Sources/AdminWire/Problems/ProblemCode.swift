@@ -76,7 +76,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
-        case .versionsMixed: "Nodes have run different versions for 24 hours."
+        case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
         case .certificateEnds: "A node's TLS certificate ends within 14 days, or has ended."
         case .clientsRefused:
             "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
@@ -136,7 +136,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."
         case .memoryFullSoon: "Add memory or raise the limit."
         case .clockOff: "Repair the time service of its machine."
-        case .versionsMixed: "Install the same version on all nodes, then see `clusterctl upgrade`."
+        case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."
         case .certificateEnds:
             "Replace the certificate and key files. The node reads them within a second."
         case .clientsRefused:

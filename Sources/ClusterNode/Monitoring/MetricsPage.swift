@@ -80,7 +80,7 @@ struct MetricsPage {
         case .longestTurnSeconds: return .number(vitals.longestTurn.seconds)
         case .clockOffsetSeconds: return .number(Double(-readings.clockOffsetMilliseconds) / 1_000)
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
-        case .buildInfo: return .counts([(plan.version, 1)])
+        case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
         }
     }
 

@@ -48,7 +48,8 @@ struct NodeMonitor: Sendable {
         _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
     }
 
-    /// The check decodes all registrations, which costs too much for each sample.
+    /// The check decodes all registrations, which costs too much for each sample. Registrations
+    /// have no commit: `Diagnosis` compares those in the nodes' reports.
     func isVersionCheckDue(at now: Instant) -> Bool { nextVersionCheck <= now }
 
     mutating func checkVersions(of nodes: [NodeRegistration], plan: NodePlan, at now: Instant) {
@@ -105,6 +106,7 @@ struct NodeMonitor: Sendable {
     ) -> NodeHealth? {
         guard isOn else { return nil }
         var health = NodeHealth()
+        health.commit = plan.commit
         health.symptoms = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)
