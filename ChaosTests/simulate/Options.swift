@@ -65,7 +65,7 @@ struct Options {
         virtual network, disk and clock, all from a seed.
 
           --seed N           one seed, decimal or 0x...
-          --seeds A..B       all seeds from A to B, with two processes
+          --seeds A..B       all seeds from A to B, with a process for each processor
           --plan NAME|FILE   a plan of ChaosTests/Plans (default: everything), or a file
           --raft             one replicated log in many configurations: faster, needs no plan
           --log              one node's write-ahead log and its disk: faster still

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Distributes seeds over two worker processes, one per processor, and collects their reports.
+/// Distributes seeds over worker processes, one for each processor, and collects their reports.
 struct Supervisor {
     /// The failure of one seed.
     struct Finding {
@@ -31,8 +31,10 @@ struct Supervisor {
     init(_ options: Options) {
         self.options = options
         began = Self.now()
-        let count = options.seeds.upperBound - options.seeds.lowerBound
-        workersCount = count > 0 ? 2 : 1
+        let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+        // Each worker needs a seed. The number of all seeds may not fit into 64 bits.
+        let furtherSeedsCount = options.seeds.upperBound - options.seeds.lowerBound
+        workersCount = 1 + min(processorsCount - 1, furtherSeedsCount)
     }
 
     /// - Returns: whether no seed failed.
