@@ -5,12 +5,16 @@ import json
 import pathlib
 import selectors
 import socket
+import sys
 import time
 import unittest
 
+from nodes import ROOT, UPGRADE, Cluster, User, frame, message, read_all
+
+sys.path.append(str(ROOT / "ChaosTests/RealNodes"))
+
 from fuzz import Mutator, fuzzing
 from fuzz_links import fuzz_cluster
-from nodes import UPGRADE, Cluster, User, frame, message, read_all
 
 
 def thread_seconds(process):

@@ -1,6 +1,6 @@
 """50 users write while all four ports of three nodes are overloaded. Run it on a quiet machine.
 
-usage: python3 Tests/Nodes/overload.py [SECONDS]
+usage: python3 ChaosTests/RealNodes/overload.py [SECONDS]
 """
 
 import asyncio
@@ -8,11 +8,14 @@ import concurrent.futures
 import itertools
 import multiprocessing
 import os
+import pathlib
 import random
 import resource
 import struct
 import sys
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from nodes import CONNECT, PORTS, UPGRADE, Cluster, User, frame
 

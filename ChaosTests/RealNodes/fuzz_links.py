@@ -1,6 +1,6 @@
 """Sends mutated sections over proved links, in the place of a node of a cluster that it starts.
 
-usage: python3 Tests/Nodes/fuzz_links.py [SECONDS [SEED]]
+usage: python3 ChaosTests/RealNodes/fuzz_links.py [SECONDS [SEED]]
 
 Nodes trust their peers, so a mutation can be a valid order that ruins a group. Each cluster lasts
 for a few thousand inputs, and its nodes only have to keep running.
@@ -8,9 +8,12 @@ for a few thousand inputs, and its nodes only have to keep running.
 
 import collections
 import io
+import pathlib
 import socket
 import sys
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 import peers
 from fuzz import Mutator, finish

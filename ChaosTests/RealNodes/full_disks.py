@@ -1,13 +1,16 @@
 """Three nodes on small disks that fill to the brim. It mounts tmpfs, so run it as root.
 
-usage: python3 Tests/Nodes/full_disks.py
+usage: python3 ChaosTests/RealNodes/full_disks.py
 """
 
 import errno
+import pathlib
 import shutil
 import subprocess
 import sys
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from histories import Chat, Cluster, random_message
 from monitored import attempts

@@ -1,6 +1,6 @@
 """Sends mutated valid traffic to all four ports of a node that it starts itself.
 
-usage: python3 Tests/Nodes/fuzz.py [SECONDS [SEED]]
+usage: python3 ChaosTests/RealNodes/fuzz.py [SECONDS [SEED]]
 
 A second node stores the same data, and gets no mutated traffic. So memory that grows on both is
 stored state, and memory that grows on one is a leak. In the end both stop, which lets the address
@@ -19,6 +19,8 @@ import socket
 import struct
 import sys
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from nodes import CONNECT, ROOT, UPGRADE, Cluster, User, frame, message, read_all
 from peers import with_payload
