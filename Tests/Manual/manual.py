@@ -10,10 +10,9 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = ROOT / "Sources/Manual"
-PASSWORD = "correct horse"
 sys.path.append(str(ROOT / "Tests/Nodes"))
 
-from nodes import PROGRAMS, Cluster, User
+from nodes import PASSWORD, PROGRAMS, Cluster, User
 
 
 def needs(*tools):

@@ -16,6 +16,7 @@ import uuid
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release")
+PASSWORD = "correct horse"
 PORTS = ["client", "admin", "coordination", "peer"]
 # ZooKeeper's connect request for a new session.
 CONNECT = struct.pack(">iiqiqi16x", 44, 0, 0, 30_000, 0, 16)
@@ -34,10 +35,14 @@ def free_ports():
             yield port
 
 
-def message(text):
-    """The body of a message, with a new id (RFC 9562 section 5.7)."""
+def client_id():
+    """A new id for a message (RFC 9562 section 5.7)."""
     number = time.time_ns() // 10**6 << 80 | 7 << 76 | 2 << 62 | random.getrandbits(62)
-    return {"client_id": str(uuid.UUID(int=number)), "text": text}
+    return str(uuid.UUID(int=number))
+
+
+def message(text):
+    return {"client_id": client_id(), "text": text}
 
 
 def frame(raw=None, **members):
@@ -52,11 +57,11 @@ def read_all(connection):
 
 
 class Cluster(contextlib.ExitStack):
-    """With `required`, a list of ports, it has certificates."""
+    """With `required`, a list of ports, it has certificates. A given `folder` stays at the end."""
 
-    def __init__(self, size=1, host="127.0.0.1", required=None, **sections):
+    def __init__(self, size=1, host="127.0.0.1", required=None, folder=None, **sections):
         super().__init__()
-        self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
+        self.folder = folder or pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.host, self.tls, self.processes = host, None, []
         ports = free_ports()
         self.nodes = [
@@ -131,23 +136,39 @@ class Cluster(contextlib.ExitStack):
         return self.enter_context(connection)
 
 
-class User:
+class Account:
+    """Signs up and logs in. A subclass has `call`, which chooses the connection."""
+
+    token = ""
+
+    def sign_up(self, name, **profile):
+        self.name = name
+        account = {"name": name, "password": PASSWORD, **profile}
+        self.id = self.call("POST", "/v1/users", account)["user"]
+        self.log_in()
+
+    def log_in(self):
+        login = self.call("POST", "/v1/sessions", {"name": self.name, "password": PASSWORD})
+        self.token, self.device = login["token"], login["device"]
+
+    def exchange(self, connection, method, path, body, headers=()):
+        headers = dict(headers, Authorization=f"Bearer {self.token}")
+        connection.request(method, path, body and json.dumps(body).encode(), headers)
+        return connection.getresponse()
+
+
+class User(Account):
     """Has a chat and one connection, which is never opened again."""
 
     def __init__(self, cluster, name, node=0):
         self.http = http.client.HTTPConnection("a")
         self.http.sock, self.http.auto_open = cluster.connect("client", node), False
-        self.token = ""
-        account = {"name": name, "password": "correct horse"}
-        self.call("POST", "/v1/users", account)
-        self.token = self.call("POST", "/v1/sessions", account)["token"]
+        self.sign_up(name)
         self.chat = self.call("POST", "/v1/chats", {"kind": "group", "members": []})["chat"]
         self.messages = f"/v1/chats/{self.chat}/messages"
 
     def call(self, method, path, body=None):
-        headers = {"Authorization": f"Bearer {self.token}"}
-        self.http.request(method, path, body and json.dumps(body).encode(), headers)
-        response = self.http.getresponse()
+        response = self.exchange(self.http, method, path, body)
         answer = json.load(response)
         assert response.status < 300, answer
         return answer

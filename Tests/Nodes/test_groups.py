@@ -15,7 +15,6 @@ FAR = 4_000_000_000_000
 class User(nodes.User):
     def __init__(self, cluster, node):
         super().__init__(cluster, next(NAMES), node)
-        self.id = self.call("GET", "/v1/users/me")["user"]
 
     def connect(self, cluster, node):
         self.http = http.client.HTTPConnection("a")

@@ -9,14 +9,13 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import unittest
 
 from harness.check import NETWORK_MESSAGES, PHONE, shared_browser
 from harness.settings import OUTPUT, ROOT
 from playwright.sync_api import expect
 
-sys.path.append(str(ROOT / "Tests/Nodes"))
+# The harness has put Tests/Nodes on the path.
 import monitored
 from nodes import User, free_ports, message
 

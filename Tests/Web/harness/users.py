@@ -4,16 +4,15 @@ import collections
 import functools
 import http.client
 import json
-import random
 import time
-import uuid
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+
+from nodes import PASSWORD, Account, client_id
 
 from .cluster import shared_cluster
 from .settings import TIMEOUT_SECONDS
 
-PASSWORD = "correct horse"
 NAME_COUNTS = collections.Counter()
 
 
@@ -22,35 +21,23 @@ def unused_name(name):
     return name if NAME_COUNTS[name] == 1 else f"{name}{NAME_COUNTS[name]}"
 
 
-def client_id():
-    bits = int(time.time() * 1000) << 80 | 7 << 76 | 2 << 62 | random.getrandbits(62)
-    return str(uuid.UUID(int=bits))
-
-
 def in_parallel(work, values):
     with ThreadPoolExecutor(8) as pool:
         return list(pool.map(work, values))
 
 
-class User:
+class User(Account):
     def __init__(self, display_name, name=None, cluster=None):
         self.cluster = cluster or shared_cluster()
-        self.name = unused_name(name or display_name.split()[0].lower())
-        self.token = ""
-        account = {"name": self.name, "password": PASSWORD, "display_name": display_name}
-        self.id = self.call("POST", "/v1/users", **account)["user"]
-        self.log_in()
+        name = unused_name(name or display_name.split()[0].lower())
+        self.sign_up(name, display_name=display_name)
 
-    def log_in(self):
-        login = self.call("POST", "/v1/sessions", name=self.name, password=PASSWORD)
-        self.token, self.device = login["token"], login["device"]
-
-    def call(self, method, path, **body):
+    def call(self, method, path, body=None, /, **fields):
         """Repeats the call for as long as the server asks for that."""
         deadline = time.monotonic() + TIMEOUT_SECONDS
         key = client_id()
         while True:
-            answer = self._request(method, path, body, key)
+            answer = self._request(method, path, body or fields or None, key)
             if "code" not in answer:
                 return answer
             if answer["code"] == "token_expired":
@@ -60,11 +47,10 @@ class User:
             time.sleep(answer.get("after_ms", 50) / 1000)
 
     def _request(self, method, path, body, key):
-        port = next(node.ports["clientPort"] for node in self.cluster.nodes if node.process)
-        headers = {"Authorization": f"Bearer {self.token}", "Idempotency-Key": key}
-        with closing(http.client.HTTPConnection("127.0.0.1", port, TIMEOUT_SECONDS)) as connection:
-            connection.request(method, path, json.dumps(body).encode() if body else None, headers)
-            return json.loads(connection.getresponse().read() or "{}")
+        address = next(node.address for node in self.cluster.nodes if node.process)
+        with closing(http.client.HTTPConnection(*address, TIMEOUT_SECONDS)) as connection:
+            response = self.exchange(connection, method, path, body, {"Idempotency-Key": key})
+            return json.loads(response.read() or "{}")
 
     def direct(self, other):
         return self.call("POST", "/v1/chats", kind="direct", user=other.id)["chat"]
