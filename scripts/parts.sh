@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# Lets a script run its parts side by side, and prints their times. Example: source scripts/parts.sh
+#
+#   start_part NAME COMMAND...   runs in the background, with its output in .build/logs
+#   run_part NAME COMMAND...     shows its output, and waits for it
+#   await_parts [NAME...]        waits for these parts, or for all
+#
+# A part that fails ends the script at once, also while the script waits for another one. Its
+# output is shown, and the other parts end with all their processes.
+set -euo pipefail
+
+declare -A running_parts=()
+# All processes of the parts inherit this variable, so end_parts also finds those without a parent.
+part_mark="ROOKERY_PARTS_$$_$RANDOM=1"
+mkdir --parents .build/logs
+
+# Each part writes one line to this pipe when it ends: its exit status, seconds and name.
+part_pipe="$(mktemp --dry-run)"
+mkfifo "$part_pipe"
+exec {part_results}<>"$part_pipe"
+rm "$part_pipe"
+
+part_log() { echo ".build/logs/${1// /-}.log"; }
+
+duration() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
+
+spawn_part() {
+    (
+        began=$SECONDS status=0
+        # Bash lets background commands ignore SIGINT, but end_parts needs it.
+        env --default-signal=INT,QUIT "$part_mark" "${@:2}" {part_results}>&- || status=$?
+        echo "$status $((SECONDS - began)) $1" >&"$part_results"
+    ) </dev/null &
+    running_parts[$1]=1
+}
+
+start_part() {
+    echo "== $1: started, see $(part_log "$1")"
+    spawn_part "$@" >"$(part_log "$1")" 2>&1
+}
+
+run_part() {
+    echo "== $1"
+    rm --force "$(part_log "$1")"
+    spawn_part "$@"
+    await_parts "$1"
+}
+
+await_parts() {
+    local name
+    (($# > 0)) || set -- "${!running_parts[@]}"
+    for name in "$@"; do
+        while [[ -n "${running_parts[$name]:-}" ]]; do report_next_part; done
+    done
+}
+
+report_next_part() {
+    local status seconds name log
+    read -r -u "$part_results" status seconds name
+    unset "running_parts[$name]"
+    log="$(part_log "$name")"
+    # A build may have left its line of progress on the terminal.
+    [[ ! -t 1 ]] || printf '\r\e[K'
+    if ((status != 0)); then
+        [[ ! -f "$log" ]] || cat "$log"
+        echo "== $name: FAILED after $(duration "$seconds"), with exit status $status" >&2
+        exit 1
+    fi
+    echo "== $name: passed in $(duration "$seconds")"
+    # The last lines say how many tests ran, or why they were skipped.
+    [[ ! -f "$log" ]] || tail --lines 3 "$log" | sed '/^$/d'
+}
+
+# Sends signal $1 to all processes of the parts. Fails if there are none.
+signal_parts() {
+    local processes
+    mapfile -t processes < <(grep --files-with-matches --no-messages --null-data --line-regexp \
+        "$part_mark" /proc/[0-9]*/environ | cut --delimiter / --fields 3)
+    ((${#processes[@]} > 0)) || return 1
+    kill "-$1" "${processes[@]}" 2>/dev/null || true
+}
+
+# SIGINT lets the parts clean up. What still runs after five seconds is killed.
+end_parts() {
+    local tenth signal=INT
+    trap '' INT TERM HUP
+    for ((tenth = 0; tenth < 100; tenth++)); do
+        signal_parts "$signal" || break
+        if ((tenth < 50)); then signal=0; else signal=KILL; fi
+        sleep 0.1
+    done
+    wait
+}
+
+trap end_parts EXIT
+trap 'exit 130' INT
+trap 'exit 143' TERM HUP
