@@ -182,7 +182,7 @@ package struct ChatRequests: Sendable {
                     ? nil : heads.last.map { ($0.place, isFirst && heads.count == list.share) }
             case .page(.heads(let index, let heads)): list.add(heads, of: group, at: index)
             // The group remains unanswered.
-            case .page, .failed, .membership, .found, .message, .list:
+            case .page, .failed, .membership, .found, .message, .list, .treeIndex:
                 list.failed.insert(group)
                 return
             }

@@ -2,8 +2,10 @@ import Base
 import Controller
 import Gateway
 import HistoryStorage
+import Membership
 import Raft
 import Replication
+import Settings
 
 /// Directives of one component become calls of others. Each `carryOut...` function handles the
 /// directives of one component.
@@ -52,6 +54,46 @@ extension NodeInstance {
         if let failure { directives.append(.halt(failure)) }
     }
 
+    /// The changes of operators also go into the audit log.
+    private mutating func passOnObservations(
+        at moment: Moment, into directives: inout [NodeDirective]
+    ) {
+        for observation in observations {
+            directives.append(.observe(observation))
+            if case .audit(let change) = observation {
+                audit.add(change, at: clientTime(at: moment))
+            }
+        }
+        observations.removeAll(keepingCapacity: true)
+    }
+
+    /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
+    private mutating func proposeAudit(at moment: Moment) -> Bool {
+        guard audit.hasWork, tables.format >= .rules, plan.membershipGroup != nil,
+            let batch = audit.takeBatch(at: moment.monotonic)
+        else { return false }
+        submit(.record(.app(.audit(batch))), for: .audit, at: moment)
+        return true
+    }
+
+    /// Call it about once a second.
+    mutating func removeLeftovers(at moment: Moment) {
+        guard isReady, !isFenced, stopping == nil, tables.format >= .rules else { return }
+        let wanted = sweeps.timeDidAdvance(
+            to: agreed(moment), replicas, tables.partitions, plan.settings.history)
+        carryOut(wanted, at: moment)
+    }
+
+    mutating func carryOut(_ wanted: [SweepRound.Directive], at moment: Moment) {
+        for directive in wanted {
+            switch directive {
+            case .ask(let request): submit(request, for: .sweep, at: moment)
+            case .propose(let command, let group):
+                submit(.groupCommand(command, group), for: .unawaited, at: moment)
+            }
+        }
+    }
+
     // MARK: Workers
 
     mutating func startWork(
@@ -82,7 +124,7 @@ extension NodeInstance {
             history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
-        case (.backup(let work), let result): backupWorkEnded(work, result)
+        case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
             (.history, _), (.hook, _), (.download, _):

@@ -12,7 +12,7 @@ struct PendingWork: Sendable {
         case release
         case reading(ReplicaGroupID, for: Requester)
         /// A part of an attachment for this node's gateway.
-        case download(RequestID)
+        case download(RequestID, ReplicaGroupID)
         case lookup(ReplicaGroupID, ReplicaID, RequestID)
         case history(HistoryJob)
         case backup(BackupWork)

@@ -24,8 +24,10 @@ package struct ReplicaSet: Sendable {
     }
 
     private let byAddress = PassedByAddress()
-    private(set) var coordination: ReplicaInstance<CoordinationMachine>?
-    private(set) var membership: ReplicaInstance<MembershipMachine>?
+    // Replicas have kilobytes of fields. Arrays keep them on the heap, so the node stays small.
+    // Read them through `span`: a subscript of the array may copy one.
+    private var coordination: [ReplicaInstance<CoordinationMachine>] = []
+    private var membership: [ReplicaInstance<MembershipMachine>] = []
     private(set) var messages: [ReplicaInstance<MessageMachine>] = []
     /// What each turn asks. To ask a replica itself, the compiler may copy all of it.
     private var pulses: SortedMap<ReplicaGroupID, ReplicaPulse> = SortedMap()
@@ -73,8 +75,8 @@ package struct ReplicaSet: Sendable {
     private mutating func updatePulse(of group: ReplicaGroupID) {
         let pulse: ReplicaPulse? =
             switch slots[group] {
-            case .coordination: coordination?.pulse
-            case .membership: membership?.pulse
+            case .coordination: coordination[0].pulse
+            case .membership: membership[0].pulse
             case .messages(let index): messages[index].pulse
             case nil: nil
             }
@@ -85,13 +87,13 @@ package struct ReplicaSet: Sendable {
 
     mutating func add(_ replica: ReplicaInstance<CoordinationMachine>) {
         slots[replica.group] = .coordination
-        coordination = replica
+        coordination = [replica]
         updatePulse(of: replica.group)
     }
 
     mutating func add(_ replica: ReplicaInstance<MembershipMachine>) {
         slots[replica.group] = .membership
-        membership = replica
+        membership = [replica]
         updatePulse(of: replica.group)
     }
 
@@ -106,15 +108,15 @@ package struct ReplicaSet: Sendable {
     package mutating func remove(_ group: ReplicaGroupID) -> [(Requester, RequestResult)] {
         var last: [ReplicaDirective] = []
         switch slots[group] {
-        case .coordination: coordination?.abandon(into: &last)
-        case .membership: membership?.abandon(into: &last)
+        case .coordination: coordination[0].abandon(into: &last)
+        case .membership: membership[0].abandon(into: &last)
         case .messages(let index): messages[index].abandon(into: &last)
         case nil: break
         }
         recoveredRemoval(of: group, in: raft(of: group)?.term ?? .zero)
         switch slots.removeValue(forKey: group) {
-        case .coordination: coordination = nil
-        case .membership: membership = nil
+        case .coordination: coordination = []
+        case .membership: membership = []
         case .messages(let index):
             messages.remove(at: index)
             renumber()
@@ -150,8 +152,8 @@ package struct ReplicaSet: Sendable {
     /// 255 campaigns first, 0 last.
     mutating func setPriority(_ priority: UInt8, in group: ReplicaGroupID) {
         switch slots[group] {
-        case .coordination: coordination?.setPriority(priority)
-        case .membership: membership?.setPriority(priority)
+        case .coordination: coordination[0].setPriority(priority)
+        case .membership: membership[0].setPriority(priority)
         case .messages(let index): messages[index].setPriority(priority)
         case nil: break
         }
@@ -160,7 +162,8 @@ package struct ReplicaSet: Sendable {
 
     /// Whether any replica encodes or writes a snapshot.
     var areKeepingSnapshots: Bool {
-        coordination?.isKeepingSnapshot == true || membership?.isKeepingSnapshot == true
+        coordination.readFirst { $0.isKeepingSnapshot } == true
+            || membership.readFirst { $0.isKeepingSnapshot } == true
             || messages.span.indices.contains { messages.span[$0].isKeepingSnapshot }
     }
 
@@ -172,9 +175,9 @@ package struct ReplicaSet: Sendable {
 
     func raft(of group: ReplicaGroupID) -> RaftInstance? {
         switch slots[group] {
-        case .coordination: coordination?.raft
-        case .membership: membership?.raft
-        case .messages(let index): messages[index].raft
+        case .coordination: coordination.span[0].raft
+        case .membership: membership.span[0].raft
+        case .messages(let index): messages.span[index].raft
         case nil: nil
         }
     }
@@ -182,8 +185,8 @@ package struct ReplicaSet: Sendable {
     /// The replica's own id, asked for each message of a replica: `raft(of:)` would copy its state.
     func replicaID(of group: ReplicaGroupID) -> ReplicaID? {
         switch slots[group] {
-        case .coordination: coordination?.raft.identity.replica
-        case .membership: membership?.raft.identity.replica
+        case .coordination: coordination.span[0].raft.identity.replica
+        case .membership: membership.span[0].raft.identity.replica
         case .messages(let index): messages.span[index].raft.identity.replica
         case nil: nil
         }
@@ -201,8 +204,8 @@ package struct ReplicaSet: Sendable {
 
     func applied(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
-        case .coordination: coordination?.applied ?? .zero
-        case .membership: membership?.applied ?? .zero
+        case .coordination: coordination.span[0].applied
+        case .membership: membership.span[0].applied
         case .messages(let index): messages.span[index].applied
         case nil: .zero
         }
@@ -210,8 +213,8 @@ package struct ReplicaSet: Sendable {
 
     func lastIndex(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
-        case .coordination: coordination?.raft.lastIndex ?? .zero
-        case .membership: membership?.raft.lastIndex ?? .zero
+        case .coordination: coordination.span[0].raft.lastIndex
+        case .membership: membership.span[0].raft.lastIndex
         case .messages(let index): messages.span[index].raft.lastIndex
         case nil: .zero
         }
@@ -219,8 +222,8 @@ package struct ReplicaSet: Sendable {
 
     func stateBytes(of group: ReplicaGroupID) -> Int {
         switch slots[group] {
-        case .coordination: coordination?.stateBytes ?? 0
-        case .membership: membership?.stateBytes ?? 0
+        case .coordination: coordination.span[0].stateBytes
+        case .membership: membership.span[0].stateBytes
         case .messages(let index): messages.span[index].stateBytes
         case nil: 0
         }
@@ -229,8 +232,8 @@ package struct ReplicaSet: Sendable {
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
     func loggedRules(of group: ReplicaGroupID) -> MachineRules? {
         switch slots[group] {
-        case .coordination: coordination?.loggedRules
-        case .membership: membership?.loggedRules
+        case .coordination: coordination.span[0].loggedRules
+        case .membership: membership.span[0].loggedRules
         case .messages(let index): messages.span[index].loggedRules
         case nil: nil
         }
@@ -243,16 +246,26 @@ package struct ReplicaSet: Sendable {
 
     func digest(of group: ReplicaGroupID) -> UInt64 {
         switch slots[group] {
-        case .coordination: coordination?.machine.digest ?? 0
-        case .membership: membership?.machine.digest ?? 0
-        case .messages(let index): messages[index].machine.digest
+        case .coordination: coordination.span[0].machine.digest
+        case .membership: membership.span[0].machine.digest
+        case .messages(let index): messages.span[index].machine.digest
         case nil: 0
+        }
+    }
+
+    /// The state of the membership group or of a message group, for a backup.
+    func captured(_ group: ReplicaGroupID) -> CapturedState? {
+        switch slots[group] {
+        case .membership: membership.span[0].captured
+        case .messages(let index): messages.span[index].captured
+        case .coordination, nil: nil
         }
     }
 
     /// Whether a replica has stopped for good, see `ReplicaInstance.isStopped`.
     var hasStopped: Bool {
-        coordination?.isStopped == true || membership?.isStopped == true
+        coordination.readFirst { $0.isStopped } == true
+            || membership.readFirst { $0.isStopped } == true
             || messages.span.indices.contains { messages.span[$0].isStopped }
     }
 
@@ -270,9 +283,9 @@ package struct ReplicaSet: Sendable {
     /// The answer of this node's state machine, which may lag behind the leader's.
     func answer(_ query: Bytes, of group: ReplicaGroupID) -> Bytes? {
         switch slots[group] {
-        case .coordination: coordination?.machine.answer(query)
-        case .membership: membership?.machine.answer(query)
-        case .messages(let index): messages[index].machine.answer(query)
+        case .coordination: coordination.span[0].machine.answer(query)
+        case .membership: membership.span[0].machine.answer(query)
+        case .messages(let index): messages.span[index].machine.answer(query)
         case nil: nil
         }
     }
@@ -288,19 +301,21 @@ package struct ReplicaSet: Sendable {
     func withMembership<Result>(
         _ body: (borrowing MembershipMachine) -> Result
     ) -> Result? {
-        membership.map { body($0.machine) }
+        membership.readFirst { body($0.machine) }
     }
 
     /// Returns false without a replica of the membership group.
     mutating func removeBlockers(of sender: UserID, from recipients: inout [UserID]) -> Bool {
-        membership?.removeBlockers(of: sender, from: &recipients) != nil
+        guard !membership.isEmpty else { return false }
+        membership[0].removeBlockers(of: sender, from: &recipients)
+        return true
     }
 
     /// Whether the replica has something to propose or to ask at the end of the turn.
     mutating func hasQueued(in group: ReplicaGroupID) -> Bool {
         switch slots[group] {
-        case .coordination: coordination?.hasQueued ?? false
-        case .membership: membership?.hasQueued ?? false
+        case .coordination: coordination[0].hasQueued
+        case .membership: membership[0].hasQueued
         case .messages(let index): messages[index].hasQueued
         case nil: false
         }
@@ -319,7 +334,7 @@ package struct ReplicaSet: Sendable {
         of group: ReplicaGroupID
     ) -> [AppliedEffect<MembershipEffect>] {
         guard case .membership? = slots[group] else { return [] }
-        return membership?.takeEffects() ?? []
+        return membership[0].takeEffects()
     }
 
     // MARK: Requests
@@ -332,8 +347,8 @@ package struct ReplicaSet: Sendable {
         case .coordination:
             // Effects tell clients, and the leader itself, that their commands were applied.
             let needsReply = !CoordinationServer.isProposal(requester.request)
-            coordination?.propose(command, for: requester, needsReply: needsReply)
-        case .membership: membership?.propose(command, for: requester)
+            coordination[0].propose(command, for: requester, needsReply: needsReply)
+        case .membership: membership[0].propose(command, for: requester)
         case .messages(let index): messages[index].propose(command, for: requester)
         case nil: break
         }
@@ -342,8 +357,8 @@ package struct ReplicaSet: Sendable {
     mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
         isAsked = true
         switch slots[group] {
-        case .coordination: coordination?.ask(query, for: requester)
-        case .membership: membership?.ask(query, for: requester)
+        case .coordination: coordination[0].ask(query, for: requester)
+        case .membership: membership[0].ask(query, for: requester)
         case .messages(let index): messages[index].ask(query, for: requester)
         case nil: break
         }
@@ -355,11 +370,9 @@ package struct ReplicaSet: Sendable {
         defer { endBatch(of: group) }
         return switch slots[group] {
         case .coordination:
-            coordination?.change(change, at: now, into: &directives.waiting)
-                ?? .refused(.notLeader(leader: nil))
+            coordination[0].change(change, at: now, into: &directives.waiting)
         case .membership:
-            membership?.change(change, at: now, into: &directives.waiting)
-                ?? .refused(.notLeader(leader: nil))
+            membership[0].change(change, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].change(change, at: now, into: &directives.waiting)
         case nil: .refused(.notLeader(leader: nil))
@@ -372,11 +385,9 @@ package struct ReplicaSet: Sendable {
         defer { endBatch(of: group) }
         return switch slots[group] {
         case .coordination:
-            coordination?.transferLeadership(to: node, at: now, into: &directives.waiting)
-                ?? .refused(.notLeader(leader: nil))
+            coordination[0].transferLeadership(to: node, at: now, into: &directives.waiting)
         case .membership:
-            membership?.transferLeadership(to: node, at: now, into: &directives.waiting)
-                ?? .refused(.notLeader(leader: nil))
+            membership[0].transferLeadership(to: node, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].transferLeadership(to: node, at: now, into: &directives.waiting)
         case nil: .refused(.notLeader(leader: nil))
@@ -387,8 +398,8 @@ package struct ReplicaSet: Sendable {
         _ event: ReplicaEvent, in group: ReplicaGroupID, at now: Instant
     ) {
         switch slots[group] {
-        case .coordination: coordination?.handle(event, at: now, into: &directives.waiting)
-        case .membership: membership?.handle(event, at: now, into: &directives.waiting)
+        case .coordination: coordination[0].handle(event, at: now, into: &directives.waiting)
+        case .membership: membership[0].handle(event, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].handle(event, at: now, into: &directives.waiting)
         case nil: return
@@ -415,8 +426,26 @@ package struct ReplicaSet: Sendable {
 
     // MARK: Coordination
 
+    var hasTree: Bool { !coordination.isEmpty }
+
+    /// The coordination tree, as this node's replica has it. Do not keep it, or the replica's next
+    /// change copies it.
+    var tree: CoordinationMachine? { readCoordination { $0.machine } }
+
+    /// Shows `body` the replica of the coordination group without copying it. Nil without one.
+    @inline(__always) func readCoordination<Value>(
+        _ body: (borrowing ReplicaInstance<CoordinationMachine>) -> Value?
+    ) -> Value? {
+        coordination.readFirst(body)
+    }
+
+    /// What a read of the tree must see, if this node leads and has a lease.
+    func treeLeaseIndex(at now: Instant) -> LogIndex? {
+        readCoordination { $0.leaseReadIndex(at: now) }
+    }
+
     mutating func takeCoordinationEffects() -> [CoordinationEffect] {
-        coordination?.takePlainEffects() ?? []
+        coordination.isEmpty ? [] : coordination[0].takePlainEffects()
     }
 }
 
@@ -424,5 +453,12 @@ extension ReplicaInstance<MembershipMachine> {
     /// Mutating, so that the replica is not copied for each message.
     fileprivate mutating func removeBlockers(of sender: UserID, from recipients: inout [UserID]) {
         machine.removeBlockers(of: sender, from: &recipients)
+    }
+}
+
+extension Array {
+    /// Shows `body` the first element without copying it. Nil for an empty array.
+    @inline(__always) func readFirst<Value>(_ body: (borrowing Element) -> Value?) -> Value? {
+        isEmpty ? nil : body(span[0])
     }
 }

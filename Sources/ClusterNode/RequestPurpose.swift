@@ -4,11 +4,12 @@ import Gateway
 import Messages
 import Replication
 
-/// What the result of a request of this node is for.
+/// Who waits for the response to a request of this node. Each caller has its own case.
 enum RequestPurpose: Sendable {
-    /// A request of the gateway or of the hooks.
-    case gateway(RequestID, AnswerShape)
+    case gateway(RequestID)
+    /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
+    case hook(RequestID)
     /// A part of one of the `MergedQueries`.
     case part(of: RequestID)
     /// The query of `BlockChecks`.
@@ -26,17 +27,16 @@ enum RequestPurpose: Sendable {
     /// A batch of the `AuditQueue`.
     case audit
     /// How far the coordination tree must be applied to say which nodes are registered.
-    case treeIndex(Requester)
-    case admin(ConnectionID, AdminOperation)
+    case registrations(Requester)
+    /// The `AdminOperation` of this connection.
+    case admin(ConnectionID)
+    /// How far the coordination tree must be applied before an operator reads it.
+    case treeRead(ConnectionID, PendingTreeReads.Subject)
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)
     /// A question of the `AttachmentSweep`.
-    case sweep(AnswerShape)
-    case marks
-
-    /// How the bytes of an answer are read.
-    enum AnswerShape: Sendable {
-        case membershipReply, membershipAnswer, messageReply, messageAnswer
-    }
+    case sweep
+    /// Nobody waits. If the command fails, a later one makes up for it.
+    case unawaited
 }

@@ -2,14 +2,19 @@ public import Base
 public import Membership
 public import Messages
 
-/// A request of the gateway to a replica group. The answer arrives within about 10 seconds.
+/// A request to a replica group, from the gateway or any other part of a node.
+/// The answer arrives within about 10 seconds.
 public enum ClusterRequest: Hashable, Sendable {
     /// Answered when the change is in force (`.settled`, never `.pending`) or refused.
     case decide(MembershipCommand)
+    /// Answered when the command is committed. Only for commands that change no chat's members.
+    case record(MembershipCommand)
     /// Linearizable.
     case lookUp(MembershipQuery)
     /// Answered when the command is committed.
     case command(MessageCommand, chat: ChatID)
+    /// Answered when this message group has committed the command.
+    case groupCommand(MessageCommand, ReplicaGroupID)
     /// Answered at once. The node collects marks and proposes them together.
     case mark(Mark)
     /// Linearizable, at the chat's group.
@@ -20,6 +25,9 @@ public enum ClusterRequest: Hashable, Sendable {
     case everywhere(MessageQuery)
     /// A page of a chat list. The answers of all groups are merged.
     case list(ListRequest)
+    /// The log index through which a replica of the coordination tree must have applied to give
+    /// linearizable answers.
+    case treeIndex
 }
 
 /// A page of the chats of `user` that changed after `since`, the newest first.
@@ -89,16 +97,18 @@ public struct HeadsPosition: Hashable, Comparable, Sendable {
 
 /// The answer to a `ClusterRequest`: the case that belongs to it, or `.failed`.
 public enum ClusterResponse: Hashable, Sendable {
-    /// To `decide`.
+    /// To `decide` and `record`.
     case membership(MembershipReply)
     /// To `lookUp`.
     case found(MembershipAnswer)
-    /// To `command` and `mark`.
+    /// To `command`, `groupCommand` and `mark`.
     case message(MessageReply)
     /// To `query`, `groupQuery` and `everywhere`.
     case page(MessageAnswer)
     /// To `list`.
     case list(ListedChats)
+    /// To `treeIndex`.
+    case treeIndex(LogIndex)
     case failed(GatewayFailure)
 }
 
@@ -112,7 +122,8 @@ public enum GatewayFailure: Hashable, Sendable {
     case overloaded
     /// The disk of the group's leader is full. Nothing was changed.
     case diskFull
-    /// This node has not caught up since it started. Nothing was changed.
+    /// This node has not caught up since it started, or the cluster's format is too old for the
+    /// command. Nothing was changed.
     case notReady
 }
 

@@ -51,7 +51,7 @@ extension HistoryMessage: ByteCodable {
             writer.writeVarint(count: offset)
             writer.writeCounted(bytes)
         case .wantChunks(let place):
-            if let part = place.part { return writer.write(tag: 7, then: part) }
+            if let part = place.part { return writer.write(tag: 7, part) }
             writer.write(UInt8(4))
             writer.write(place.chat)
             writer.write(place.seq)

@@ -153,7 +153,7 @@ extension ChatRecord {
     private static let extrasTag: UInt8 = 64
 
     func encode(into writer: inout ByteWriter) {
-        if let extras = storedExtras.first { writer.write(tag: Self.extrasTag, then: extras) }
+        if let extras = storedExtras.first { writer.write(tag: Self.extrasTag, extras) }
         writer.writeFlag(kind)
         writer.writeFlag(history)
         writer.write(title, UInt32(members.count))

@@ -24,9 +24,10 @@ struct BenchCluster {
     }
 
     /// Makes an admin request to a node.
-    func call(_ request: AdminRequest, to node: NodeConfiguration) throws(BenchFailure)
+    func call<Answer>(_ call: AdminCall<Answer>, to node: NodeConfiguration) throws(BenchFailure)
         -> PooledCall
     {
+        let request = call.request
         let server = try Self.address(node.adminHost, node.adminPort)
         let headers: HTTPHeaders = [
             "Authorization": "Bearer \(adminToken)", "Content-Type": "application/json",

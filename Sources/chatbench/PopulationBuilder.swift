@@ -41,7 +41,7 @@ struct PopulationBuilder: ~Copyable {
     /// Asks all nodes for their status. Nodes that do not respond are missing in the result.
     mutating func nodeStatuses() throws(BenchFailure) -> [NodeStatus] {
         var calls: [PooledCall] = []
-        for node in nodes { calls.append(try cluster.call(.nodes, to: node)) }
+        for node in nodes { calls.append(try cluster.call(AdminRoutes.nodes(), to: node)) }
         let answers = try pool.perform(calls, timeout: .seconds(2))
         var statuses: [NodeStatus] = []
         for answer in answers where answer != nil {
@@ -86,7 +86,7 @@ struct PopulationBuilder: ~Copyable {
         var calls: [PooledCall] = []
         for (name, node) in zip(names, roundRobin(nodes, count)) {
             let request = TokenRequest(name: name, device: "chatbench")
-            calls.append(try cluster.call(.issueToken(request), to: node))
+            calls.append(try cluster.call(AdminRoutes.issueToken(request), to: node))
         }
         var tokens: [IssuedToken] = []
         for answer in try pool.perform(calls, timeout: Self.timeout) {
@@ -106,7 +106,7 @@ struct PopulationBuilder: ~Copyable {
         var calls: [PooledCall] = []
         for (name, node) in zip(names, roundRobin(nodes, count)) {
             let account = UserImport(name: name, displayName: name, hash: hash)
-            calls.append(try cluster.call(.importUser(account), to: node))
+            calls.append(try cluster.call(AdminRoutes.importUser(account), to: node))
         }
         var users: [UserID] = []
         for answer in try pool.perform(calls, timeout: Self.timeout) {
@@ -200,7 +200,10 @@ struct PopulationBuilder: ~Copyable {
 
     private mutating func groups() throws(BenchFailure) -> [GroupStatus] {
         var calls: [PooledCall] = []
-        for node in nodes { calls.append(try cluster.call(.groups(digests: false), to: node)) }
+        for node in nodes {
+            calls.append(
+                try cluster.call(AdminRoutes.groups(GroupsQuery(digests: false)), to: node))
+        }
         var groups: [GroupStatus] = []
         for answer in try pool.perform(calls, timeout: Self.timeout) {
             groups += try BenchCluster.decode(answer, of: "groups") { bytes throws(AdminFailure) in
@@ -219,7 +222,7 @@ struct PopulationBuilder: ~Copyable {
         let groups = try groups()
         var calls: [PooledCall] = []
         for chat in chats {
-            for node in nodes { calls.append(try cluster.call(.chat(chat), to: node)) }
+            for node in nodes { calls.append(try cluster.call(AdminRoutes.chat(chat), to: node)) }
         }
         let answers = try pool.perform(calls, timeout: Self.timeout)
         var leaders: [NodeID?] = []

@@ -8,7 +8,7 @@ extension AdminEndpoints {
     ///
     /// Tries another node only if the request has certainly not been carried out.
     func askLeader<Shape: AdminShape>(
-        _ request: AdminRequest, for type: Shape.Type = Shape.self
+        _ call: AdminCall<Shape>
     ) throws(ControlFailure) -> Result<Shape, AdminCallFailure> {
         var waiting = nodes
         var asked: [NodeID] = []
@@ -16,7 +16,7 @@ extension AdminEndpoints {
         while !waiting.isEmpty {
             let node = waiting.removeFirst()
             asked.append(node.id)
-            guard let answer = try ask(node, request) else { continue }
+            guard let answer = try ask(node, call) else { continue }
             do throws(AdminCallFailure) {
                 return .success(try answer.shape())
             } catch {

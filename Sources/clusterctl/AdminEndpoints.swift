@@ -51,46 +51,46 @@ struct AdminEndpoints {
     }
 
     /// Sends a request to all of `nodes` at once.
-    func askAll(_ request: AdminRequest) throws(ControlFailure) -> [NodeAnswer] {
+    func askAll<Answer>(_ call: AdminCall<Answer>) throws(ControlFailure) -> [NodeAnswer] {
         try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.nodeTimeout).ask(
-            nodes, request)
+            nodes, call.request)
     }
 
     /// Sends some nodes at once a request that they may have to forward to a group.
-    func ask(
-        all nodes: [NodeConfiguration], _ request: AdminRequest
+    func ask<Answer>(
+        all nodes: [NodeConfiguration], _ call: AdminCall<Answer>
     ) throws(ControlFailure) -> [NodeAnswer] {
         try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
-            .ask(nodes, request)
+            .ask(nodes, call.request)
     }
 
     /// Sends one node a request that it may have to forward to a group.
-    func ask(
-        _ node: NodeConfiguration, _ request: AdminRequest
+    func ask<Answer>(
+        _ node: NodeConfiguration, _ call: AdminCall<Answer>
     ) throws(ControlFailure) -> NodeAnswer? {
         try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
-            .ask([node], request).first
+            .ask([node], call.request).first
     }
 
     /// Sends a request that any node can answer. Tries the nodes in order until one succeeds.
     ///
     /// Tries the next node only if the request has certainly not been carried out.
     func askAny<Shape: AdminShape>(
-        _ request: AdminRequest, for type: Shape.Type = Shape.self
+        _ call: AdminCall<Shape>
     ) throws(ControlFailure) -> Result<Shape, AdminCallFailure> {
         var worst = AdminCallFailure.notReached("there is no node to ask")
         for node in nodes {
-            guard let answer = try ask(node, request) else { continue }
+            guard let answer = try ask(node, call) else { continue }
             do throws(AdminCallFailure) {
                 return .success(try answer.shape())
             } catch {
                 // Show the most informative failure. That a node is down says least.
                 if error.weight >= worst.weight { worst = error }
                 // A node of an earlier version does not know these paths.
-                if case .monitor = request, case .refused(status: 404, _) = error { continue }
+                if call.request.access == .pages, case .refused(status: 404, _) = error { continue }
                 let mayContinue =
                     error.canTryAnotherNode
-                    || error.isUnreachable && request.method == .get
+                    || error.isUnreachable && call.request.method == .get
                 guard mayContinue else { return .failure(error) }
             }
         }
@@ -98,10 +98,10 @@ struct AdminEndpoints {
     }
 
     /// What the first node that can answer has collected from all.
-    func read<Shape: AdminShape>(_ request: MonitorRequest) throws(ControlFailure) -> Shape {
+    func read<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
         var quick = self
         quick.timeout = timeout ?? Self.nodeTimeout
-        switch try quick.askAny(.monitor(request), for: Shape.self) {
+        switch try quick.askAny(call) {
         case .success(let shape): return shape
         case .failure(let failure): throw failure.asControlFailure()
         }

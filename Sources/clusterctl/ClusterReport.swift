@@ -15,7 +15,7 @@ struct ClusterReport {
     private let diagnosis: [Problem]
 
     init(_ endpoints: AdminEndpoints) throws(ControlFailure) {
-        let responses = NodeResponses(try endpoints.askAll(.status)) {
+        let responses = NodeResponses(try endpoints.askAll(AdminRoutes.status())) {
             answer throws(AdminCallFailure) in
             try answer.shape(StatusReport.self)
         }

@@ -36,17 +36,20 @@ public struct CommandDescription: Hashable, Sendable {
     public let summary: String
     public let operands: [Operand]
     public let options: [Option]
+    /// The command only reads, so `--watch` may run it again and again.
+    public let isWatchable: Bool
     /// Further help, after the summary.
     public let details: String
 
     public init(
         path: [String], summary: String, operands: [Operand] = [], options: [Option] = [],
-        details: String = ""
+        isWatchable: Bool = false, details: String = ""
     ) {
         self.path = path
         self.summary = summary
         self.operands = operands
         self.options = options
+        self.isWatchable = isWatchable
         self.details = details
     }
 

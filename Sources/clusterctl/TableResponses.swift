@@ -33,8 +33,8 @@ struct TableResponses<Response: TableResponse> {
     /// Nil if no node answered.
     let best: Response?
 
-    init(_ endpoints: AdminEndpoints, _ request: AdminRequest) throws(ControlFailure) {
-        responses = NodeResponses(try endpoints.askAll(request)) {
+    init(_ endpoints: AdminEndpoints, _ call: AdminCall<Response>) throws(ControlFailure) {
+        responses = NodeResponses(try endpoints.askAll(call)) {
             answer throws(AdminCallFailure) in
             try answer.shape(Response.self)
         }

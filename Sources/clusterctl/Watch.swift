@@ -1,10 +1,6 @@
 /// `--watch`: runs a command that only reads again and again.
 enum Watch {
     private static let interval = Duration.seconds(2)
-    private static let commands = [
-        "status", "problems", "top", "events", "nodes", "groups", "group list", "shards", "ring",
-        "placement", "sessions", "settings", "upgrade", "storage", "reports", "audit",
-    ]
     private static let clearScreen = "\u{1B}[H\u{1B}[J"
 
     /// Holds one run's output, so that the screen is not empty while nodes answer.
@@ -20,7 +16,8 @@ enum Watch {
     static func run<Watched: Command>(
         _ command: Watched, _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        guard commands.contains(Watched.description.name) else {
+        guard Watched.description.isWatchable else {
+            let commands = CommandTable.descriptions.filter(\.isWatchable).map(\.name)
             throw .usage("--watch works only with: \(commands.joined(separator: ", "))")
         }
         let separator = options.printsJSON ? "" : console.isTerminal ? clearScreen : "\n"

@@ -13,7 +13,6 @@ struct BackupRequestTests {
     func roundTrip(step: BackupRequest.Step) throws {
         let request = BackupRequest(step, of: .max)
         #expect(try BackupRequest.decode(request.encoded()) == request)
-        #expect(!AdminRequest.backup(request).isOpen)
     }
 
     @Test("a status is read back")

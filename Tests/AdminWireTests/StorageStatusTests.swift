@@ -40,15 +40,4 @@ import Testing
                 "events":[{"time":30,"file":"marks","text":"repaired"}]}
                 """)
     }
-
-    @Test("only a POST begins a scrub, and both requests need the token")
-    func requests() {
-        #expect(throws: AdminRequest.Refusal.otherMethod(.post)) {
-            try AdminRequest(method: "GET", target: "/admin/v1/storage/scrub", body: Bytes())
-        }
-        #expect(throws: AdminRequest.Refusal.otherMethod(.get)) {
-            try AdminRequest(method: "POST", target: "/admin/v1/storage", body: Bytes())
-        }
-        #expect(!AdminRequest.storage.isOpen && !AdminRequest.scrub.isOpen)
-    }
 }

@@ -16,10 +16,15 @@ struct AdminTests {
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         let closed: [AdminRequest] = [
-            .metrics, .status, .nodes, .groups(digests: false), .shards, .chat(ChatID(1)),
-            .user(.id(UserID(1))), .issueToken(TokenRequest(name: "anna", device: "x")),
-            .importUser(UserImport(name: "anna", displayName: "", hash: "h")),
-            .ring(runs: false), .ringOwner(.id(UserID(1))), .placement, .monitor(.overview),
+            AdminRoutes.metrics().request, AdminRoutes.status().request,
+            AdminRoutes.nodes().request, AdminRoutes.groups(GroupsQuery(digests: false)).request,
+            AdminRoutes.shards().request, AdminRoutes.chat(ChatID(1)).request,
+            AdminRoutes.user(.id(UserID(1))).request,
+            AdminRoutes.issueToken(TokenRequest(name: "anna", device: "x")).request,
+            AdminRoutes.importUser(UserImport(name: "anna", displayName: "", hash: "h")).request,
+            AdminRoutes.ring(RingQuery(arcs: false)).request,
+            AdminRoutes.ringOwner(UserQuery(.id(UserID(1)))).request,
+            AdminRoutes.placement().request, AdminRoutes.overview().request,
         ]
         for request in closed {
             for token in [nil, "", "another token", "operators-toke"] {
@@ -28,8 +33,8 @@ struct AdminTests {
                 #expect(try AdminError.decode(response.body).code == "unauthenticated")
             }
         }
-        #expect(try cluster.ask(.health, at: 0, token: nil).status == 200)
-        #expect(try cluster.ask(.readiness, at: 0, token: nil).status == 200)
+        #expect(try cluster.ask(AdminRoutes.health(), at: 0, token: nil).status == 200)
+        #expect(try cluster.ask(AdminRoutes.readiness(), at: 0, token: nil).status == 200)
     }
 
     @Test("reports a node as not ready until its groups have leaders")
@@ -37,10 +42,10 @@ struct AdminTests {
         var cluster = try Cluster()
         cluster.cutOff(0)
         cluster.pass(.seconds(2))
-        #expect(try cluster.ask(.readiness, at: 0, token: nil).status == 503)
-        #expect(try cluster.ask(.health, at: 0, token: nil).status == 200)
+        #expect(try cluster.ask(AdminRoutes.readiness(), at: 0, token: nil).status == 503)
+        #expect(try cluster.ask(AdminRoutes.health(), at: 0, token: nil).status == 200)
         cluster.tell(1, .shutdownRequested)
-        #expect(try cluster.ask(.readiness, at: 1, token: nil).status == 503)
+        #expect(try cluster.ask(AdminRoutes.readiness(), at: 1, token: nil).status == 503)
     }
 
     @Test("describes nodes and groups")
@@ -54,23 +59,26 @@ struct AdminTests {
         var applied: [[LogIndex]] = []
         for node in 0..<3 {
             let id = NodeID(UInt16(node + 1))
-            let nodes = try NodeStatus.decodeList(try cluster.ask(.nodes, at: node).body)
+            let nodes = try NodeStatus.decodeList(
+                try cluster.ask(AdminRoutes.nodes(), at: node).body)
             #expect(nodes.map(\.node) == [id])
             #expect(nodes.map(\.state) == [.ready])
             let groups = try GroupStatus.decodeList(
-                try cluster.ask(.groups(digests: true), at: node).body)
+                try cluster.ask(AdminRoutes.groups(GroupsQuery(digests: true)), at: node).body)
             #expect(groups.map(\.group) == cluster.groups.map(\.id))
             #expect(groups.allSatisfy { $0.node == id && $0.leader != nil && $0.digest != nil })
             applied.append(groups.map(\.applied))
-            let shards = try ShardStatus.decodeList(try cluster.ask(.shards, at: node).body)
+            let shards = try ShardStatus.decodeList(
+                try cluster.ask(AdminRoutes.shards(), at: node).body)
             #expect(shards.map(\.shard) == [ShardID(0), ShardID(1)])
             #expect(shards.reduce(0) { $0 + $1.chats } == 1)
             #expect(shards.reduce(0) { $0 + $1.entries } == 2)
             #expect(shards.reduce(0) { $0 + $1.partitions } == UInt64(Limits.partitionsCount))
-            let status = try StatusReport.decode(try cluster.ask(.status, at: node).body)
+            let status = try StatusReport.decode(
+                try cluster.ask(AdminRoutes.status(), at: node).body)
             #expect(status.cluster == "tests")
             #expect(status.groups.count == 4)
-            let metrics = try cluster.ask(.metrics, at: node).body.text ?? ""
+            let metrics = try cluster.ask(AdminRoutes.metrics(), at: node).body.text ?? ""
             #expect(metrics.contains("rookery_group_term{group=\"1\"}"))
         }
         #expect(Set(applied).count == 1)
@@ -86,7 +94,8 @@ struct AdminTests {
         cluster.pass(.milliseconds(300))
         var digests: Set<UInt64> = []
         for node in 0..<3 {
-            let found = try ChatStatus.decode(try cluster.ask(.chat(chat), at: node).body)
+            let found = try ChatStatus.decode(
+                try cluster.ask(AdminRoutes.chat(chat), at: node).body)
             #expect(found.chat == chat)
             #expect(found.node == NodeID(UInt16(node + 1)))
             #expect(found.kind == .direct)
@@ -97,7 +106,7 @@ struct AdminTests {
             digests.insert(found.digest)
         }
         #expect(digests.count == 1)
-        #expect(try cluster.ask(.chat(ChatID(4_711)), at: 0).status == 404)
+        #expect(try cluster.ask(AdminRoutes.chat(ChatID(4_711)), at: 0).status == 404)
     }
 
     @Test("finds a chat on a follower right after its creation")
@@ -105,8 +114,8 @@ struct AdminTests {
         var cluster = try Cluster(3, shards: 1)
         let chat = try cluster.createGroup(try cluster.register("anna"), [], at: 0)
         let follower = try cluster.follower(of: cluster.group(of: chat))
-        #expect(try cluster.ask(.chat(chat), at: follower).status == 200)
-        #expect(try cluster.ask(.chat(ChatID(4_711)), at: follower).status == 404)
+        #expect(try cluster.ask(AdminRoutes.chat(chat), at: follower).status == 200)
+        #expect(try cluster.ask(AdminRoutes.chat(ChatID(4_711)), at: follower).status == 404)
     }
 
     @Test("describes a user by name and id")
@@ -115,17 +124,17 @@ struct AdminTests {
         let anna = try cluster.register("anna")
         let bert = try cluster.register("bert")
         _ = try cluster.createDirect(anna, bert, at: 0)
-        for reference in [AdminRequest.UserReference.id(anna.user), .name("anna")] {
+        for reference in [UserReference.id(anna.user), .name("anna")] {
             for node in 0..<3 {
                 let found = try UserStatus.decode(
-                    try cluster.ask(.user(reference), at: node).body)
+                    try cluster.ask(AdminRoutes.user(reference), at: node).body)
                 #expect(found.user == anna.user)
                 #expect(found.name == "anna")
                 #expect(found.devices.count == 1)
                 #expect(found.home == NodeID(UInt16(anna.home + 1)))
             }
         }
-        let missing = try cluster.ask(.user(.name("nobody")), at: 1)
+        let missing = try cluster.ask(AdminRoutes.user(.name("nobody")), at: 1)
         #expect(missing.status == 404)
         #expect(try AdminError.decode(missing.body).code == "not_found")
     }
@@ -134,19 +143,20 @@ struct AdminTests {
     func importsAccounts() throws {
         var cluster = try Cluster()
         let account = UserImport(name: "carl", displayName: "Carl", hash: "secret of Carl's")
-        let imported = try cluster.ask(.importUser(account), at: 2)
+        let imported = try cluster.ask(AdminRoutes.importUser(account), at: 2)
         #expect(imported.status == 201)
         let user = try UserImported.decode(imported.body).user
-        let again = try cluster.ask(.importUser(account), at: 1)
+        let again = try cluster.ask(AdminRoutes.importUser(account), at: 1)
         #expect(again.status == 409)
         let request = TokenRequest(name: "carl", device: "a test")
-        let issued = try IssuedToken.decode(try cluster.ask(.issueToken(request), at: 1).body)
+        let issued = try IssuedToken.decode(
+            try cluster.ask(AdminRoutes.issueToken(request), at: 1).body)
         #expect(issued.user == user)
         let carl = Person(user: user, token: Bytes(issued.token), home: 0)
         let response = try cluster.call(.gateway, by: carl, at: 0)
         #expect(response.status == 200)
         let unknown = TokenRequest(name: "nobody", device: "a test")
-        #expect(try cluster.ask(.issueToken(unknown), at: 1).status == 404)
+        #expect(try cluster.ask(AdminRoutes.issueToken(unknown), at: 1).status == 404)
     }
 
     @Test("answers pipelined requests in order, with the fields that HTTP asks for")

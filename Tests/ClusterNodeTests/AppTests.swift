@@ -15,7 +15,7 @@ extension Cluster {
         let token = ServerKeyToken(secret: SHA256.hash(Bytes("\(name) \(rights)")))
         let creation = KeyCreation(name: name, hash: token.hash, rights: rights)
         _ = run { $0.serves(0) }
-        let key = try KeyStatus.decode(try ask(.app(.createKey(creation)), at: 0).body)
+        let key = try KeyStatus.decode(try ask(AdminRoutes.createKey(creation), at: 0).body)
         return Person(user: key.user, token: token.text, home: 0)
     }
 
@@ -31,7 +31,7 @@ extension Cluster {
     fileprivate mutating func audited(at node: Int = 0) throws -> [String] {
         pass(.seconds(3))
         let list = try AuditList.decode(
-            try ask(.app(.audit(AppRequest.Page(), nil)), at: node).body)
+            try ask(AdminRoutes.audit(AuditQuery()), at: node).body)
         return list.entries.reversed().map { entry in
             "\(entry.key ?? entry.actor.jsonName) \(entry.user?.description ?? "-"):"
                 + " \(entry.action): \(entry.result)"
@@ -55,7 +55,7 @@ struct AppTests {
         )
         var phones = try [old, new].map { try Phone($0, at: 2, in: &cluster) }
         let revocation = KeyRevocation(name: "shop", key: phones[0].welcome?.device)
-        #expect(try cluster.ask(.app(.revokeKeys(revocation)), at: 1).status == 200)
+        #expect(try cluster.ask(AdminRoutes.revokeKeys(revocation), at: 1).status == 200)
         for index in phones.indices { try phones[index].read(&cluster) }
         #expect(phones.map(\.closeCode) == [4003, nil])
         for node in 0..<3 {
@@ -153,7 +153,7 @@ struct AppTests {
             let body = #"{"chat":"1","seq":\#(seq),"reason":"spam"}"#
             #expect(try cluster.status("POST /v1/reports", body, by: people[person]) == status)
         }
-        let list = try ReportList.decode(try cluster.ask(.app(.reports(.init())), at: 0).body)
+        let list = try ReportList.decode(try cluster.ask(AdminRoutes.reports(.init()), at: 0).body)
         #expect(list.reports.map { $0.entry?["text"]?.string } == ["after"])
         #expect(list.reports.map(\.user) == [people[0].user])
     }
@@ -196,7 +196,7 @@ struct AppTests {
         try cluster.perform(
             "DELETE /v1/chats/1/members/2?ban=true", by: key.acting(for: people[0].user))
         for _ in 0..<2 { try cluster.perform("POST /v1/users", #"{"external":"a"}"#, by: key) }
-        _ = try cluster.ask(.changeUser(.name("~5"), AccountChange(.disable)), at: 0)
+        _ = try cluster.ask(AdminRoutes.changeUser(.name("~5"), AccountChange(.disable)), at: 0)
         cluster.pass(.seconds(1))
         cluster.kill(0)
         #expect(
@@ -214,7 +214,7 @@ struct AppTests {
         _ = try cluster.register("anna")
         cluster.heldGroups = [GroupNumbers.membership]
         let setting = SettingsStatus.Setting(key: "chats.membersMaximum", value: 50)
-        #expect(try cluster.ask(.changeSetting(setting), at: 0).status == 200)
+        #expect(try cluster.ask(AdminRoutes.changeSetting(setting), at: 0).status == 200)
         cluster.pass(.seconds(15))
         cluster.heldGroups = []
         cluster.pass(.seconds(15))

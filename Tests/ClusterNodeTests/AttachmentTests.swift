@@ -192,7 +192,7 @@ struct AttachmentTests {
         #expect(parts.count == 3)
         for node in 0..<3 { cluster.nodes[node].files[parts[node]] = Self.large.slice(1..<333_335) }
         #expect(try cluster.call(.attachment(id), by: bert, at: 0).body == Self.large)
-        for node in 0..<3 { _ = try cluster.ask(.scrub, at: node) }
+        for node in 0..<3 { _ = try cluster.ask(AdminRoutes.scrub(), at: node) }
         cluster.pass(.seconds(3))
         cluster.kill(2)
         cluster.nodes[2].files = SortedMap()

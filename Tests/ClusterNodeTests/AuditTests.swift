@@ -16,12 +16,15 @@ struct AuditTests {
     func accounts() throws {
         var cluster = try Cluster()
         let account = UserImport(name: "carl", displayName: "Carl", hash: "secret of Carl's")
-        for _ in 0..<2 { _ = try cluster.ask(.importUser(account), at: 1) }
+        for _ in 0..<2 { _ = try cluster.ask(AdminRoutes.importUser(account), at: 1) }
         for name in ["carl", "nobody"] {
-            _ = try cluster.ask(.issueToken(TokenRequest(name: name, device: "a test")), at: 1)
+            _ = try cluster.ask(
+                AdminRoutes.issueToken(TokenRequest(name: name, device: "a test")), at: 1)
         }
-        _ = try cluster.ask(.user(.name("carl")), at: 1)
-        let user = try UserStatus.decode(try cluster.ask(.user(.name("carl")), at: 0).body).user
+        _ = try cluster.ask(AdminRoutes.user(.name("carl")), at: 1)
+        let user = try UserStatus.decode(
+            try cluster.ask(AdminRoutes.user(.name("carl")), at: 0).body
+        ).user
         #expect(
             lines(cluster, at: 1) == [
                 "audit: admin token: import user carl: done",

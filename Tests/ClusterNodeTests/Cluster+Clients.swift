@@ -94,6 +94,12 @@ extension Cluster {
         return try Answer(decoding: response.body)
     }
 
+    mutating func ask<Answer>(
+        _ call: AdminCall<Answer>, at node: Int, token: String? = "operators-token"
+    ) throws -> HTTPResponse {
+        try ask(call.request, at: node, token: token)
+    }
+
     mutating func ask(
         _ request: AdminRequest, at node: Int, token: String? = "operators-token"
     ) throws -> HTTPResponse {

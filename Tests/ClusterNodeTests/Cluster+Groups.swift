@@ -14,7 +14,7 @@ extension Cluster {
         _ group: ReplicaGroupID, _ action: GroupChange.Action, _ number: UInt16, at node: Int
     ) throws -> String {
         let change = GroupChange(action, NodeID(number))
-        let response = try ask(.changeGroup(group, change), at: node)
+        let response = try ask(AdminRoutes.changeGroup(group, change), at: node)
         guard response.status == 200 else { return try AdminError.decode(response.body).code }
         return try GroupChanged.decode(response.body).outcome.rawValue
     }
@@ -44,8 +44,8 @@ extension Cluster {
     /// All replicas of the group have applied the same entries and have the same state.
     func agrees(on group: ReplicaGroupID) -> Bool {
         let copies = nodes.compactMap(\.instance).filter { $0.consensus(of: group) != nil }
-        return Set(copies.map { $0.appliedIndex(of: group) }).count == 1
-            && Set(copies.map { $0.stateDigest(of: group) }).count == 1
+        return Set(copies.map { $0.applied(of: group) }).count == 1
+            && Set(copies.map { $0.digest(of: group) }).count == 1
     }
 
     /// Every group is led by its preferred leader.

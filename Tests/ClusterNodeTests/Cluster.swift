@@ -242,11 +242,11 @@ struct Cluster {
     var hasConverged: Bool {
         groups.allSatisfy { group in
             let running = nodes.compactMap(\.instance)
-            return Set(running.map { $0.appliedIndex(of: group.id) }).count == 1
+            return Set(running.map { $0.applied(of: group.id) }).count == 1
         }
     }
 
     func digests(of group: ReplicaGroupID) -> [UInt64] {
-        nodes.compactMap { $0.instance?.stateDigest(of: group) }
+        nodes.compactMap { $0.instance?.digest(of: group) }
     }
 }

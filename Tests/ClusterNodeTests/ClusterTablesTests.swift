@@ -160,7 +160,7 @@ struct ClusterTablesTests {
         // After its return it is a learner of the tree and has no other replica.
         try cluster.start(2)
         let isRid = cluster.run(atMost: .seconds(60)) {
-            $0.nodes[2].instance?.replicaGroups == [GroupNumbers.coordination]
+            $0.nodes[2].instance?.groups == [GroupNumbers.coordination]
         }
         #expect(isRid)
     }

@@ -120,7 +120,7 @@ struct CoordinationTests {
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         let hasReplica = cluster.run(atMost: .seconds(30)) {
-            $0.nodes[3].instance?.appliedIndex(of: Self.group) ?? .zero > .zero
+            $0.nodes[3].instance?.applied(of: Self.group) ?? .zero > .zero
         }
         #expect(hasReplica)
         var client = try cluster.coordinationClient(at: 3)

@@ -120,7 +120,7 @@ struct DiskLossTests {
         #expect(cluster.replica(of: group, at: 2) != before[group])
         let isHealed = cluster.run(atMost: .seconds(30)) { cluster in
             cluster.groups.allSatisfy { cluster.agrees(on: $0.id) }
-                && cluster.nodes[2].instance?.appliedIndex(of: group) ?? .zero > .zero
+                && cluster.nodes[2].instance?.applied(of: group) ?? .zero > .zero
         }
         #expect(isHealed)
         #expect(try cluster.texts(of: chat, by: anna, at: 2) == texts)

@@ -58,7 +58,7 @@ struct ErasureTests {
     @Test mutating func `reaches a node that was away`() throws {
         cluster.kill(2)
         try cluster.delete(2, in: chat, by: anna)
-        #expect(try cluster.ask(.purge, at: 0).status == 200)
+        #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
         cluster.tend(seconds: 5)
         try cluster.start(2)
         cluster.tend(seconds: 10)
@@ -75,7 +75,7 @@ struct ErasureTests {
         try cluster.perform("POST /v1/reports", report, by: anna)
         let digests = try entries().map(\.digest)
         for _ in 1...2 {
-            let erasure = AdminRequest.changeUser(.id(bert.user), AccountChange(.erase))
+            let erasure = AdminRoutes.changeUser(.id(bert.user), AccountChange(.erase))
             #expect(try cluster.ask(erasure, at: 1).status == 200)
         }
         for path in ["chats", "search?q=last", "chats/\(direct.digits)/messages"] {
@@ -84,7 +84,7 @@ struct ErasureTests {
         }
         #expect(try entries()[2].isDeleted)
         #expect(try cluster.call(.attachment(id), by: anna, at: 0).status == 404)
-        #expect(try cluster.ask(.purge, at: 0).status == 200)
+        #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
         cluster.tend(seconds: 10)
         for text in ["second secret", "third secret", "last secret", "Bertrand"] {
             #expect(cluster.files(with: text) == [], "\(text)")
@@ -98,7 +98,7 @@ struct ErasureTests {
         try cluster.delete(2, in: chat, by: anna)
         try cluster.delete(3, in: chat, by: anna)
         cluster.pass(.seconds(2))
-        let log = try cluster.ask(.app(.audit(AppRequest.Page(), nil)), at: 0).body.text ?? ""
+        let log = try cluster.ask(AdminRoutes.audit(AuditQuery()), at: 0).body.text ?? ""
         #expect(log.contains("delete \(chat):3 of \(bert.user)") && !log.contains("\(chat):2"))
     }
 }

@@ -64,7 +64,7 @@ struct FullDiskTests {
         let taken = try fill(&cluster, chat, anna, at: 0)
         #expect(taken.count > 2)
         #expect(try cluster.texts(of: chat, by: bert, at: 0) == taken)
-        let status = try NodeStatus.decodeList(try cluster.ask(.nodes, at: 0).body)
+        let status = try NodeStatus.decodeList(try cluster.ask(AdminRoutes.nodes(), at: 0).body)
         #expect(status.first?.disk == .full)
         #expect(status.first?.state == .ready)
 

@@ -42,7 +42,7 @@ struct GroupTests {
         }
         for node in 3..<5 {
             #expect(
-                cluster.nodes[node].instance?.replicaGroups == [GroupNumbers.coordination])
+                cluster.nodes[node].instance?.groups == [GroupNumbers.coordination])
         }
         for group in cluster.groups {
             #expect(try cluster.voters(of: group.id) == [1, 2, 3])
@@ -61,7 +61,7 @@ struct GroupTests {
         cluster.pass(.seconds(3))
         #expect(cluster.leader(of: GroupNumbers.coordination) == nil)
         let groups = try GroupStatus.decodeList(
-            try cluster.ask(.groups(digests: false), at: 0).body)
+            try cluster.ask(AdminRoutes.groups(GroupsQuery(digests: false)), at: 0).body)
         let status = try #require(groups.first { $0.group == GroupNumbers.coordination })
         #expect(status.waitsFor == [NodeID(3)])
         #expect(status.members.isEmpty)
@@ -147,7 +147,7 @@ struct GroupTests {
         #expect(try cluster.change(Self.group, .transfer, 4) == "not_a_voter")
         for node in [1, 4] {
             let change = GroupChange(.promote, NodeID(4))
-            let response = try cluster.ask(.changeGroup(Self.group, change), at: node)
+            let response = try cluster.ask(AdminRoutes.changeGroup(Self.group, change), at: node)
             let error = try AdminError.decode(response.body)
             #expect(response.status == 409)
             #expect(error.code == "not_leader")
@@ -162,7 +162,7 @@ struct GroupTests {
         #expect(try cluster.change(Self.group, .transfer, 3) == "unreachable")
         // Two of three voters answer. Without the second one it would be one of two.
         let wish = GroupChange(.remove, NodeID(2))
-        let response = try cluster.ask(.changeGroup(Self.group, wish), at: 0)
+        let response = try cluster.ask(AdminRoutes.changeGroup(Self.group, wish), at: 0)
         let error = try AdminError.decode(response.body)
         #expect(error.code == "quorum_at_risk")
         #expect(error.message.contains("n3"))

@@ -66,7 +66,9 @@ struct HistoryTests {
             cluster.nodes[node].files[file] = Bytes(bytes)
         }
 
-        mutating func status(_ request: AdminRequest = .storage, at node: Int) throws
+        mutating func status(
+            _ request: AdminCall<StorageStatus> = AdminRoutes.storage(), at node: Int
+        ) throws
             -> StorageStatus
         {
             try StorageStatus.decode(try cluster.ask(request, at: node).body)
@@ -157,7 +159,7 @@ struct HistoryTests {
         for (count, file) in files.enumerated() where story.cluster.nodes[1].files[file] != nil {
             let before = try story.status(at: 1).repairedCount
             try story.flip(file, at: 1)
-            _ = try story.status(.scrub, at: 1)
+            _ = try story.status(AdminRoutes.scrub(), at: 1)
             story.cluster.pass(.seconds(1))
             let status = try story.status(at: 1)
             #expect(status.repairedCount == before + 1, "\(count): \(file)")

@@ -56,7 +56,9 @@ struct HookTests {
         }
 
         mutating func problems() throws -> String {
-            try NodeStatus.decodeList(cluster.ask(.nodes, at: 0).body).flatMap(\.problems).joined()
+            try NodeStatus.decodeList(cluster.ask(AdminRoutes.nodes(), at: 0).body).flatMap(
+                \.problems
+            ).joined()
         }
     }
 

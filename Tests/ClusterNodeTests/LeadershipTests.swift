@@ -108,7 +108,7 @@ struct LeadershipTests {
         #expect(isLed)
         cluster.pass(.seconds(1))
         let wish = GroupChange(.transfer, NodeID(2))
-        let response = try cluster.ask(.changeGroup(Self.group, wish), at: 4)
+        let response = try cluster.ask(AdminRoutes.changeGroup(Self.group, wish), at: 4)
         let error = try AdminError.decode(response.body)
         #expect(error.code == "not_leader")
         #expect(error.leader == NodeID(1))
@@ -120,7 +120,7 @@ struct LeadershipTests {
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         cluster.pass(.seconds(1))
-        let status = try StatusReport.decode(try cluster.ask(.status, at: 0).body)
+        let status = try StatusReport.decode(try cluster.ask(AdminRoutes.status(), at: 0).body)
         for group in status.groups {
             #expect(group.members.map(\.standing) == [.voter, .voter, .voter])
             #expect(group.preferred != nil)
@@ -153,13 +153,13 @@ struct LeadershipTests {
             PeerSection(kind: .consensus, group: Self.group, body: "short"), from: 0, to: 1)
         cluster.pass(.seconds(1))
         #expect(cluster.nodes.map { $0.instance?.consensus(of: Self.group)?.term } == terms)
-        let status = try StatusReport.decode(try cluster.ask(.status, at: 1).body)
+        let status = try StatusReport.decode(try cluster.ask(AdminRoutes.status(), at: 1).body)
         let dropped = Dictionary(
             uniqueKeysWithValues: status.node.dropped.map { ($0.reason, $0.count) })
         #expect(dropped["unknown_group"] == 1)
         #expect((dropped["other_copy"] ?? 0) >= 1)
         #expect(dropped["malformed_section"] == 1)
-        let metrics = try cluster.ask(.metrics, at: 1).body.text ?? ""
+        let metrics = try cluster.ask(AdminRoutes.metrics(), at: 1).body.text ?? ""
         #expect(metrics.contains("rookery_dropped_total{reason=\"unknown_group\"} 1.0"))
         #expect(metrics.contains("rookery_dropped_total{reason=\"other_cluster\"} 0.0"))
     }

@@ -22,7 +22,7 @@ struct MonitorTests {
     }
 
     private func survey(_ cluster: inout Cluster) throws -> ClusterSurvey {
-        try Overview.decode(try cluster.ask(.monitor(.overview), at: 0).body).survey
+        try Overview.decode(try cluster.ask(AdminRoutes.overview(), at: 0).body).survey
     }
 
     @Test("tells operators the commit of each node, and that they differ")
@@ -32,7 +32,7 @@ struct MonitorTests {
         #expect(survey.reports.map { $0.health?.commit } == ["aa", "bb", nil])
         #expect(Diagnosis.problems(in: survey).contains { $0.code == "versions_mixed" })
         for (node, commit) in [(0, "aa"), (2, "unknown")] {
-            let lines = try #require(try cluster.ask(.metrics, at: node).body.text)
+            let lines = try #require(try cluster.ask(AdminRoutes.metrics(), at: node).body.text)
                 .split(separator: "\n")
             let labels = "version=\"\(Release.version)\",commit=\"\(commit)\""
             #expect(lines.contains("rookery_build_info{\(labels)} 1.0"))

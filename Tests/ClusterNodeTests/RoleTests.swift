@@ -67,7 +67,7 @@ struct RoleTests {
             for person in registered.values {
                 try change("PUT", "/v1/users/me/data/k", #"{"value":1}"#, person)
             }
-            let disabling = AdminRequest.changeUser(
+            let disabling = AdminRoutes.changeUser(
                 .id(try person(.disabled).user), AccountChange(.disable))
             #expect(try cluster.ask(disabling, at: 0).status == 200)
         }

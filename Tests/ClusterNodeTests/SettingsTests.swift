@@ -35,7 +35,7 @@ struct SettingsTests {
         _ key: String, _ value: Int64, _ cluster: inout Cluster, at node: Int = 0
     ) throws -> (status: Int, text: String) {
         let setting = SettingsStatus.Setting(key: key, value: value)
-        let response = try cluster.ask(.changeSetting(setting), at: node)
+        let response = try cluster.ask(AdminRoutes.changeSetting(setting), at: node)
         return (response.status, response.body.text ?? "")
     }
 
@@ -94,7 +94,7 @@ struct SettingsTests {
             if case .limitIgnored(Self.key, file: 5, 50) = $0 { true } else { false }
         }
         #expect(reports.count == 1)
-        let status = try StatusReport.decode(try cluster.ask(.status, at: 1).body)
+        let status = try StatusReport.decode(try cluster.ask(AdminRoutes.status(), at: 1).body)
         #expect(status.node.state == .ready)
         #expect(status.node.problems.count == 1)
         #expect(status.node.problems.first?.hasPrefix("\(Self.key) is 5 in the") == true)
@@ -110,7 +110,8 @@ struct SettingsTests {
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         #expect(try set(row.key, row.value, &cluster).status == 400)
-        let settings = try SettingsStatus.decode(try cluster.ask(.settings, at: 0).body)
+        let settings = try SettingsStatus.decode(
+            try cluster.ask(AdminRoutes.settings(), at: 0).body)
         #expect(settings.revision == 1)
     }
 

@@ -45,7 +45,7 @@ struct StartTests {
     func ownFiles() throws {
         let files = try Self.files()
         let node = try Self.start(Self.plan, files).get()
-        #expect(node.appliedIndex(of: GroupNumbers.membership) > LogIndex(4))
+        #expect(node.applied(of: GroupNumbers.membership) > LogIndex(4))
         #expect(files.keys.contains { SnapshotFile.identify($0) != nil })
     }
 

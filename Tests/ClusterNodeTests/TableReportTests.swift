@@ -15,7 +15,8 @@ struct TableReportTests {
     private func ring(
         _ cluster: inout Cluster, at node: Int, runs: Bool = false
     ) throws -> RingStatus {
-        try RingStatus.decode(try cluster.ask(.ring(runs: runs), at: node).body)
+        try RingStatus.decode(
+            try cluster.ask(AdminRoutes.ring(RingQuery(arcs: runs)), at: node).body)
     }
 
     @Test("shows that a node is draining, even if it leads the coordination group")
@@ -38,13 +39,14 @@ struct TableReportTests {
     }
 
     private func placement(_ cluster: inout Cluster, at node: Int) throws -> PlacementStatus {
-        try PlacementStatus.decode(try cluster.ask(.placement, at: node).body)
+        try PlacementStatus.decode(try cluster.ask(AdminRoutes.placement(), at: node).body)
     }
 
     private func owner(
-        _ cluster: inout Cluster, of user: AdminRequest.UserReference, at node: Int
+        _ cluster: inout Cluster, of user: UserReference, at node: Int
     ) throws -> RingOwnerStatus {
-        try RingOwnerStatus.decode(try cluster.ask(.ringOwner(user), at: node).body)
+        try RingOwnerStatus.decode(
+            try cluster.ask(AdminRoutes.ringOwner(UserQuery(user)), at: node).body)
     }
 
     /// Waits until all nodes serve and know all others.
@@ -120,7 +122,7 @@ struct TableReportTests {
             let found = try owner(&cluster, of: .name("anna"), at: node)
             #expect(found.user == anna.user)
             #expect(Int(found.owner.rawValue) == anna.home + 1)
-            let missing = try cluster.ask(.ringOwner(.name("bert")), at: node)
+            let missing = try cluster.ask(AdminRoutes.ringOwner(UserQuery(.name("bert"))), at: node)
             #expect(missing.status == 404)
             #expect(try AdminError.decode(missing.body).code == "not_found")
         }
@@ -142,7 +144,8 @@ struct TableReportTests {
         #expect(try owner(&cluster, of: .id(UserID(17)), at: 2).isFenced)
         #expect(try placement(&cluster, at: 2).isFenced)
         // Names are in the membership group, whose leader is another node.
-        #expect(try cluster.ask(.ringOwner(.name("anna")), at: 2).status == 503)
+        #expect(
+            try cluster.ask(AdminRoutes.ringOwner(UserQuery(.name("anna"))), at: 2).status == 503)
     }
 
     @Test("shows that a node is gone, and later that its arcs have moved")

@@ -35,7 +35,7 @@ struct CoordinationInquiryTests {
             _ = try cluster.reply(to: .setData(set), for: &writer)
             for node in 0..<3 {
                 let response = try cluster.ask(
-                    .znode(ZnodeRequest(.data, of: "/counter")), at: node)
+                    AdminRoutes.znode(ZnodeRequest(.data, of: "/counter")), at: node)
                 let found = try ZnodeStatus.decode(response.body)
                 #expect(found.data == .bytes(number), "round \(round), n\(node + 1)")
                 #expect(found.stat.version == Int32(round))
@@ -67,7 +67,7 @@ struct CoordinationInquiryTests {
         }
         func ask(_ part: ZnodeRequest.Part, _ path: String) throws -> ZnodeStatus {
             try ZnodeStatus.decode(
-                try cluster.ask(.znode(ZnodeRequest(part, of: path)), at: 2).body)
+                try cluster.ask(AdminRoutes.znode(ZnodeRequest(part, of: path)), at: 2).body)
         }
         let stat = try ask(.stat, "/closed")
         #expect(stat.stat.numChildren == 3)
@@ -98,7 +98,8 @@ struct CoordinationInquiryTests {
         #expect(areRegistered)
         let before = cluster.moment(0).wall
         for node in 0..<3 {
-            let report = try SessionsReport.decode(try cluster.ask(.sessions, at: node).body)
+            let report = try SessionsReport.decode(
+                try cluster.ask(AdminRoutes.sessions(), at: node).body)
             // The nodes have sessions as well.
             #expect(report.count == clients.count + cluster.nodes.count)
             for (index, client) in clients.enumerated() {
@@ -132,11 +133,12 @@ struct CoordinationInquiryTests {
         ]
         for (path, reason) in expected {
             for part in ZnodeRequest.Part.allCases {
-                let response = try cluster.ask(.znode(ZnodeRequest(part, of: path)), at: 1)
+                let response = try cluster.ask(
+                    AdminRoutes.znode(ZnodeRequest(part, of: path)), at: 1)
                 #expect(try refusal(response) == reason)
             }
         }
-        let closed = try cluster.ask(.sessions, at: 1, token: nil)
+        let closed = try cluster.ask(AdminRoutes.sessions(), at: 1, token: nil)
         #expect(closed.status == 401)
     }
 
@@ -150,7 +152,10 @@ struct CoordinationInquiryTests {
             cluster.cutOff(lonely)
             // An earlier lease may still be valid for a moment.
             cluster.pass(.seconds(2))
-            for request in [AdminRequest.sessions, .znode(ZnodeRequest(.stat, of: "/"))] {
+            for request in [
+                AdminRoutes.sessions().request,
+                AdminRoutes.znode(ZnodeRequest(.stat, of: "/")).request,
+            ] {
                 let reason = try refusal(try cluster.ask(request, at: lonely))
                 #expect(reason.dropLast() == ["503", "no_quorum"])
             }
@@ -160,7 +165,7 @@ struct CoordinationInquiryTests {
             }
             #expect(isBack)
             cluster.pass(.seconds(2))
-            #expect(try cluster.ask(.sessions, at: lonely).status == 200)
+            #expect(try cluster.ask(AdminRoutes.sessions(), at: lonely).status == 200)
         }
     }
 
@@ -169,14 +174,14 @@ struct CoordinationInquiryTests {
         var cluster = try Cluster(4, replicas: 3)
         cluster.cutOff(3)
         cluster.settle()
-        let reason = try refusal(try cluster.ask(.sessions, at: 3))
+        let reason = try refusal(try cluster.ask(AdminRoutes.sessions(), at: 3))
         #expect(reason.dropLast() == ["503", "not_ready"])
         #expect(reason.last?.hasSuffix("ask one of n1, n2, n3") == true)
         cluster.nodes[3].isCutOff = false
         let hasReplica = cluster.run(atMost: .seconds(30)) {
-            $0.nodes[3].instance?.appliedIndex(of: Self.group) ?? .zero > .zero
+            $0.nodes[3].instance?.applied(of: Self.group) ?? .zero > .zero
         }
         #expect(hasReplica)
-        #expect(try cluster.ask(.sessions, at: 3).status == 200)
+        #expect(try cluster.ask(AdminRoutes.sessions(), at: 3).status == 200)
     }
 }

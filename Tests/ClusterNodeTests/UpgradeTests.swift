@@ -112,7 +112,7 @@ struct UpgradeTests {
         cluster.waitForFormat(.newest)
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
-        let chat = try ChatStatus.decode(try cluster.ask(.chat(ChatID(1)), at: 0).body)
+        let chat = try ChatStatus.decode(try cluster.ask(AdminRoutes.chat(ChatID(1)), at: 0).body)
         #expect(chat.title == "Rooks")
         #expect(chat.head == SequenceNumber(13))
         #expect(chat.members.map(\.user) == [UserID(1), UserID(2)])
@@ -161,7 +161,7 @@ struct UpgradeTests {
     }
 
     private func upgrade(_ cluster: inout Cluster) throws -> UpgradeStatus {
-        try UpgradeStatus.decode(try cluster.ask(.upgrade, at: 0).body)
+        try UpgradeStatus.decode(try cluster.ask(AdminRoutes.upgrade(), at: 0).body)
     }
 
     @Test("an operator finishes the upgrade once all nodes support the next format")
@@ -170,14 +170,14 @@ struct UpgradeTests {
         var cluster = try Cluster(3, shards: 1)
         cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
-        let idle = try cluster.ask(.finishUpgrade, at: 0)
+        let idle = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
         #expect(idle.status == 200)
         #expect(try UpgradeStatus.decode(idle.body).format == .newest)
 
         for node in 0..<2 { try cluster.install(.first...next, at: node) }
         cluster.pass(.seconds(15))
         #expect(try upgrade(&cluster).nodes.map(\.formats?.upperBound) == [next, next, .newest])
-        let refused = try cluster.ask(.finishUpgrade, at: 0)
+        let refused = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
         #expect(refused.status == 409)
         #expect(
             try AdminError.decode(refused.body).message
@@ -186,7 +186,7 @@ struct UpgradeTests {
         try cluster.install(.first...next, at: 2)
         cluster.pass(.seconds(15))
         #expect(cluster.formats == [.newest, .newest, .newest])
-        let finished = try cluster.ask(.finishUpgrade, at: 0)
+        let finished = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
         #expect(finished.status == 200)
         #expect(try UpgradeStatus.decode(finished.body).format == next)
         cluster.waitForFormat(next)

@@ -38,7 +38,7 @@ enum CallRules {
     private static let words: [String] = rules.map(\.word)
 
     static func findings(in file: SourceFile, modules: [Project.Module]) -> [Finding] {
-        let module = modules.first { $0.name == file.module }
+        let module = file.isTest ? nil : modules.first { $0.name == file.module }
         var findings: [Finding] = []
         for (index, line) in file.code.enumerated() {
             let present = Set(words(of: line))

@@ -58,7 +58,10 @@ struct Project {
 
     /// Everything else that people read: pages, scripts and configurations.
     var texts: [(path: String, lines: [String])] {
-        let read = ["README.md", "CHANGELOG.md", "Sources/README.md", "Sources/Glossary.md"]
+        let read = [
+            "README.md", "CHANGELOG.md", "Sources/README.md", "Sources/Glossary.md",
+            "Sources/ChangeIt.md",
+        ]
         let folders = ["scripts", "cluster-configs"].flatMap { folder in
             Self.entries(folder).map { "\(folder)/\($0)" }
         }

@@ -88,6 +88,14 @@ import Testing
         expectNone(sources.flatMap { PlantedRules.findings(in: $0, rows: rows) })
     }
 
+    @Test("only wiring extends the node, and the node serves every admin route")
+    func node() {
+        expectNone(NodeRules.findings(in: project.files))
+        expectNone(NodeRules.unservedRoutes(in: project.files))
+        let names = Set(project.files.map(\.name))
+        #expect(NodeRules.wiring.filter { !names.contains("NodeInstance+\($0).swift") } == [])
+    }
+
     @Test("no file is dead")
     func dead() {
         expectNone(
@@ -106,7 +114,7 @@ import Testing
         expectNone(PageRules.missingFiles(namedIn: "README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/README.md"))
         expectNone(
-            project.pages.flatMap {
+            (project.pages + ["Sources/ChangeIt.md"]).flatMap {
                 PageRules.missingPlaces(namedIn: $0, modules: project.modules)
             })
         let overview = Project.text("Sources/README.md")

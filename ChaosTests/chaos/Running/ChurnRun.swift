@@ -181,7 +181,9 @@ extension ClusterRun {
     /// The rings of `nodes`. Nodes that do not answer in time are left out.
     fileprivate func rings(of nodes: [NodeProcess]) throws(ChaosFailure) -> [RingReading] {
         let requests = nodes.map {
-            NodeRequest(.ring(runs: true), to: $0.files.admins, token: files.adminToken)
+            NodeRequest(
+                AdminRoutes.ring(RingQuery(arcs: true)), to: $0.files.admins,
+                token: files.adminToken)
         }
         var readings: [RingReading] = []
         for answer in try askOnce(requests, within: .seconds(1)) {

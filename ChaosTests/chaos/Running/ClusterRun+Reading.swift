@@ -27,7 +27,8 @@ extension ClusterRun {
         while true {
             let requests = open.flatMap { chat in
                 nodes.map {
-                    NodeRequest(.chat(chat), to: $0.files.admins, token: files.adminToken)
+                    NodeRequest(
+                        AdminRoutes.chat(chat), to: $0.files.admins, token: files.adminToken)
                 }
             }
             let answers = try askOnce(requests)

@@ -108,7 +108,7 @@ extension ClusterRun {
     /// The status of each node; nil for those that do not answer.
     func statuses() throws(ChaosFailure) -> [StatusReport?] {
         let requests = nodes.map {
-            NodeRequest(.status, to: $0.files.admins, token: files.adminToken)
+            NodeRequest(AdminRoutes.status(), to: $0.files.admins, token: files.adminToken)
         }
         var reports: [StatusReport?] = []
         for answer in try askOnce(requests) {

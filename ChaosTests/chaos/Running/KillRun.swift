@@ -150,7 +150,8 @@ struct KillRun {
         guard !others.isEmpty else { throw .answered("there is no node to transfer leadership to") }
         let successor = others[cluster.random.below(others.count)].id
         let request = NodeRequest(
-            .changeGroup(group, GroupChange(.transfer, successor)), to: leader.files.admins,
+            AdminRoutes.changeGroup(group, GroupChange(.transfer, successor)),
+            to: leader.files.admins,
             token: cluster.files.adminToken)
         let answer = try cluster.askOnce([request], within: .seconds(10))[0]
         if answer?.status == 200 {

@@ -16,7 +16,8 @@ struct NodeRequest {
     }
 
     /// An admin request.
-    init(_ request: AdminRequest, to address: SocketAddress, token: String) {
+    init<Answer>(_ call: AdminCall<Answer>, to address: SocketAddress, token: String) {
+        let request = call.request
         self.address = address
         do throws(HTTPFailure) {
             bytes = HTTPRequest(

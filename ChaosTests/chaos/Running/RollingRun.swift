@@ -66,7 +66,7 @@ struct RollingRun {
     private mutating func changeLimit() throws(ChaosFailure) {
         let start = SystemClock.instant()
         let request = NodeRequest(
-            .changeSetting(Self.limit), to: cluster.nodes[0].files.admins,
+            AdminRoutes.changeSetting(Self.limit), to: cluster.nodes[0].files.admins,
             token: cluster.files.adminToken)
         for answer in try cluster.ask([request], "change a limit") where answer.status != 200 {
             throw .answered("the limit: \(answer.status) \(answer.body.text ?? "")")

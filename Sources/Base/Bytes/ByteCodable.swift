@@ -41,12 +41,6 @@ extension ByteWriter {
     @inlinable
     public mutating func write<Value: ByteCodable>(_ value: Value) { value.encode(into: &self) }
 
-    /// The same as `write(tag:_:)`.
-    @inlinable
-    public mutating func write<Value: ByteCodable>(tag: UInt8, then value: Value) {
-        write(tag: tag, value)
-    }
-
     /// Writes a byte that says whether a value follows, then the value.
     @inlinable
     public mutating func write<Value: ByteCodable>(optional value: Value?) {

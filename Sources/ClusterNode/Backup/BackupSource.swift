@@ -1,5 +1,9 @@
 import AdminWire
 import Base
+import Gateway
+import HTTPWire
+import HistoryStorage
+import LogStorage
 import Placement
 import Replication
 
@@ -14,8 +18,12 @@ package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
         case confirm(ReplicaGroupID, backup: UInt64)
-        /// Answer the request to capture.
-        case respond(to: ConnectionID)
+        case began
+        /// Answer with the `captures` and these runs.
+        case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
+        case answer(AdminAnswer, to: ConnectionID)
+        /// For a worker. Report to `completed`.
+        case copy(HistoryWork, for: ConnectionID)
         /// The change may leave the outbox now.
         case remove(HeldChange)
         /// For a worker. Report to `encoded`.
@@ -76,6 +84,84 @@ package struct BackupSource: Sendable {
 
     package var isOpen: Bool { open != nil }
     package var nextDeadline: Instant? { holdsUntil ?? open?.until }
+
+    // MARK: The steps of `clusterctl backup`
+
+    /// What a step needs to know of the node.
+    struct Facts: Sendable {
+        let isRegistered: Bool
+        let format: ClusterFormat
+        /// The groups that the node leads.
+        let led: [ReplicaGroupID]
+    }
+
+    /// The page of the module `Backup` describes the whole.
+    mutating func serve(
+        _ request: BackupRequest, for connection: ConnectionID, _ facts: Facts,
+        _ history: HistoryStore, at now: Instant
+    ) {
+        func answer(_ answer: AdminAnswer) { directives.append(.answer(answer, to: connection)) }
+        guard request.step == .begin || continues(request.backup, at: now) else {
+            let message = "this node has ended the backup: it restarted, or another backup began"
+            return answer(.refusal(404, "not_found", message))
+        }
+        var runs: [BackupStatus.File] = []
+        switch request.step {
+        case .begin where !facts.isRegistered:
+            return answer(.refusal(503, "not_ready", "this node is not registered"))
+        case .begin where facts.format < .rules:
+            let message = "the cluster still writes format 1: see \"clusterctl upgrade\""
+            return answer(.refusal(409, "not_supported", message))
+        case .begin:
+            begin(request.backup, at: now)
+            directives.append(.began)
+        case .captureMessages:
+            let others = [GroupNumbers.coordination, GroupNumbers.membership]
+            return capture(facts.led.filter { !others.contains($0) }, for: connection)
+        case .captureAccounts:
+            return capture(facts.led.filter { $0 == GroupNumbers.membership }, for: connection)
+        case .state(let group, let offset): return answer(.part(part(of: group, from: offset)))
+        case .runs(let group):
+            guard let seal = seal(of: group) else { return answer(.part(.missing)) }
+            guard let found = history.runs(of: group, through: seal) else {
+                return answer(.part(.later))
+            }
+            runs = found.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) }
+        case .run(let name, let offset):
+            let step =
+                FileName(name).flatMap(AttachmentPart.init).map { history.copying($0) }
+                ?? FileName(name).flatMap(RunName.init).flatMap {
+                    history.copying($0, from: offset, count: BackupRequest.partBytes)
+                }
+            guard let step else { return answer(.part(.missing)) }
+            return directives.append(.copy(step, for: connection))
+        case .keep: endHold()
+        case .end: end()
+        }
+        directives.append(.respond(to: connection, runs: runs))
+    }
+
+    /// The read of `confirm` has ended.
+    mutating func confirmed(
+        _ group: ReplicaGroupID, backup: UInt64, by response: ClusterResponse,
+        in replicas: ReplicaSet
+    ) {
+        if case .failed = response { return confirmed(group, backup: backup, state: nil) }
+        confirmed(
+            group, backup: backup,
+            state: replicas.isLeader(of: group) ? replicas.captured(group) : nil)
+    }
+
+    mutating func completed(_ work: BackupWork, with result: WorkResult) {
+        switch (work, result) {
+        case (.encoding(let group, let number), .encoded(let bytes)):
+            encoded(bytes, of: group, backup: number)
+        case (.copying(let connection), .history(let result)):
+            directives.append(
+                .answer(.part(result.copied.map { .bytes($0) } ?? .missing), to: connection))
+        case (.encoding, _), (.copying, _): unreachable("a worker answered \(work) with \(result)")
+        }
+    }
 
     // MARK: Beginning and end
 
@@ -182,5 +268,24 @@ package struct BackupSource: Sendable {
             return directives.append(.release(bytes))
         }
         groups[group]?.content = .encoded(bytes)
+    }
+}
+
+/// What a worker does for a backup.
+enum BackupWork: Sendable {
+    case encoding(ReplicaGroupID, backup: UInt64)
+    case copying(for: ConnectionID)
+}
+
+extension AdminAnswer {
+    fileprivate static func part(_ part: BackupSource.Part) -> Self {
+        switch part {
+        case .bytes(let bytes):
+            var answer = AdminAnswer(status: 200, body: bytes)
+            answer.headers.append("Content-Type", "application/octet-stream")
+            return answer
+        case .later: return AdminAnswer(status: BackupRequest.laterStatus, body: Bytes())
+        case .missing: return .refusal(404, "not_found", "this node has no such part of the backup")
+        }
     }
 }

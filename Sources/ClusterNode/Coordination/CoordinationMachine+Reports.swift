@@ -86,15 +86,3 @@ extension AdminWire.ZnodeStat {
         numChildren = stat.numChildren
     }
 }
-
-extension LogIndex {
-    /// The index that reads have to wait for, from the leader's answer to an empty query.
-    init?(barrierAnswer: Bytes) {
-        do throws(DecodeFailure) {
-            self = try CoordinationCounts(decoding: barrierAnswer).through
-        } catch {
-            // A node of another version answered. This one cannot tell what is committed.
-            return nil
-        }
-    }
-}

@@ -13,8 +13,8 @@ extension CoordinationServer {
     /// The leader writes the members into the tree whenever they differ from it.
     func publishServers(nodes: [NodeDescription], replicas: ReplicaSet) -> CoordinationDirective? {
         guard case .own(let term) = leadership,
-            let raft = replicas.coordination?.raft, raft.commitIndex == raft.lastIndex,
-            let old = replicas.coordination?.machine.listedServers
+            let raft = replicas.readCoordination({ $0.raft }), raft.commitIndex == raft.lastIndex,
+            let old = replicas.tree?.listedServers
         else { return nil }
         var list = old.listing(raft.configuration, of: nodes)
         guard list.servers != old.servers else { return nil }
@@ -29,7 +29,7 @@ extension CoordinationServer {
         peers: PeerLinks
     ) -> CoordinationDirective? {
         guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
-            let machine = replicas.coordination?.machine
+            let machine = replicas.tree
             // As in ZooKeeper, wrong arguments are reported before the missing permission.
             do throws(ZooKeeperError) {
                 guard let old = machine?.listedServers else { throw .systemError }
@@ -50,10 +50,10 @@ extension CoordinationServer {
         _ request: ReconfigRequest, for requester: CoordinationRequester, nodes: [NodeDescription],
         replicas: ReplicaSet
     ) -> CoordinationDirective? {
-        let machine = replicas.coordination?.machine
+        let machine = replicas.tree
         do throws(ZooKeeperError) {
             guard let old = machine?.listedServers,
-                let configuration = replicas.coordination?.raft.configuration
+                let configuration = replicas.readCoordination({ $0.raft.configuration })
             else { throw .systemError }
             let list = try old.changed(by: request, nodes: nodes)
             let voters = nodes.map(\.id).filter {
@@ -99,7 +99,7 @@ extension CoordinationServer {
         nodes: [NodeDescription], replicas: ReplicaSet, format: ClusterFormat
     ) -> [NodeID] {
         guard replicas.isLeader(of: GroupNumbers.coordination),
-            let configuration = replicas.coordination?.raft.configuration,
+            let configuration = replicas.readCoordination({ $0.raft.configuration }),
             configuration.learners.count < learnersMaximum(in: format)
         else { return [] }
         let members = configuration.members.map(\.node)

@@ -2,6 +2,7 @@ import Base
 import Coordination
 import CoordinationService
 import Peering
+import Placement
 import Replication
 import Settings
 import ZooKeeperWire
@@ -167,15 +168,17 @@ struct CoordinationServer: Sendable {
     /// The replica is new, or a snapshot has replaced its state.
     mutating func restored(_ replicas: ReplicaSet, at moment: Moment) {
         noteProgress(of: replicas)
-        guard let machine = replicas.coordination?.machine else { return }
+        guard let machine = replicas.tree else { return }
         service.restored(
             through: appliedThrough, machine: machine, at: moment, into: &directives.waiting)
     }
 
     /// Nil without a replica. Mutating, so that the service is not copied for each call.
     @inline(never) mutating func lag(behind replicas: ReplicaSet) -> Lag? {
-        guard let applied = replicas.coordination?.applied else { return nil }
-        if replicas.coordination?.installationsCount != installationsCount { return .snapshot }
+        guard let applied = replicas.readCoordination({ $0.applied }) else { return nil }
+        if replicas.readCoordination({ $0.installationsCount }) != installationsCount {
+            return .snapshot
+        }
         return applied > appliedThrough ? .entries : .nothing
     }
 
@@ -184,15 +187,15 @@ struct CoordinationServer: Sendable {
         _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
     ) {
         noteProgress(of: replicas)
-        guard let machine = replicas.coordination?.machine else { return }
+        guard let machine = replicas.tree else { return }
         service.applied(
             effects, through: appliedThrough, machine: machine, at: moment,
             into: &directives.waiting)
     }
 
     private mutating func noteProgress(of replicas: ReplicaSet) {
-        installationsCount = replicas.coordination?.installationsCount ?? 0
-        appliedThrough = replicas.coordination?.applied ?? .zero
+        installationsCount = replicas.readCoordination { $0.installationsCount } ?? 0
+        appliedThrough = replicas.applied(of: GroupNumbers.coordination)
     }
 
     // MARK: The leader
@@ -210,7 +213,7 @@ struct CoordinationServer: Sendable {
         let present = presentLeadership(replicas: replicas, peers: peers)
         if present != leadership {
             leadership = present
-            if let machine = replicas.coordination?.machine {
+            if let machine = replicas.tree {
                 service.leaderChanged(
                     to: present, machine: machine, at: moment, into: &directives.waiting)
             }
@@ -225,10 +228,11 @@ struct CoordinationServer: Sendable {
     private func presentLeadership(
         replicas: ReplicaSet, peers: PeerLinks
     ) -> CoordinationLeadership {
-        guard let leader = replicas.coordination?.leader, let term = replicas.coordination?.term
+        guard let leader = replicas.readCoordination({ $0.leader }),
+            let term = replicas.readCoordination({ $0.term })
         else { return .unknown }
         if leader == service.node {
-            return replicas.coordination?.isLeader == true ? .own(term) : .unknown
+            return replicas.readCoordination { $0.isLeader } == true ? .own(term) : .unknown
         }
         if isPlanted(.brokenLinkGoesUnnoticed) { return .other(leader, term) }
         // A broken connection may have lost commands, and none of the later ones may follow them.
@@ -238,10 +242,10 @@ struct CoordinationServer: Sendable {
     /// After the first entry of a leader's own term, no entry of an earlier leader can follow.
     private mutating func settleLeader(_ replicas: ReplicaSet, at moment: Moment) {
         guard let term = leadership.term, settledTerm != term,
-            replicas.coordination?.appliedTerm == term,
+            replicas.readCoordination({ $0.appliedTerm }) == term,
             // The service has to know all replies before it takes a command for lost.
-            replicas.coordination?.applied == appliedThrough,
-            let machine = replicas.coordination?.machine
+            replicas.readCoordination({ $0.applied }) == appliedThrough,
+            let machine = replicas.tree
         else { return }
         settledTerm = term
         service.leaderSettled(machine: machine, at: moment, into: &directives.waiting)
@@ -340,17 +344,17 @@ struct CoordinationServer: Sendable {
             return .offer(Proposal(command: command, proposer: proposer, term: term))
         case .proposalFailed(let stream, let failure):
             proposals.wasRefused(stream, by: node)
-            commandFailed(stream, failure, machine: replicas.coordination?.machine, at: moment)
+            commandFailed(stream, failure, machine: replicas.tree, at: moment)
         case .proposalsEnded(let stream): proposals.forget(Proposer(node: node, stream: stream))
         case .reconfiguration(let request, let requester):
             return reconfigure(request, for: requester, nodes: nodes, replicas: replicas)
         case .reconfigurationRefused(let requester, let error):
-            return refuseReconfiguration(requester, error, machine: replicas.coordination?.machine)
+            return refuseReconfiguration(requester, error, machine: replicas.tree)
         case .touches(let sessions):
-            guard replicas.coordination != nil else { break }
+            guard replicas.hasTree else { break }
             service.touched(sessions, at: moment, into: &directives.waiting)
         case .silentSessions(let silent):
-            guard replicas.coordination != nil else { break }
+            guard replicas.hasTree else { break }
             service.inherit(silent, at: moment, into: &directives.waiting)
         }
         return nil

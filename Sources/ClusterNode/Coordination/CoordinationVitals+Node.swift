@@ -10,7 +10,7 @@ extension CoordinationVitals {
     /// The answers to ZooKeeper's four-letter words, as far as they concern the node.
     init(plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks, uptime: Duration) {
         self.init()
-        guard let raft = replicas.coordination?.raft else { return }
+        guard let raft = replicas.readCoordination({ $0.raft }) else { return }
         let configuration = raft.configuration
         if raft.isLeader {
             mode = configuration.voters.count == 1 ? .standalone : .leader
@@ -23,7 +23,7 @@ extension CoordinationVitals {
         }
         quorumSize = configuration.voters.count
         self.uptime = uptime
-        if let list = replicas.coordination?.machine.listedServers {
+        if let list = replicas.tree?.listedServers {
             membership = list.servers.map(\.line)
             membershipVersion = String(list.version, radix: 16)
         }

@@ -1,6 +1,7 @@
 import Base
 import Coordination
 import CoordinationService
+import Gateway
 import Peering
 import Placement
 import Raft
@@ -12,7 +13,7 @@ extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        if replicas.coordination != nil, stopping == nil, isReady {
+        if replicas.hasTree, stopping == nil, isReady {
             coordination?.accept(connection, from: address, at: moment)
         } else {
             coordination?.reject(connection)
@@ -31,7 +32,7 @@ extension NodeInstance {
             carryOutSession(coordination?.advanceSession(to: moment.monotonic), at: moment)
         }
         controllerTimeDidAdvance(at: moment)
-        coordination?.timeDidAdvance(to: moment, machine: replicas.coordination?.machine)
+        coordination?.timeDidAdvance(to: moment, machine: replicas.tree)
     }
 
     // MARK: The replica
@@ -122,7 +123,7 @@ extension NodeInstance {
     mutating func reportEndedProposals(at moment: Moment) {
         guard coordination?.hasEndedProposals == true else { return }
         let reports = coordination?.reportEndedProposals(
-            peers: peers, machine: replicas.coordination?.machine, at: moment)
+            peers: peers, machine: replicas.tree, at: moment)
         for report in reports ?? [] { carryOut(report, at: moment) }
     }
 
@@ -138,24 +139,19 @@ extension NodeInstance {
 
     /// A leader with a lease knows the index at once.
     private mutating func askBarrier(_ barrier: CoordinationBarrier, at moment: Moment) {
-        var index = replicas.coordination?.leaseReadIndex(at: moment.monotonic)
+        var index = replicas.treeLeaseIndex(at: moment.monotonic)
         if isPlanted(.readServedWithoutBarrier) { index = coordination?.appliedThrough }
         guard let index else {
-            return submit(
-                Bytes(), to: GroupNumbers.coordination, as: .query, .harmless,
-                for: .barrier(barrier), at: moment)
+            return submit(.treeIndex, for: .barrier(barrier), at: moment)
         }
-        coordination?.barrierEnded(
-            barrier, index: index, machine: replicas.coordination?.machine, at: moment)
+        barrierEnded(barrier, index, at: moment)
     }
 
+    /// - Parameter index: nil if no leader has named it.
     mutating func barrierEnded(
-        _ barrier: CoordinationBarrier, _ result: RequestResult, at moment: Moment
+        _ barrier: CoordinationBarrier, _ index: LogIndex?, at moment: Moment
     ) {
-        var index: LogIndex?
-        if case .done(let bytes) = result { index = LogIndex(barrierAnswer: bytes) }
-        coordination?.barrierEnded(
-            barrier, index: index, machine: replicas.coordination?.machine, at: moment)
+        coordination?.barrierEnded(barrier, index: index, machine: replicas.tree, at: moment)
     }
 
     // MARK: What the service and the server want
@@ -194,7 +190,7 @@ extension NodeInstance {
                 let vitals = CoordinationVitals(
                     plan: plan, replicas: replicas, peers: peers, uptime: now - vitals.startedAt)
                 coordination?.answer(
-                    word, on: connection, vitals: vitals, machine: replicas.coordination?.machine)
+                    word, on: connection, vitals: vitals, machine: replicas.tree)
             case .observe(let observation): directives.append(.observe(.coordination(observation)))
             }
         }
@@ -213,13 +209,13 @@ extension NodeInstance {
             replicas.propose(proposal.command, for: proposal.proposer.requester, in: group)
         case .refuse(let proposer, let why):
             let next = coordination?.refuse(
-                proposer, why, peers: peers, machine: replicas.coordination?.machine, at: moment)
+                proposer, why, peers: peers, machine: replicas.tree, at: moment)
             carryOut(next, at: moment)
         case .changeVoters(let voters, let list, let requester):
             let outcome = change(group, .setVoters(voters), at: moment)
             if case .accepted = outcome { orderPresentVoters(of: group, at: moment) }
             let next = coordination?.votersChanged(
-                outcome, to: list, for: requester, machine: replicas.coordination?.machine)
+                outcome, to: list, for: requester, machine: replicas.tree)
             carryOut(next, at: moment)
         case nil: break
         }
@@ -227,9 +223,11 @@ extension NodeInstance {
 
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
-            term: replicas.coordination?.term ?? .zero,
+            term: replicas.readCoordination { $0.term } ?? .zero,
             isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination),
-            stop: stopping == nil ? nil : canTransferLeadership ? .withTransfer : .withoutTransfer,
-            hasSpace: takesCommand(of: stream))
+            stop: stopping == nil
+                ? nil
+                : LeaderBalancer.hasSuccessor(in: replicas) ? .withTransfer : .withoutTransfer,
+            hasSpace: storage.takesCommand(of: stream))
     }
 }

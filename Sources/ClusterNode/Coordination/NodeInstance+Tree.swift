@@ -1,4 +1,5 @@
 public import Base
+import Gateway
 import Placement
 import Raft
 import Replication
@@ -7,7 +8,7 @@ import ZooKeeperWire
 /// How the node itself uses the coordination tree: through its own session, and for operators.
 extension NodeInstance {
     /// The registered nodes, from this node's replica of the tree; nil without a replica.
-    public var registeredNodes: [NodeID]? { replicas.coordination?.machine.registeredNodes }
+    public var registeredNodes: [NodeID]? { replicas.tree?.registeredNodes }
 
     /// Whether this incarnation of the node is registered, as far as it knows.
     public var isRegistered: Bool { coordination?.session.stage == .registered }
@@ -31,12 +32,12 @@ extension NodeInstance {
         for directive in directives ?? [] {
             switch directive {
             case .connect(let connection):
-                guard replicas.coordination != nil else { continue }
+                guard replicas.hasTree else { continue }
                 coordination?.connectSession(connection, at: moment)
             case .send(let bytes):
                 guard let connection = coordination?.session.connection else { return }
                 coordination?.received(
-                    bytes, on: connection, machine: replicas.coordination?.machine, at: moment)
+                    bytes, on: connection, machine: replicas.tree, at: moment)
             case .disconnect(let connection): coordination?.closed(connection)
             case .finished(let change, let error): tableChangeFinished(change, error, at: moment)
             }
@@ -52,37 +53,36 @@ extension NodeInstance {
         let refusal = PendingTreeReads.refusal(
             of: subject, replicas: replicas, node: plan.node, voters: router.voters(of: group))
         if let refusal { return admin.respond(refusal, to: connection) }
-        guard let index = replicas.coordination?.raft.leaseReadIndex(at: moment.monotonic) else {
-            return submit(
-                Bytes(), to: group, as: .query, .harmless,
-                for: .admin(connection, .readTree(subject)), at: moment)
+        guard let index = replicas.treeLeaseIndex(at: moment.monotonic) else {
+            return submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
         }
-        admin.pendingTreeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
+        treeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
         answerTreeReads(at: moment)
     }
 
     /// The leader named the log index that this node has to apply first, or no leader answered.
     mutating func treeReadBarrierEnded(
         _ subject: PendingTreeReads.Subject, for connection: ConnectionID,
-        _ result: RequestResult, at moment: Moment
+        _ response: ClusterResponse, at moment: Moment
     ) {
-        guard case .done(let bytes) = result, let index = LogIndex(barrierAnswer: bytes) else {
-            return admin.respond(PendingTreeReads.refusal(afterBarrier: result), to: connection)
+        if case .failed(let failure) = response {
+            return admin.respond(PendingTreeReads.refusal(afterBarrier: failure), to: connection)
         }
-        admin.pendingTreeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
+        guard let index = response.treeIndex else { unreachable("a tree index is \(response)") }
+        treeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
         answerTreeReads(at: moment)
     }
 
     mutating func answerTreeReads(at moment: Moment) {
-        guard !admin.pendingTreeReads.isEmpty else { return }
+        guard !treeReads.isEmpty else { return }
         let voters = router.voters(of: GroupNumbers.coordination)
-        let responses = admin.pendingTreeReads.answer(
+        let responses = treeReads.answer(
             from: replicas, node: plan.node, voters: voters, at: moment.wall)
         for (answer, connection) in responses { admin.respond(answer, to: connection) }
     }
 
     mutating func expireTreeReads(at now: Instant) {
-        let responses = admin.pendingTreeReads.expire(on: plan.node, at: now)
+        let responses = treeReads.expire(on: plan.node, at: now)
         for (answer, connection) in responses { admin.respond(answer, to: connection) }
     }
 }

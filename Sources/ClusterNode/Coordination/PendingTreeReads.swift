@@ -1,6 +1,8 @@
 import AdminWire
 import Base
 import Coordination
+import Gateway
+import Placement
 import Replication
 import ZooKeeperWire
 
@@ -9,7 +11,7 @@ import ZooKeeperWire
 /// They wait behind a barrier, so that they see every change that was confirmed before them.
 struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
-    static let answerTimeout: Duration = .seconds(10)
+    private static let answerTimeout: Duration = .seconds(10)
 
     enum Subject: Hashable, Sendable {
         case znode(ZnodeRequest)
@@ -17,7 +19,7 @@ struct PendingTreeReads: Sendable {
     }
 
     /// Answered once this node has applied everything through `index`.
-    struct Pending: Sendable {
+    private struct Pending: Sendable {
         var connection: ConnectionID
         var subject: Subject
         var index: LogIndex
@@ -26,7 +28,7 @@ struct PendingTreeReads: Sendable {
 
     typealias Response = (answer: AdminAnswer, connection: ConnectionID)
 
-    private(set) var pending: [Pending] = []
+    private var pending: [Pending] = []
 
     var isEmpty: Bool { pending.isEmpty }
     var nextDeadline: Instant? { pending.map(\.deadline).min() }
@@ -46,23 +48,24 @@ struct PendingTreeReads: Sendable {
     mutating func answer(
         from replicas: ReplicaSet, node: NodeID, voters: [NodeID], at now: WallTime
     ) -> [Response] {
-        guard let replica = replicas.coordination else {
+        guard let tree = replicas.tree else {
             return take { _ in true }.map { (Self.noReplica(on: node, voters), $0.connection) }
         }
-        return take { $0.index <= replica.applied }.map {
-            (Self.answer($0.subject, from: replica.machine, at: now), $0.connection)
+        let applied = replicas.applied(of: GroupNumbers.coordination)
+        return take { $0.index <= applied }.map {
+            (Self.answer($0.subject, from: tree, at: now), $0.connection)
         }
     }
 
     mutating func expire(on node: NodeID, at now: Instant) -> [Response] {
         take { $0.deadline <= now }.map { read in
             let message = "\(node) has not yet applied what is committed (\(read.index))"
-            return (AdminAnswer(504, "timeout", message), read.connection)
+            return (.refusal(504, "timeout", message), read.connection)
         }
     }
 
     /// Removes and returns the reads for which `isOver` is true.
-    mutating func take(where isOver: (Pending) -> Bool) -> [Pending] {
+    private mutating func take(where isOver: (Pending) -> Bool) -> [Pending] {
         guard pending.contains(where: isOver) else { return [] }
         let taken = pending.filter(isOver)
         pending.removeAll(where: isOver)
@@ -77,21 +80,20 @@ struct PendingTreeReads: Sendable {
     ) -> AdminAnswer? {
         if case .znode(let question) = subject, let fault = ZnodePath(Bytes(question.path)).fault {
             let message = "\(question.path) is not a path: \(fault.reason)"
-            return AdminAnswer(400, "invalid_field", message)
+            return .refusal(400, "invalid_field", message)
         }
-        return replicas.coordination == nil ? noReplica(on: node, voters) : nil
+        return !replicas.hasTree ? noReplica(on: node, voters) : nil
     }
 
     /// The answer to a read whose barrier has ended without a log index.
-    static func refusal(afterBarrier result: RequestResult) -> AdminAnswer {
-        switch result {
-        case .done: AdminAnswer(500, "internal", "cannot decode the leader's answer")
-        case .notLeader, .lost:
-            AdminAnswer(
+    static func refusal(afterBarrier failure: GatewayFailure) -> AdminAnswer {
+        switch failure {
+        case .noQuorum, .notReady:
+            .refusal(
                 503, "no_quorum",
                 "the coordination group has no leader: no majority of its voters is connected")
-        case .unknown: AdminAnswer(504, "timeout", "the leader did not answer in time")
-        case .overloaded, .diskFull: AdminAnswer(503, "overloaded", "too many requests are waiting")
+        case .timeout: .refusal(504, "timeout", "the leader did not answer in time")
+        case .overloaded, .diskFull: .refusal(503, "overloaded", "too many requests are waiting")
         }
     }
 
@@ -101,7 +103,7 @@ struct PendingTreeReads: Sendable {
             voters.isEmpty
             ? "no node of this cluster has a replica of the coordination tree"
             : "\(node) has no replica of the coordination tree yet; ask one of \(names)"
-        return AdminAnswer(503, "not_ready", message)
+        return .refusal(503, "not_ready", message)
     }
 
     private static func answer(
@@ -115,16 +117,10 @@ struct PendingTreeReads: Sendable {
                 return AdminAnswer(status: 200, body: try machine.status(question).encoded())
             } catch {
                 return error == .noNode
-                    ? AdminAnswer(404, "not_found", "no node \(question.path)")
-                    : AdminAnswer(500, "internal", "unexpected: \(error)")
+                    ? .refusal(404, "not_found", "no node \(question.path)")
+                    : .refusal(500, "internal", "unexpected: \(error)")
             }
         }
-    }
-}
-
-extension AdminAnswer {
-    fileprivate init(_ status: Int, _ code: String, _ message: String) {
-        self.init(status: status, body: AdminError(code: code, message: message).encoded())
     }
 }
 

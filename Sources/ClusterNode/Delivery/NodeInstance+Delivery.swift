@@ -36,7 +36,7 @@ extension NodeInstance {
                     revocations.advanced(through: index, at: moment.monotonic)
                 }
                 gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
-            case .findLeader(let group): askForLeader(of: group)
+            case .findLeader(let group): sendToPeers(LeaderSearch.ask(facts(of: group)))
             }
         }
         delivery.reuse(taken)

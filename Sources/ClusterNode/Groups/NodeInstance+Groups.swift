@@ -31,7 +31,7 @@ extension NodeInstance {
         for group in ledGroups {
             carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
         }
-        removeLeftFilesIfWhole()
+        storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         for group in groups {
             sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))
         }

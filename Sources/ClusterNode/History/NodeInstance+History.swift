@@ -65,7 +65,7 @@ extension NodeInstance {
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }
-        read(reading, of: group, for: .download(request), at: moment)
+        read(reading, of: group, for: .download(request, group), at: moment)
         return true
     }
 
@@ -75,8 +75,8 @@ extension NodeInstance {
         switch work.end(ticket) {
         case .reading(let group, let requester):
             reply(.done(bytes), to: requester, of: group, at: moment)
-        case .download(let request):
-            answer(request, with: ClusterResponse(.done(bytes), .messageAnswer), at: moment)
+        case .download(let request, let group):
+            answer(request, with: .decode(bytes, from: group, as: .query), at: moment)
         case .lookup(let group, let replica, let lookup):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)

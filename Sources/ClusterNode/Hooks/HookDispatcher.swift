@@ -20,20 +20,15 @@ struct HookDispatcher: Sendable {
         var deadline: Instant?
     }
 
-    private static let firstRequest: UInt64 = 1 << 63
-
     private let hooks: [HookSettings]
     private var groups: [ReplicaGroupID] = []
     private var running: [Running] = []
-    private var lastRequest = firstRequest
+    private var lastRequest: UInt64 = 0
     private var directives = DirectiveQueue<Directive>()
     /// The node takes them with the directives.
     var observations: [Observation] = []
 
     init(_ hooks: [HookSettings]) { self.hooks = hooks }
-
-    /// The gateway's requests have lower numbers.
-    static func owns(_ request: RequestID) -> Bool { request.rawValue >= firstRequest }
 
     var isEmpty: Bool { hooks.isEmpty }
     var hasDirectives: Bool { !directives.isEmpty }

@@ -20,15 +20,15 @@ extension NodeInstance {
         hooks.observations = []
         for directive in hooks.takeDirectives() {
             switch directive.step {
-            case .ask(let wanted, _): submit(wanted, for: directive.request, at: moment)
+            case .ask(let wanted, _): submit(wanted, for: .hook(directive.request), at: moment)
             case .propose(let command):
                 submit(
-                    command.encoded(), to: directive.group, as: .command, .harmless,
-                    for: .gateway(directive.request, .messageReply), at: moment)
+                    .groupCommand(command, directive.group), for: .hook(directive.request),
+                    at: moment)
             case .post(let post):
                 startWork(.post(post), for: .hook(directive.request), into: &directives)
             case .probe(let users, _):
-                let connected = users.filter(gateway.instance.connected.isConnected)
+                let connected = users.filter(gateway.read { $0.connected }.isConnected)
                 hooks.expectPongs(of: connected, for: directive.request)
                 gateway.call { $0.probe(connected, at: moment, into: &$1) }
             case .wait: break

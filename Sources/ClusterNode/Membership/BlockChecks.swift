@@ -1,4 +1,5 @@
 import Base
+import Gateway
 import Membership
 import Messages
 
@@ -37,9 +38,10 @@ struct BlockChecks: Sendable {
             })
     }
 
-    /// - Parameter blocks: nil if the query has failed.
-    mutating func takeChecked(against blocks: Set<UserBlock>?) -> [Held] {
-        take(askedCount.take() ?? 0, against: blocks)
+    mutating func takeChecked(by response: ClusterResponse) -> [Held] {
+        var blocks: Set<UserBlock>?
+        if case .found(.blocks(let found)) = response { blocks = Set(found) }
+        return take(askedCount.take() ?? 0, against: blocks)
     }
 
     mutating func takeLate(at now: Instant) -> [Held] {

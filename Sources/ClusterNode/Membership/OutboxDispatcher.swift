@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import Gateway
 import Membership
 import Messages
 import Replication
@@ -181,17 +182,10 @@ package struct OutboxDispatcher: Sendable {
 
     /// What the message group said to a change.
     package mutating func changeApplied(
-        _ result: RequestResult, to chat: ChatID, version: UInt64, at now: Instant
+        _ response: ClusterResponse, to chat: ChatID, version: UInt64, at now: Instant
     ) {
         guard change(of: chat, version: version) != nil else { return }
-        guard case .done(let bytes) = result else { return retry(chat, at: now) }
-        let reply: MessageReply
-        do throws(DecodeFailure) {
-            reply = try MessageReply(decoding: bytes)
-        } catch {
-            directives.append(.reportRefusal(chat, version: version, reply: "\(error)"))
-            return retry(chat, at: now)
-        }
+        guard case .message(let reply) = response else { return retry(chat, at: now) }
         guard case .changed(let seq, _) = reply else {
             directives.append(.reportRefusal(chat, version: version, reply: "\(reply)"))
             return retry(chat, at: now)
@@ -204,10 +198,10 @@ package struct OutboxDispatcher: Sendable {
 
     /// Whether the membership group took a change out of the outbox.
     package mutating func recordRemoved(
-        _ result: RequestResult, of chat: ChatID, version: UInt64, at now: Instant
+        _ response: ClusterResponse, of chat: ChatID, version: UInt64, at now: Instant
     ) {
         guard change(of: chat, version: version) != nil else { return }
-        if case .done = result {
+        if case .membership = response {
             changes.removeValue(forKey: chat)
             readOn()
         } else {
@@ -237,6 +231,18 @@ package struct OutboxDispatcher: Sendable {
             } else {
                 directives.append(.apply(change.record))
             }
+        }
+    }
+}
+
+extension ReplicaSet {
+    /// A page of the changes that the membership group has decided and the message groups may lack,
+    /// as this node's replica has them.
+    func outbox(after chat: ChatID) -> [MembershipChange] {
+        switch answer(.outbox(after: chat, limit: OutboxDispatcher.pageChanges)) {
+        case .outbox(let records): records
+        case nil: []
+        case let other?: unreachable("this node's own outbox is \(other)")
         }
     }
 }

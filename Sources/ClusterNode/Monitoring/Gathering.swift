@@ -22,9 +22,9 @@ struct Gathering: Sendable {
     /// What each node is asked.
     var question: AdminRequest {
         switch request {
-        case .history(let span): .monitor(.history(spanSeconds: span))
-        case .events(let filter): .monitor(.events(filter))
-        case .problems, .overview, nil: .status
+        case .history(let span): AdminRoutes.history(HistorySpan(seconds: span)).request
+        case .events(let filter): AdminRoutes.events(filter).request
+        case .problems, .overview, nil: AdminRoutes.status().request
         }
     }
 
@@ -59,6 +59,6 @@ struct Gathering: Sendable {
             case .events: events.encoded()
             }
         return body.map { AdminAnswer(status: 200, body: $0) }
-            ?? AdminAnswer(failing: .failed(.notReady))
+            ?? .refusal(503, "not_ready", "this node is still starting")
     }
 }

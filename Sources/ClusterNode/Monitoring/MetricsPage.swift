@@ -91,7 +91,7 @@ struct MetricsPage {
         var counts = SortedMap<ReplicaGroupID, Int>()
         for reader in readers where reader.hook == hook {
             let query = MessageQuery.backlog(reader: reader.name, after: ChatID(0), except: [])
-            guard case .backlog(let spans)? = replicas.messageAnswer(to: query, in: reader.group)
+            guard case .backlog(let spans)? = replicas.answer(query, of: reader.group)
             else { continue }
             let count = spans.reduce(0) { $0 + Int($1.through.rawValue) - Int($1.after.rawValue) }
             counts[reader.group] = max(count, counts[reader.group] ?? 0)

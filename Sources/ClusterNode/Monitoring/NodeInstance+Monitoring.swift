@@ -17,7 +17,8 @@ extension NodeInstance {
     /// Call it once a second, after setting `vitals`, with the lines that were logged since.
     public mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
         if monitor.isVersionCheckDue(at: moment.monotonic) {
-            monitor.checkVersions(of: registrations?.values ?? [], plan: plan, at: moment.monotonic)
+            monitor.checkVersions(
+                of: replicas.registrations?.values ?? [], plan: plan, at: moment.monotonic)
         }
         monitor.sample(
             readings(at: moment), logged: logged, plan: plan, replicas: replicas, peers: peers)
@@ -34,14 +35,16 @@ extension NodeInstance {
         guard let group = plan.membershipGroup?.id else { return true }
         let leader =
             replicas.isMember(of: group) ? replicas.leader(of: group) : router.leader(of: group)
-        return leader.map(reaches) ?? false
+        return leader.map { $0 == plan.node || peers.isOpen($0, .bulk) } ?? false
     }
 
     func readings(at moment: Moment) -> NodeReadings {
         NodeReadings(
             moment: moment, state: state, isFenced: isFenced, rollbackPhase: rollback.phase,
-            hasStoppedReplica: replicas.hasStopped, notices: problems, parkedHooks: hooks.parked,
-            counters: gateway.instance.counters, traffic: gateway.instance.traffic,
+            hasStoppedReplica: replicas.hasStopped,
+            notices: tables.problems(with: plan.settings) + hooks.problems,
+            parkedHooks: hooks.parked,
+            counters: gateway.read { $0.counters }, traffic: gateway.read { $0.traffic },
             requestsWaiting: router.waitingCount, dropped: peers.droppedCounts,
             clockOffsetMilliseconds: peers.agreedOffset(at: moment),
             incarnation: storage.incarnation, segmentsCount: storage.segmentsCount,
@@ -108,7 +111,9 @@ extension NodeInstance {
     }
 
     private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
-        let overview = Overview(survey: gathering.survey, ring: ringStatus(runs: false))
+        let ring = RingStatus(
+            plan, tables: tables, replicas: replicas, isFenced: isFenced, withRuns: false)
+        let overview = Overview(survey: gathering.survey, ring: ring)
         if let answer = gathering.answer(with: overview) { return answer }
         let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
         return monitor.metrics(

@@ -25,10 +25,10 @@ struct NodeMonitor: Sendable {
     private var ages = SymptomAges()
     /// The counts of all error codes at the last samples.
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
-    var digested: [GroupStatus] = []
+    private var digested: [GroupStatus] = []
     private var hasMixedVersions = false
     private var nextVersionCheck = Instant(nanoseconds: 0)
-    var elections = SortedMap<ReplicaGroupID, UInt64>()
+    private var elections = SortedMap<ReplicaGroupID, UInt64>()
     private var commits = CommitTimer()
     private var gatherings = Gatherings()
 
@@ -129,24 +129,23 @@ struct NodeMonitor: Sendable {
     /// A question of a later version gets `notLeader`. The node that asks then lists this one as
     /// unreported.
     func part(for question: RoutedRequest, of node: NodeID, at time: WallTime) -> RequestResult? {
-        let asked: AdminRequest
-        do throws(AdminRequest.Refusal) {
-            asked = try AdminRequest(
-                method: "GET", target: question.payload.text ?? "", body: Bytes())
+        let target = question.payload.text ?? ""
+        do throws(AdminFailure) {
+            if try AdminRoutes.status.input(in: target) != nil { return nil }
+            if let span = try AdminRoutes.history.input(in: target) {
+                return .done(history.points(spanSeconds: span.seconds, at: time).encoded())
+            }
+            if let filter = try AdminRoutes.events.input(in: target) {
+                return .done(events(filter, of: node))
+            }
         } catch {
-            return .notLeader(leader: nil)
+            // The question has a parameter that this version does not accept.
         }
-        return switch asked {
-        case .status: nil
-        case .monitor(.history(let span)):
-            .done(history.points(spanSeconds: span, at: time).encoded())
-        case .monitor(.events(let filter)): .done(events(filter, of: node))
-        default: .notLeader(leader: nil)
-        }
+        return .notLeader(leader: nil)
     }
 
     /// As JSON.
-    private func events(_ filter: MonitorRequest.EventFilter, of node: NodeID) -> Bytes {
+    private func events(_ filter: EventFilter, of node: NodeID) -> Bytes {
         var found: [String] = []
         for (time, line) in lines.reversed() {
             guard found.count < filter.limit else { break }

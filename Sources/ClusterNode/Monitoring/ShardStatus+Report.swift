@@ -18,7 +18,7 @@ extension ShardStatus {
                 shard: shard, group: group.id, replicas: router.voters(of: group.id),
                 leader: replicas.leader(of: group.id),
                 partitions: UInt64(tables.partitions.partitions(of: shard).count))
-            let answer = replicas.messageAnswer(to: .counts, in: group.id)
+            let answer = replicas.answer(.counts, of: group.id)
             if case .counts(let chats, let entries, let remembered)? = answer {
                 (status.chats, status.entries, status.remembered) = (chats, entries, remembered)
             }

@@ -160,7 +160,7 @@ extension NodeInstance {
     mutating func offerLeaderships(at moment: Moment) {
         guard storage.level > .ample, storage.format >= .rules else { return }
         for group in replicas.groups where replicas.isLeader(of: group) {
-            guard reconciler.canTransfer(group, at: moment.monotonic),
+            guard reconciler.leaders.canTransfer(group, at: moment.monotonic),
                 let raft = replicas.raft(of: group)
             else { continue }
             for follower in raft.followers where follower.isVoter {

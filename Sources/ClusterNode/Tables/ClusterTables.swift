@@ -20,7 +20,7 @@ struct ClusterTables: Sendable {
     }
 
     /// The identity with which a node reads the tree.
-    static let reader = [NodeInstance.ownIdentity]
+    static let reader = [ClusterSession.identity]
 
     /// The first as long as the table is missing. Never goes back.
     private(set) var format = ClusterFormat.first

@@ -11,7 +11,7 @@ import ZooKeeperWire
 extension ReplicaSet {
     /// The registered nodes; nil without a replica of the tree. Leaves out what does not decode.
     var registrations: SortedMap<NodeID, NodeRegistration>? {
-        guard let machine = coordination?.machine else { return nil }
+        guard let machine = tree else { return nil }
         var found = SortedMap<NodeID, NodeRegistration>()
         do throws(ZooKeeperError) {
             for name in try machine.children(at: RookeryPaths.nodes, for: ClusterTables.reader)
@@ -28,7 +28,7 @@ extension ReplicaSet {
 
     /// Nil if the node is not registered, or its registration does not decode.
     func registration(of node: NodeID) -> NodeRegistration? {
-        guard let machine = coordination?.machine else { return nil }
+        guard let machine = tree else { return nil }
         do {
             let data = try machine.data(at: RookeryPaths.node(node), for: ClusterTables.reader).data
             return try data.map { try NodeRegistration(decoding: $0) }
@@ -42,11 +42,11 @@ extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
     init(replicas: ReplicaSet, tables: ClusterTables) {
         self.init()
-        if let machine = replicas.coordination?.machine {
+        if let machine = replicas.tree {
             collect(RookeryPaths.root, from: machine)
         }
         votersInForce = tables.voters
-        rules = replicas.coordination?.loggedRules
+        rules = replicas.readCoordination { $0.loggedRules }
     }
 
     private mutating func collect(_ path: ZnodePath, from machine: CoordinationMachine) {

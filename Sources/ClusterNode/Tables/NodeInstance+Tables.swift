@@ -29,7 +29,7 @@ extension NodeInstance {
 
     /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
     mutating func tablesDidChange(at moment: Moment) {
-        guard let machine = replicas.coordination?.machine else { return }
+        guard let machine = replicas.tree else { return }
         let groups = plan.groups.map(\.id)
         for change in tables.read(machine, groups: groups) { follow(change, at: moment) }
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
@@ -45,7 +45,7 @@ extension NodeInstance {
         case .format where !plan.formats.contains(format):
             observations.append(.formatUnknown(format, supported: plan.formats))
             // Without a session the node stays fenced and rejects clients.
-            endSession(at: moment)
+            carryOutSession(coordination?.endSession(at: moment.monotonic), at: moment)
         case .format:
             observations.append(.formatFollowed(format))
             storage.raiseFormat(to: format)
@@ -149,10 +149,10 @@ extension NodeInstance {
     /// The controller runs on the leader of the coordination group, which may have changed.
     mutating func updateController(at moment: Moment) {
         let leads = leadsCoordination(at: moment)
-        if leads, controller?.instance.isLeading == false {
+        if leads, controller?.read({ $0.isLeading }) == false {
             controller?.call { instance, _ in instance.leadershipDidBegin(at: moment.monotonic) }
             showTreeToController(at: moment)
-        } else if !leads, controller?.instance.isLeading == true {
+        } else if !leads, controller?.read({ $0.isLeading }) == true {
             controller?.call { instance, _ in instance.leadershipDidEnd() }
         }
     }
@@ -160,13 +160,13 @@ extension NodeInstance {
     /// Whether this node leads and its replica has applied all that was committed before.
     @inline(never) private func leadsCoordination(at moment: Moment) -> Bool {
         guard case .own = coordination?.leadership, stopping == nil else { return false }
-        if controller?.instance.isLeading == true { return true }
-        let index = replicas.coordination?.leaseReadIndex(at: moment.monotonic)
+        if controller?.read({ $0.isLeading }) == true { return true }
+        let index = replicas.treeLeaseIndex(at: moment.monotonic)
         return index.map { $0 <= replicas.applied(of: GroupNumbers.coordination) } ?? false
     }
 
     private mutating func showTreeToController(at moment: Moment) {
-        guard controller?.instance.isLeading == true else { return }
+        guard controller?.read({ $0.isLeading }) == true else { return }
         let facts = ControllerFacts(replicas: replicas, tables: tables)
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
     }

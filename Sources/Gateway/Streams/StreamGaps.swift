@@ -178,7 +178,7 @@ struct StreamGaps: Sendable {
             let unknown = missed.answered(user, of: group, list.updates)
             return .push(unknown.map { .change(UserChange($0)) })
         case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
-        case .page, .list, .found, .failed, .membership, .message:
+        case .page, .list, .found, .failed, .membership, .message, .treeIndex:
             missed.fail(user, of: group, at: now)
         }
         return .push([])

@@ -18,11 +18,12 @@ enum AccountsRun {
         let before = servers.usage()
         let (prefix, hash) = (builder.prefix, try BenchPassword().hash)
         var figures = try forEachAccount(settings, cluster) {
-            .importUser(UserImport(name: "\(prefix)\($0)", displayName: "User \($0)", hash: hash))
+            AdminRoutes.importUser(
+                UserImport(name: "\(prefix)\($0)", displayName: "User \($0)", hash: hash))
         }
         var people: [IssuedToken] = []
         _ = try forEachAccount(settings, cluster) {
-            .issueToken(TokenRequest(name: "\(prefix)\($0)", device: "chatbench"))
+            AdminRoutes.issueToken(TokenRequest(name: "\(prefix)\($0)", device: "chatbench"))
         } answered: { (response) throws(BenchFailure) in
             guard settings.memberships > 0 else { return }
             people.append(try BenchCluster.decode(response, of: "token", IssuedToken.decode))
@@ -66,8 +67,8 @@ enum AccountsRun {
         }
     }
 
-    private static func forEachAccount(
-        _ settings: LoadSettings, _ cluster: BenchCluster, _ request: (Int) -> AdminRequest,
+    private static func forEachAccount<Answer>(
+        _ settings: LoadSettings, _ cluster: BenchCluster, _ request: (Int) -> AdminCall<Answer>,
         answered: (HTTPResponse?) throws(BenchFailure) -> Void = { _ in }
     ) throws(BenchFailure) -> [String: Double] {
         let nodes = cluster.configuration.nodes

@@ -47,7 +47,8 @@ struct JoinRun {
 
         // Only a leader reads its own runs for clients.
         let transfer = try own.cluster.call(
-            .changeGroup(group, GroupChange(.transfer, follower.id)), to: try currentLeader())
+            AdminRoutes.changeGroup(group, GroupChange(.transfer, follower.id)),
+            to: try currentLeader())
         _ = try BenchCluster.body(of: try own.perform(transfer, meanwhile: own.idle), "transfer")
         try own.wait(for: "\(follower.id) to lead", meanwhile: own.idle) {
             () throws(BenchFailure) in

@@ -172,7 +172,8 @@ final class OwnNodes {
     func status(
         of node: NodeConfiguration, meanwhile work: Work
     ) throws(BenchFailure) -> StatusReport {
-        let response = try perform(try cluster.call(.status, to: node), meanwhile: work)
+        let response = try perform(
+            try cluster.call(AdminRoutes.status(), to: node), meanwhile: work)
         return try BenchCluster.decode(response, of: "status", StatusReport.decode)
     }
 
@@ -180,7 +181,8 @@ final class OwnNodes {
     func storage(
         of node: NodeConfiguration, meanwhile work: Work
     ) throws(BenchFailure) -> StorageStatus? {
-        let response = try perform(try cluster.call(.storage, to: node), meanwhile: work)
+        let response = try perform(
+            try cluster.call(AdminRoutes.storage(), to: node), meanwhile: work)
         guard response.status != 404 else { return nil }
         return try BenchCluster.decode(response, of: "storage", StorageStatus.decode)
     }

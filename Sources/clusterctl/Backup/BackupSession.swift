@@ -54,7 +54,7 @@ struct BackupSession {
 
     private mutating func begin() throws(ControlFailure) {
         // Waiting for a node that is down must not use up the hold of the outbox.
-        let answers = try endpoints.askAll(.health)
+        let answers = try endpoints.askAll(AdminRoutes.health())
         var running: [NodeConfiguration] = []
         for answer in answers { if case .success = answer.outcome { running.append(answer.node) } }
         nodes = running.isEmpty ? endpoints.nodes : running
@@ -122,7 +122,7 @@ struct BackupSession {
         return .failure(.unreadable("it was not ready within \(Self.waitMaximum)"))
     }
 
-    private func request(_ step: BackupRequest.Step) -> AdminRequest {
-        .backup(BackupRequest(step, of: number))
+    private func request(_ step: BackupRequest.Step) -> AdminCall<BackupStatus> {
+        AdminRoutes.backup(BackupRequest(step, of: number))
     }
 }

@@ -45,7 +45,8 @@ struct ChatCommand: Command {
     private func poll(
         _ endpoints: AdminEndpoints
     ) throws(ControlFailure) -> NodeResponses<ChatStatus?> {
-        NodeResponses(try endpoints.askAll(.chat(chat))) { answer throws(AdminCallFailure) in
+        NodeResponses(try endpoints.askAll(AdminRoutes.chat(chat))) {
+            answer throws(AdminCallFailure) in
             do throws(AdminCallFailure) {
                 return try answer.shape(ChatStatus.self)
             } catch .refused(status: 404, _) {

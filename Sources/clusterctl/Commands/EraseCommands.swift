@@ -29,10 +29,10 @@ struct UserEraseCommand: Command {
             throw .bad("nothing was erased: add --accept-loss if this is the account")
         }
         // The name goes first, so only the id can continue an erasure that has failed.
-        let user = try UserOperand.ask(.user(operand.user), for: UserStatus.self, options).user
+        let user = try UserOperand.ask(AdminRoutes.user(operand.user), options).user
         do throws(ControlFailure) {
-            let request = AdminRequest.changeUser(.id(user), AccountChange(.erase))
-            let account = try UserOperand.ask(request, for: UserStatus.self, options)
+            let request = AdminRoutes.changeUser(.id(user), AccountChange(.erase))
+            let account = try UserOperand.ask(request, options)
             console.write(options.printsJSON ? account.encoded().line : "erased \(user)\n")
             return .good
         } catch {
@@ -58,7 +58,7 @@ struct StoragePurgeCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let status = try options.endpoints().askAny(.purge, for: StorageStatus.self)
+        let status = try options.endpoints().askAny(AdminRoutes.purge())
             .mapError { $0.asControlFailure() }.get()
         console.write(options.printsJSON ? status.encoded().line : "all groups have the order\n")
         return .good

@@ -9,9 +9,10 @@ struct EventsCommand: Command {
             .init("--level", "LEVEL", help: "at least debug, info, warn or error (default: info)"),
             .init("--limit", "COUNT", help: "how many, up to 1000 (default: 40)"),
         ],
+        isWatchable: true,
         details: "JSON: {events, missing}; missing lists the nodes that sent none.")
 
-    private var filter = MonitorRequest.EventFilter()
+    private var filter = EventFilter()
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let name = arguments.options["--level"] ?? "info"
@@ -19,7 +20,7 @@ struct EventsCommand: Command {
             throw .usage("--level \(name): it must be debug, info, warn or error")
         }
         let count = arguments.options["--limit"] ?? "40"
-        let range = MonitorRequest.EventFilter.limitRange
+        let range = EventFilter.limitRange
         guard let limit = Int(count), range.contains(limit) else {
             throw .usage("--limit \(count): it must be a number from 1 to \(range.upperBound)")
         }
@@ -29,7 +30,7 @@ struct EventsCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let list: EventList = try options.endpoints().read(.events(filter))
+        let list = try options.endpoints().read(AdminRoutes.events(filter))
         var table = Table(columns: [.init("TIME"), .init("LEVEL"), .init("NODE"), .init("EVENT")])
         for event in list.events {
             table.append([event.time.iso8601, event.level, "\(event.node)", event.text])

@@ -43,8 +43,8 @@ extension GroupChangeCommand {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let change = GroupChange(Self.action, node, allowsFewerReplicas: allowsFewerReplicas)
-        let request = AdminRequest.changeGroup(group, change)
-        switch try options.endpoints().askLeader(request, for: GroupChanged.self) {
+        let request = AdminRoutes.changeGroup(group, change)
+        switch try options.endpoints().askLeader(request) {
         case .success(let answer):
             console.write(options.printsJSON ? answer.encoded().line : answer.sentence + "\n")
             return .good

@@ -7,6 +7,7 @@ struct GroupListCommand: Command {
     static let description = CommandDescription(
         path: ["group", "list"],
         summary: "Lists the voters and learners of each group.",
+        isWatchable: true,
         details: """
             Prints what the group's leader reports: a line for each replica with its id, its role,
             up to where its log matches the leader's, and how many entries it lags. While a
@@ -21,7 +22,7 @@ struct GroupListCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let answers = try endpoints.askAll(.groups(digests: false))
+        let answers = try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: false)))
         let responses = NodeResponses(answers) { answer throws(AdminCallFailure) in
             try answer.list(of: GroupStatus.self)
         }

@@ -46,7 +46,9 @@ struct GroupRecoverCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let responses = NodeResponses(try endpoints.askAll(.groups(digests: false))) {
+        let responses = NodeResponses(
+            try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: false)))
+        ) {
             answer throws(AdminCallFailure) in
             try answer.list(of: GroupStatus.self)
         }
@@ -119,7 +121,8 @@ struct GroupRecoverCommand: Command {
         guard let node = endpoints.configuration.node(recovery.source) else { return }
         var change = GroupChange(.recover, recovery.source)
         change.nodesWithout = recovery.nodesWithout
-        guard let answer = try endpoints.ask(node, .changeGroup(recovery.group, change)) else {
+        guard let answer = try endpoints.ask(node, AdminRoutes.changeGroup(recovery.group, change))
+        else {
             throw .unreachable("\(recovery.source) was not asked")
         }
         do throws(AdminCallFailure) {

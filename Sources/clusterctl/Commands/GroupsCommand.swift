@@ -9,6 +9,7 @@ struct GroupsCommand: Command {
         options: [
             .init("--digests", help: "show each replica with the digest of its state")
         ],
+        isWatchable: true,
         details: """
             With --digests, exits with 1 if replicas with the same applied index have different
             digests. Every node then reads the whole state of its replicas.
@@ -24,7 +25,7 @@ struct GroupsCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let answers = try endpoints.askAll(.groups(digests: showsDigests))
+        let answers = try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: showsDigests)))
         let responses = NodeResponses(answers) { answer throws(AdminCallFailure) in
             try answer.list(of: GroupStatus.self)
         }

@@ -56,12 +56,12 @@ struct ImportCommand: Command {
         let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
         let creation = KeyCreation(
             name: Self.bot, hash: token.hash, rights: [.members, .users, .import])
-        _ = try UserOperand.ask(.app(.createKey(creation)), for: KeyStatus.self, options)
+        _ = try UserOperand.ask(AdminRoutes.createKey(creation), options)
         defer {
             do throws(ControlFailure) {
                 let revocation = KeyRevocation(name: Self.bot, key: nil)
                 _ = try UserOperand.ask(
-                    .app(.revokeKeys(revocation)), for: KeyRevocation.self, options)
+                    AdminRoutes.revokeKeys(revocation), options)
             } catch {
                 console.writeError("run \"clusterctl key revoke \(Self.bot)\": \(error.message)")
             }

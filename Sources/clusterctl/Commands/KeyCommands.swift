@@ -39,7 +39,7 @@ struct KeyCreateCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
         let creation = KeyCreation(name: name, hash: token.hash, rights: rights)
-        var key = try UserOperand.ask(.app(.createKey(creation)), for: KeyStatus.self, options)
+        var key = try UserOperand.ask(AdminRoutes.createKey(creation), options)
         key.token = token.text.text
         console.write(options.printsJSON ? key.encoded().line : token.text.line)
         return .good
@@ -57,7 +57,7 @@ struct KeyListCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let list = try UserOperand.ask(.app(.keys), for: KeyList.self, options)
+        let list = try UserOperand.ask(AdminRoutes.keys(), options)
         var table = Table(
             columns: [.init("KEY"), .init("NAME"), .init("BOT"), .init("MAY"), .init("CREATED")])
         for key in list.keys {
@@ -94,7 +94,7 @@ struct KeyRevokeCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let done = try UserOperand.ask(
-            .app(.revokeKeys(revocation)), for: KeyRevocation.self, options)
+            AdminRoutes.revokeKeys(revocation), options)
         let what = done.key.map { "key \($0)" } ?? "all keys"
         console.write(
             options.printsJSON ? done.encoded().line : "revoked \(what) of \(done.name)\n")

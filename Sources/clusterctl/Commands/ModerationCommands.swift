@@ -6,7 +6,8 @@ import ChatTypes
 struct ReportsCommand: Command {
     static let description = CommandDescription(
         path: ["reports"], summary: "Lists what users have reported, the newest first.",
-        options: AppRequest.Page.options,
+        options: PageQuery.options,
+        isWatchable: true,
         details: """
             The table shows the beginning of texts. A page of long reports ends before its limit.
             JSON: {reports: [{report, time, from, user, reason, text, entry}]}; entry is the copy of
@@ -15,16 +16,16 @@ struct ReportsCommand: Command {
 
     private static let shownScalarsMaximum = 40
 
-    private let page: AppRequest.Page
+    private let page: PageQuery
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        page = try AppRequest.Page(arguments)
+        page = try PageQuery(arguments)
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let list = try UserOperand.ask(.app(.reports(page)), for: ReportList.self, options)
+        let list = try UserOperand.ask(AdminRoutes.reports(page), options)
         console.write(options.printsJSON ? list.encoded().line : Self.table(list).text)
         return .good
     }
@@ -58,17 +59,18 @@ struct AuditCommand: Command {
     static let description = CommandDescription(
         path: ["audit"], summary: "Lists what operators, keys and moderators did, newest first.",
         options: [.init("--actor", "KIND", help: "only operator, key or moderator")]
-            + AppRequest.Page.options,
+            + PageQuery.options,
+        isWatchable: true,
         details: """
             The cluster keeps the last 10,000 entries of each kind of actor.
             JSON: {entries: [{number, time, actor, key, user, action, result}]}.
             """)
 
-    private let page: AppRequest.Page
+    private let page: PageQuery
     private let actor: AuditActor?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        page = try AppRequest.Page(arguments)
+        page = try PageQuery(arguments)
         let name = arguments.options["--actor"]
         actor = name.flatMap { AuditActor(jsonName: $0) }
         if let name, actor == nil {
@@ -79,7 +81,7 @@ struct AuditCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let list = try UserOperand.ask(.app(.audit(page, actor)), for: AuditList.self, options)
+        let list = try UserOperand.ask(AdminRoutes.audit(AuditQuery(page, of: actor)), options)
         let titles = ["NUMBER", "TIME", "ACTOR", "AS", "ACTION", "RESULT"]
         var table = Table(columns: titles.map { Table.Column($0) })
         for entry in list.entries {
@@ -94,7 +96,7 @@ struct AuditCommand: Command {
     }
 }
 
-extension AppRequest.Page {
+extension PageQuery {
     fileprivate static let options: [CommandDescription.Option] = [
         .init("--limit", "COUNT", help: "how many, up to 1000 (default: 50)"),
         .init("--before", "NUMBER", help: "only those with a lower number"),

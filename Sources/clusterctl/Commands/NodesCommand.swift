@@ -6,6 +6,7 @@ import Configuration
 struct NodesCommand: Command {
     static let description = CommandDescription(
         path: ["nodes"], summary: "Lists the nodes with their state, load and memory.",
+        isWatchable: true,
         details: """
             A node that does not answer is shown as down. Exits with 3 if none answers.
             JSON: a list of {node, pid, url, state, ...}; pid is 0 for a node that is down.
@@ -17,7 +18,7 @@ struct NodesCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let responses = NodeResponses(try endpoints.askAll(.nodes)) {
+        let responses = NodeResponses(try endpoints.askAll(AdminRoutes.nodes())) {
             answer throws(AdminCallFailure) in
             try answer.list(of: NodeStatus.self)
         }

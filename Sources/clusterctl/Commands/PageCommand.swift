@@ -17,7 +17,7 @@ struct PageCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let overview: Overview = try endpoints.read(.overview)
+        let overview = try endpoints.read(AdminRoutes.overview())
         guard let node = endpoints.configuration.node(overview.ring.node) else {
             throw .bad("\(overview.ring.node) answered, but the configuration has no such node")
         }

@@ -7,6 +7,7 @@ struct PlacementCommand: Command {
     static let description = CommandDescription(
         path: ["placement"],
         summary: "Shows each group's assigned voters and leader, and the actual ones.",
+        isWatchable: true,
         details: """
             ASSIGNED and PREFERRED are what the coordination tree demands, VOTERS and LEADER what
             the group has. STATE is "in place", "moving" (the voters differ), "led elsewhere",
@@ -22,7 +23,7 @@ struct PlacementCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let tables = try TableResponses<PlacementStatus>(try options.endpoints(), .placement)
+        let tables = try TableResponses(try options.endpoints(), AdminRoutes.placement())
         if let placement = tables.best {
             console.write(
                 options.printsJSON

@@ -5,6 +5,7 @@ import Base
 struct ProblemsCommand: Command {
     static let description = CommandDescription(
         path: ["problems"], summary: "Says what is wrong, what it means and what to do.",
+        isWatchable: true,
         details: """
             One node answers for the whole cluster. Exits with 1 if there is more than a notice.
             JSON: a list of {code, severity, since, node, what, means, todo, command}.
@@ -15,7 +16,7 @@ struct ProblemsCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let overview: Overview = try options.endpoints().read(.overview)
+        let overview = try options.endpoints().read(AdminRoutes.overview())
         let problems = overview.problems
         let text = problems.isEmpty ? "no problems\n" : problems.text
         console.write(options.printsJSON ? Problem.encodeList(problems).line : text)

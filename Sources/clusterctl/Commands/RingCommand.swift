@@ -7,6 +7,7 @@ struct RingCommand: Command {
     static let description = CommandDescription(
         path: ["ring"], summary: "Shows how many users have their home on each node.",
         options: [.init("--arcs", help: "show the owner of each arc, too")],
+        isWatchable: true,
         details: """
             Each user belongs to one of 16,384 arcs, and each arc to one node. Queries all nodes and
             shows the newest answer of a node that is not fenced. Exits with 1 if only fenced nodes
@@ -23,8 +24,8 @@ struct RingCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let tables = try TableResponses<RingStatus>(
-            try options.endpoints(), .ring(runs: showsArcs))
+        let tables = try TableResponses(
+            try options.endpoints(), AdminRoutes.ring(RingQuery(arcs: showsArcs)))
         if let ring = tables.best {
             console.write(
                 options.printsJSON ? ring.encoded().line : Self.text(ring, tables.responses))

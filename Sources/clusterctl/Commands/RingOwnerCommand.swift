@@ -17,7 +17,7 @@ struct RingOwnerCommand: Command {
             JSON: {user, arc, owner, url, epoch, node, fenced}; node is the node that answered.
             """)
 
-    private let user: AdminRequest.UserReference
+    private let user: UserReference
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let text = arguments.operands[0]
@@ -37,9 +37,11 @@ struct RingOwnerCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let tables = try TableResponses<RingStatus>(endpoints, .ring(runs: false))
+        let tables = try TableResponses(endpoints, AdminRoutes.ring(RingQuery(arcs: false)))
         let informed = endpoints.nodes.first { $0.id == tables.best?.node }
-        guard let informed, let answer = try endpoints.ask(informed, .ringOwner(user)) else {
+        guard let informed,
+            let answer = try endpoints.ask(informed, AdminRoutes.ringOwner(UserQuery(user)))
+        else {
             tables.writeErrors(to: &console)
             return tables.status
         }

@@ -5,6 +5,7 @@ import Base
 struct SessionsCommand: Command {
     static let description = CommandDescription(
         path: ["sessions"], summary: "Lists the sessions of the coordination service.",
+        isWatchable: true,
         details: """
             A line for each session: the node that its client is or was last connected to, its
             timeout, its number of ephemeral znodes, and its age.
@@ -18,7 +19,7 @@ struct SessionsCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let report: SessionsReport
-        switch try options.endpoints().askAny(.sessions, for: SessionsReport.self) {
+        switch try options.endpoints().askAny(AdminRoutes.sessions()) {
         case .success(let found): report = found
         case .failure(let failure): throw failure.asControlFailure()
         }

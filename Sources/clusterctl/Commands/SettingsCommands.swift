@@ -6,6 +6,7 @@ import Configuration
 struct SettingsCommand: Command {
     static let description = CommandDescription(
         path: ["settings"], summary: "Shows the limits that all groups follow.",
+        isWatchable: true,
         details: """
             These count instead of the values in the configuration files; "clusterctl status" names
             files that differ. Change them with "clusterctl set". All nodes are asked; the newest
@@ -18,7 +19,7 @@ struct SettingsCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let tables = try TableResponses<SettingsStatus>(try options.endpoints(), .settings)
+        let tables = try TableResponses(try options.endpoints(), AdminRoutes.settings())
         if let settings = tables.best {
             console.write(options.printsJSON ? settings.encoded().line : settings.table)
         }
@@ -68,7 +69,7 @@ struct SetCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        switch try endpoints.askLeader(.changeSetting(setting), for: SettingsStatus.self) {
+        switch try endpoints.askLeader(AdminRoutes.changeSetting(setting)) {
         case .success(let settings):
             console.write(options.printsJSON ? settings.encoded().line : settings.table)
             return .good

@@ -6,6 +6,7 @@ import Configuration
 struct ShardsCommand: Command {
     static let description = CommandDescription(
         path: ["shards"], summary: "Lists the message groups and what they hold.",
+        isWatchable: true,
         details: """
             Prints what the group's leader reports, or the replica with most entries if none leads.
             JSON: a list of {shard, group, ...}; shard 4 is group 104.
@@ -16,7 +17,7 @@ struct ShardsCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let responses = NodeResponses(try options.endpoints().askAll(.shards)) {
+        let responses = NodeResponses(try options.endpoints().askAll(AdminRoutes.shards())) {
             answer throws(AdminCallFailure) in
             try answer.list(of: ShardStatus.self)
         }

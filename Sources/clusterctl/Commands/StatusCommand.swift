@@ -15,6 +15,7 @@ struct StatusCommand: Command {
                 "--may-stop", "NODE",
                 help: "only say whether this node may be stopped now, such as n2"),
         ],
+        isWatchable: true,
         details: """
             Exits with 0 only if every node is ready, and every group has a leader and all its
             voters in step. Otherwise it exits with 1 and names each exception. A group's line is

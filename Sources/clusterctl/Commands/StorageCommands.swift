@@ -6,6 +6,7 @@ import Configuration
 struct StorageCommand: Command {
     static let description = CommandDescription(
         path: ["storage"], summary: "Shows the history on each node's disk, and its repairs.",
+        isWatchable: true,
         details: """
             Prints each node, each replica with history, and the last events of files.
               MERGE DEBT  size of the runs that are due to be merged
@@ -26,7 +27,7 @@ struct StorageCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let responses = try options.endpoints().askStorage(.storage)
+        let responses = try options.endpoints().askStorage(AdminRoutes.storage())
         let nodes = responses.answered.map(\.value)
         if options.printsJSON {
             console.write(StorageStatus.encodeList(nodes).line)
@@ -130,7 +131,7 @@ struct StorageScrubCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try AdminEndpoints(
             try options.configuration(), only: node ?? options.node, timeout: options.timeout)
-        let responses = try endpoints.askStorage(.scrub)
+        let responses = try endpoints.askStorage(AdminRoutes.scrub())
         let nodes = responses.answered.map(\.value)
         console.write(
             options.printsJSON
@@ -143,9 +144,9 @@ struct StorageScrubCommand: Command {
 
 extension AdminEndpoints {
     fileprivate func askStorage(
-        _ request: AdminRequest
+        _ call: AdminCall<StorageStatus>
     ) throws(ControlFailure) -> NodeResponses<StorageStatus> {
-        NodeResponses(try askAll(request)) { answer throws(AdminCallFailure) in
+        NodeResponses(try askAll(call)) { answer throws(AdminCallFailure) in
             try answer.shape(StorageStatus.self)
         }
     }

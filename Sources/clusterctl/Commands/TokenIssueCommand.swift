@@ -23,7 +23,7 @@ struct TokenIssueCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        switch try options.endpoints().askAny(.issueToken(request), for: IssuedToken.self) {
+        switch try options.endpoints().askAny(AdminRoutes.issueToken(request)) {
         case .success(let issued):
             console.write(options.printsJSON ? issued.encoded().line : issued.token + "\n")
             return .good

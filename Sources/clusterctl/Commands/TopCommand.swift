@@ -5,6 +5,7 @@ import Base
 struct TopCommand: Command {
     static let description = CommandDescription(
         path: ["top"], summary: "Shows the rates and latencies of all nodes.",
+        isWatchable: true,
         details: """
             The figures are of the last 10 seconds. On a terminal it repeats, as with --watch.
             JSON: {problems, survey, ring}; survey.figures has the sums.
@@ -21,7 +22,7 @@ struct TopCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         if console.isTerminal, !options.printsJSON { return try Watch.run(self, options, &console) }
-        let overview: Overview = try options.endpoints().read(.overview)
+        let overview = try options.endpoints().read(AdminRoutes.overview())
         console.write(options.printsJSON ? overview.encoded().line : text(overview))
         return .good
     }

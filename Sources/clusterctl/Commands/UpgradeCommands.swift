@@ -5,6 +5,7 @@ import Base
 struct UpgradeCommand: Command {
     static let description = CommandDescription(
         path: ["upgrade"], summary: "Shows the format in force and what each node supports.",
+        isWatchable: true,
         details: """
             The format says how logs, snapshots, commands, frames and tables are written. All nodes
             are asked; the newest answer of a node that is not fenced is shown. Exits with 1 if only
@@ -17,7 +18,7 @@ struct UpgradeCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let tables = try TableResponses<UpgradeStatus>(try options.endpoints(), .upgrade)
+        let tables = try TableResponses(try options.endpoints(), AdminRoutes.upgrade())
         if let upgrade = tables.best {
             console.write(
                 options.printsJSON ? upgrade.encoded().line : upgrade.head + Self.table(upgrade))
@@ -53,8 +54,8 @@ struct UpgradeFinishCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let before = try TableResponses<UpgradeStatus>(endpoints, .upgrade).best?.format
-        switch try endpoints.askLeader(.finishUpgrade, for: UpgradeStatus.self) {
+        let before = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
+        switch try endpoints.askLeader(AdminRoutes.finishUpgrade()) {
         case .success(let upgrade):
             let isNew = before.map { $0 < upgrade.format } ?? true
             console.write(

@@ -105,7 +105,7 @@ struct UserResetPasswordCommand: AccountCommand {
     ) throws(ControlFailure) -> ControlStatus {
         let (password, hash) = try Self.makePassword()
         let change = AccountChange(.resetPassword, hash: hash)
-        _ = try UserOperand.ask(.changeUser(operand.user, change), for: UserStatus.self, options)
+        _ = try UserOperand.ask(AdminRoutes.changeUser(operand.user, change), options)
         console.write(options.printsJSON ? Self.json(password) : password + "\n")
         return .good
     }
@@ -145,7 +145,7 @@ struct UserDevicesCommand: AccountCommand {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let list = try UserOperand.ask(.userDevices(operand.user), for: DeviceList.self, options)
+        let list = try UserOperand.ask(AdminRoutes.userDevices(operand.user), options)
         console.write(options.printsJSON ? list.encoded().line : Self.table(list).text)
         return .good
     }

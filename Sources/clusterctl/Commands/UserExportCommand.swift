@@ -30,17 +30,17 @@ struct UserExportCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let account = try UserOperand.ask(.user(operand.user), for: UserStatus.self, options)
+        let account = try UserOperand.ask(AdminRoutes.user(operand.user), options)
         guard !account.isDisabled else {
             throw .bad("the account is disabled: an export needs \"clusterctl user enable\" first")
         }
         do throws(SystemCallFailure) {
             try folder?.create()
         } catch { throw .usage("--files: \(error)") }
-        let user = AdminRequest.UserReference.id(account.user)
-        let devices = try UserOperand.ask(.userDevices(user), for: DeviceList.self, options)
+        let user = UserReference.id(account.user)
+        let devices = try UserOperand.ask(AdminRoutes.userDevices(user), options)
         let request = TokenRequest(name: account.name, device: "export")
-        let issued = try UserOperand.ask(.issueToken(request), for: IssuedToken.self, options)
+        let issued = try UserOperand.ask(AdminRoutes.issueToken(request), options)
         var failure: ControlFailure?
         do throws(ControlFailure) {
             var export = UserExport(
@@ -53,7 +53,7 @@ struct UserExportCommand: Command {
         }
         let removal = AccountChange(.revoke, device: issued.device)
         do throws(ControlFailure) {
-            _ = try UserOperand.ask(.changeUser(user, removal), for: UserStatus.self, options)
+            _ = try UserOperand.ask(AdminRoutes.changeUser(user, removal), options)
         } catch {
             console.writeError("the device \(issued.device) of the export may still exist")
             throw failure ?? error

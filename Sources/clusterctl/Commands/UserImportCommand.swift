@@ -48,7 +48,7 @@ struct UserImportCommand: Command {
     private func importAccount(
         _ account: UserImport, line: Int, _ endpoints: AdminEndpoints
     ) throws(ControlFailure) -> ImportReport {
-        switch try endpoints.askAny(.importUser(account), for: UserImported.self) {
+        switch try endpoints.askAny(AdminRoutes.importUser(account)) {
         case .success(let answer):
             return ImportReport(line: line, name: account.name, user: answer.user)
         case .failure(let failure) where failure.isUnreachable || failure.canTryAnotherNode:

@@ -7,7 +7,7 @@ struct UserOperand {
     static let option = CommandDescription.Option(
         "--id", help: "read NAME as the account's number, such as 17 or u17")
 
-    let user: AdminRequest.UserReference
+    let user: UserReference
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let text = arguments.operands[0]
@@ -19,28 +19,28 @@ struct UserOperand {
     func show(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        try printAccount(.user(user), options, &console)
+        try printAccount(AdminRoutes.user(user), options, &console)
     }
 
     /// Changes the account and prints it as it is then.
     func change(
         _ change: AccountChange, _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        try printAccount(.changeUser(user, change), options, &console)
+        try printAccount(AdminRoutes.changeUser(user, change), options, &console)
     }
 
     private func printAccount(
-        _ request: AdminRequest, _ options: GlobalOptions, _ console: inout some Console
+        _ call: AdminCall<UserStatus>, _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let account = try Self.ask(request, for: UserStatus.self, options)
+        let account = try Self.ask(call, options)
         console.write(options.printsJSON ? account.encoded().line : account.table.text)
         return .good
     }
 
     static func ask<Shape: AdminShape>(
-        _ request: AdminRequest, for shape: Shape.Type, _ options: GlobalOptions
+        _ call: AdminCall<Shape>, _ options: GlobalOptions
     ) throws(ControlFailure) -> Shape {
-        try options.endpoints().askAny(request, for: shape).mapError { $0.asControlFailure() }.get()
+        try options.endpoints().askAny(call).mapError { $0.asControlFailure() }.get()
     }
 }
 

@@ -17,7 +17,7 @@ enum ZnodePathArgument {
 
 extension AdminEndpoints {
     func znode(_ request: ZnodeRequest) throws(ControlFailure) -> ZnodeStatus {
-        switch try askAny(.znode(request), for: ZnodeStatus.self) {
+        switch try askAny(AdminRoutes.znode(request)) {
         case .success(let found): return found
         case .failure(let failure): throw failure.asControlFailure()
         }

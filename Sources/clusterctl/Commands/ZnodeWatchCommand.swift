@@ -61,7 +61,7 @@ struct ZnodeWatchCommand: Command {
     }
 
     private func poll(_ endpoints: AdminEndpoints) throws(ControlFailure) -> ZnodeState {
-        switch try endpoints.askAny(.znode(ZnodeRequest(.stat, of: path)), for: ZnodeStatus.self) {
+        switch try endpoints.askAny(AdminRoutes.znode(ZnodeRequest(.stat, of: path))) {
         case .success(let found): return .present(found.stat)
         case .failure(.refused(_, let error)) where error.code == "not_found": return .absent
         case .failure(let failure): throw failure.asControlFailure()

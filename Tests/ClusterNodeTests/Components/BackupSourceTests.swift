@@ -40,7 +40,10 @@ struct BackupSourceTests {
             source.takeDirectives().map { directive in
                 switch directive {
                 case .confirm(let group, _): "confirm \(group)"
+                case .began: "began"
                 case .respond: "respond"
+                case .answer: "answer"
+                case .copy: "copy"
                 case .remove(let change): "remove \(change.chat)"
                 case .encode(_, let group, _): "encode \(group)"
                 case .release: "release"

@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ClusterNode
+import Gateway
 import Membership
 import Messages
 import Replication
@@ -20,8 +21,8 @@ struct OutboxDispatcherTests {
         .done(MembershipReply.pending(chat: chat, version: version, isNew: false).encoded())
     }
 
-    private static func applied(at seq: UInt64) -> RequestResult {
-        .done(MessageReply.changed(seq: SequenceNumber(seq), membersVersion: 1).encoded())
+    private static func applied(at seq: UInt64) -> ClusterResponse {
+        .message(.changed(seq: SequenceNumber(seq), membersVersion: 1))
     }
 
     /// A dispatcher on the leader, with one decision whose caller waits.
@@ -40,7 +41,7 @@ struct OutboxDispatcherTests {
         #expect(outbox.lines() == ["apply v3"])
         outbox.changeApplied(Self.applied(at: 9), to: Self.chat, version: 3, at: Self.start)
         #expect(outbox.lines() == ["remove v3 at 9", "settled at 9 to n2"])
-        outbox.recordRemoved(.done(Bytes()), of: Self.chat, version: 3, at: Self.start)
+        outbox.recordRemoved(.membership(.recorded), of: Self.chat, version: 3, at: Self.start)
         #expect(outbox.lines() == [])
         #expect(outbox.nextDeadline == nil)
     }
@@ -49,14 +50,14 @@ struct OutboxDispatcherTests {
     func retries() throws {
         var outbox = Self.waiting()
         _ = outbox.lines()
-        outbox.changeApplied(.unknown, to: Self.chat, version: 3, at: Self.start)
+        outbox.changeApplied(.failed(.timeout), to: Self.chat, version: 3, at: Self.start)
         #expect(outbox.lines() == [])
         let deadline = try #require(outbox.nextDeadline)
         outbox.timeDidAdvance(to: deadline)
         #expect(outbox.lines() == ["apply v3"])
         outbox.changeApplied(Self.applied(at: 4), to: Self.chat, version: 3, at: deadline)
         _ = outbox.lines()
-        outbox.recordRemoved(.notLeader(leader: nil), of: Self.chat, version: 3, at: deadline)
+        outbox.recordRemoved(.failed(.noQuorum), of: Self.chat, version: 3, at: deadline)
         outbox.timeDidAdvance(to: try #require(outbox.nextDeadline))
         #expect(outbox.lines() == ["remove v3 at 4"])
     }
@@ -66,7 +67,7 @@ struct OutboxDispatcherTests {
         var outbox = Self.waiting()
         _ = outbox.lines()
         let refusal = MessageReply.refused(.notFound)
-        outbox.changeApplied(.done(refusal.encoded()), to: Self.chat, version: 3, at: Self.start)
+        outbox.changeApplied(.message(refusal), to: Self.chat, version: 3, at: Self.start)
         #expect(outbox.lines() == ["refused v3"])
         #expect(outbox.nextDeadline != nil)
     }
@@ -105,14 +106,14 @@ struct OutboxDispatcherTests {
         #expect(outbox.lines().count == page.count)
         outbox.changeApplied(Self.applied(at: 1), to: ChatID(3), version: 1, at: Self.start)
         _ = outbox.lines()
-        outbox.recordRemoved(.done(Bytes()), of: ChatID(3), version: 1, at: Self.start)
+        outbox.recordRemoved(.membership(.recorded), of: ChatID(3), version: 1, at: Self.start)
         #expect(outbox.lines() == ["read after \(page.count)"])
         // A page that is not full is the last one.
         outbox.read([Self.record(9)])
         #expect(outbox.lines() == ["apply v9"])
         outbox.changeApplied(Self.applied(at: 1), to: ChatID(4), version: 1, at: Self.start)
         _ = outbox.lines()
-        outbox.recordRemoved(.done(Bytes()), of: ChatID(4), version: 1, at: Self.start)
+        outbox.recordRemoved(.membership(.recorded), of: ChatID(4), version: 1, at: Self.start)
         #expect(outbox.lines() == [])
     }
 }

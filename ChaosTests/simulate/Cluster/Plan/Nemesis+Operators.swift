@@ -17,7 +17,7 @@ extension Nemesis {
         let change = GroupChange(action, cluster.plans[node].node)
         cluster.transcript.note(
             cluster.now, "n\(leader + 1): operator requests \(change) for \(group)")
-        cluster.sendAdminRequest(.changeGroup(group, change), to: leader)
+        cluster.sendAdminRequest(AdminRoutes.changeGroup(group, change), to: leader)
     }
 }
 
@@ -28,7 +28,7 @@ extension Nemesis {
             key: "chats.textScalarsMaximum", value: Int64(value))
         cluster.transcript.note(
             cluster.now, "n\(node + 1): operator sets \(setting.key) to \(value)")
-        cluster.sendAdminRequest(.changeSetting(setting), to: node)
+        cluster.sendAdminRequest(AdminRoutes.changeSetting(setting), to: node)
     }
 }
 
@@ -63,7 +63,8 @@ extension SimulatedCluster {
     }
 
     /// Sends an operator's request on its own connection and ignores the response.
-    mutating func sendAdminRequest(_ request: AdminRequest, to node: Int) {
+    mutating func sendAdminRequest<Answer>(_ call: AdminCall<Answer>, to node: Int) {
+        let request = call.request
         guard nodes[node].isUp else { return }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)

@@ -50,7 +50,7 @@ extension SimulatedCluster {
     mutating func checkLimits() {
         for node in nodes {
             guard let process = node.process.first else { continue }
-            for group in process.replicaGroups {
+            for group in process.groups {
                 guard let rules = process.rules(of: group), rules.limits != process.limits else {
                     continue
                 }

@@ -52,7 +52,7 @@ extension SimulatedCluster {
     mutating func restart(_ node: Int) {
         // A log without any term holds nothing, and cannot be told from an early image of itself.
         let hasTerms = nodes[node].process.allSatisfy { process in
-            process.replicaGroups.contains { process.consensus(of: $0)?.term != .zero }
+            process.groups.contains { process.consensus(of: $0)?.term != .zero }
         }
         if !nodes[node].isRolledBack, hasTerms {
             violations.append(

@@ -1,16 +1,57 @@
 import Base
+import ChatTypes
 import Controller
 import Coordination
 import Gateway
 import Membership
+import Messages
 import Peering
 import Placement
 import Replication
 import Settings
 import ZooKeeperWire
 
-/// What the revocation of tokens wants from the rest of the node.
+/// What the membership group's outbox and the revocation of tokens want from the rest of the node.
 extension NodeInstance {
+    // MARK: The outbox
+
+    mutating func carryOutOutbox(at moment: Moment) {
+        let membership = GroupNumbers.membership
+        let taken = outbox.takeDirectives()
+        for directive in taken {
+            switch directive {
+            case .apply(let record):
+                submit(
+                    .command(.change(record), chat: record.chat),
+                    for: .applyChange(record.chat, version: record.version), at: moment)
+            case .remove(let chat, let version, let seq):
+                let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
+                if !backup.holds(change) { removeFromOutbox(change, at: moment) }
+            case .read(let last): outbox.read(replicas.outbox(after: last))
+            case .reply(let result, let requester):
+                router.reply(result, to: requester, in: membership, at: moment.monotonic)
+            case .awaitRevocation(let index, let result, let requester):
+                if isPlanted(.revocationAnsweredAtOnce) {
+                    router.reply(result, to: requester, in: membership, at: moment.monotonic)
+                    continue
+                }
+                revocations.await(index, result, for: requester, at: moment.monotonic)
+            case .reportRefusal(let chat, let version, let reply):
+                observations.append(.outboxStuck(chat, version: version, what: reply))
+            }
+        }
+        outbox.reuse(taken)
+    }
+
+    mutating func removeFromOutbox(_ change: BackupSource.HeldChange, at moment: Moment) {
+        let (chat, version) = (change.chat, change.version)
+        submit(
+            .record(.delivered(chat: chat, version: version, seq: change.seq)),
+            for: .removeRecord(chat, version: version), at: moment)
+    }
+
+    // MARK: Revocations
+
     /// Whether the node is registered and knows which tokens were revoked. Others reject clients.
     public var acceptsClients: Bool {
         if isPlanted(.revocationsReadTooLate) { return !isFenced }
@@ -33,9 +74,7 @@ extension NodeInstance {
         for directive in taken {
             switch directive {
             case .read(let index):
-                submit(
-                    MembershipQuery.revocations(after: index).encoded(), to: membership,
-                    as: .query, .harmless, for: .revocations, at: moment)
+                submit(.lookUp(.revocations(after: index)), for: .revocations, at: moment)
             case .revoke(let list):
                 gateway.call { $0.revoke(list, at: moment, into: &$1) }
             case .serve: fenceGateway(at: moment)
@@ -59,18 +98,10 @@ extension NodeInstance {
     /// Without a coordination group, every configured node must know of a revocation.
     private mutating func askTreeIndex(for requester: Requester, at moment: Moment) {
         guard coordination != nil else { return revocations.mustApply(.zero, for: requester) }
-        if let index = replicas.coordination?.leaseReadIndex(at: moment.monotonic) {
+        if let index = replicas.treeLeaseIndex(at: moment.monotonic) {
             return revocations.mustApply(index, for: requester)
         }
-        submit(
-            Bytes(), to: GroupNumbers.coordination, as: .query, .harmless,
-            for: .treeIndex(requester), at: moment)
-    }
-
-    mutating func treeIndexFound(_ result: RequestResult, for requester: Requester) {
-        var index: LogIndex?
-        if case .done(let bytes) = result { index = Self.readIndex(bytes) }
-        revocations.mustApply(index, for: requester)
+        submit(.treeIndex, for: .registrations(requester), at: moment)
     }
 
     /// Answers the calls whose revocations are known everywhere.
@@ -79,7 +110,7 @@ extension NodeInstance {
         let isAlone = coordination == nil
         revocations.settle(
             registered: isAlone ? plan.nodes.map(\.id) : registeredNodes ?? plan.nodes.map(\.id),
-            applied: isAlone ? .zero : replicas.coordination?.applied ?? .zero,
+            applied: isAlone ? .zero : replicas.applied(of: GroupNumbers.coordination),
             at: moment.monotonic)
     }
 }

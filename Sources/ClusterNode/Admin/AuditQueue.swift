@@ -33,6 +33,13 @@ struct AuditQueue: Sendable {
         waiting.append(entry)
     }
 
+    mutating func add(_ change: AuditedChange, at time: WallTime) {
+        add(
+            AuditEntry(
+                .operator, action: change.subject.what, result: change.result.description, at: time)
+        )
+    }
+
     /// The batch to propose now. Its end goes to `finished`.
     mutating func takeBatch(at now: Instant) -> AuditBatch? {
         guard hasWork, retryAt <= now else { return nil }

@@ -1,5 +1,5 @@
 /// A request for a znode's stat, and optionally its data or children.
-public struct ZnodeRequest: Hashable, Sendable {
+public struct ZnodeRequest: AdminInput {
     /// What to return together with the stat.
     public enum Part: String, CaseIterable, Hashable, Sendable {
         case stat
@@ -16,11 +16,12 @@ public struct ZnodeRequest: Hashable, Sendable {
         self.part = part
     }
 
-    /// The query of the request's URL.
-    var query: String { "show=\(part.rawValue)&path=\(PercentText.encode(path))" }
+    public var parts: AdminParts {
+        AdminParts(query: "show=\(part.rawValue)&path=\(PercentText.encode(path))")
+    }
 
-    init(query: String) throws(AdminFailure) {
-        let texts = PercentText.parameters(in: query)
+    public init(parts: AdminParts) throws(AdminFailure) {
+        let texts = PercentText.parameters(in: parts.query)
         guard let path = texts["path"] else {
             throw .invalidField("path", expected: "in the query")
         }

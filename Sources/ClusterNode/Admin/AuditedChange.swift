@@ -1,9 +1,5 @@
 public import Base
 import AdminWire
-import Gateway
-import Membership
-import Messages
-import Replication
 
 /// A change that an operator asked for with the admin token, and how it ended.
 public struct AuditedChange: Hashable, Sendable {
@@ -53,48 +49,6 @@ extension AuditedChange {
         case .done: self.init(change, of: group, .done)
         case .unchanged: self.init(change, of: group, .unchanged)
         case .begun: self.init(change, of: group, .begun)
-        }
-    }
-
-    /// The end of an operator's request to the membership group; nil if it only reads, or goes on.
-    init?(_ operation: AdminOperation, _ result: RequestResult) {
-        let request: Request
-        let response: ClusterResponse
-        switch operation {
-        case .describeUser, .listDevices, .changeUser, .findOwner, .readTree: return nil
-        case .everyGroup(let command, let left):
-            response = ClusterResponse(result, .messageReply)
-            guard left.count == 1 || response != .message(.marked) else { return nil }
-            request =
-                if case .erase(let user) = command { .account(user, action: "erase") } else {
-                    .purge
-                }
-        case .app(let asked):
-            guard let audited = Request(asked) else { return nil }
-            request = audited
-            response = ClusterResponse(result, .membershipReply)
-        case .userChanged(let user, let action):
-            // An erasure goes on in the message groups.
-            if action == .erase, case .done = result { return nil }
-            request = .account(user, action: action.rawValue)
-            response = ClusterResponse(result, .membershipReply)
-        case .importUser(let name):
-            request = .userImport(name: name)
-            response = ClusterResponse(result, .membershipReply)
-        case .issueToken(let name, _):
-            request = .token(name: name)
-            response = ClusterResponse(result, .membershipAnswer)
-        case .tokenDevice(let user, _):
-            request = .tokenOfUser(user)
-            response = ClusterResponse(result, .membershipReply)
-        }
-        switch response {
-        case .found(.account): return nil
-        case .membership(.registered), .membership(.deviceOpened), .membership(.loggedIn),
-            .membership(.revoked), .membership(.recorded), .membership(.app), .message(.marked):
-            self.init(request, .done)
-        case .membership, .found, .message, .page, .list, .failed:
-            self.init(request, .failed(AdminAnswer.describe(response).message))
         }
     }
 }

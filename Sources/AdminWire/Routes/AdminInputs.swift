@@ -1,0 +1,189 @@
+public import Base
+public import ChatTypes
+
+// What routes take. Each type writes and reads its part of a request.
+
+public struct NoInput: AdminInput {
+    init() {}
+    public var parts: AdminParts { AdminParts() }
+    public init(parts: AdminParts) {}
+}
+
+extension AdminInput where Self: AdminShape {
+    public var parts: AdminParts { AdminParts(body: encoded()) }
+    public init(parts: AdminParts) throws(AdminFailure) { self = try Self.decode(parts.body) }
+}
+
+/// The path names what is changed, and the body says how.
+public struct ChangeOf<Subject: AdminInput, Body: AdminShape>: AdminInput {
+    public let subject: Subject
+    public let body: Body
+
+    init(subject: Subject, body: Body) { (self.subject, self.body) = (subject, body) }
+
+    public var parts: AdminParts {
+        AdminParts(subject: subject.parts.subject, body: body.encoded())
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        subject = try Subject(parts: parts)
+        body = try Body.decode(parts.body)
+    }
+}
+
+// MARK: In the path
+
+extension ChatID: AdminInput {
+    public var parts: AdminParts { AdminParts(subject: digits) }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let chat = ChatID(digits: parts.subject) else {
+            throw .invalidField("chat", expected: "decimal digits")
+        }
+        self = chat
+    }
+}
+
+extension ReplicaGroupID: AdminInput {
+    public var parts: AdminParts { AdminParts(subject: digits) }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let group = ReplicaGroupID(digits: parts.subject) else {
+            throw .invalidField("group", expected: "decimal digits")
+        }
+        self = group
+    }
+}
+
+/// An id or a name. Digits alone are an id, and `=` marks a name that looks like one.
+public enum UserReference: AdminInput {
+    case id(UserID)
+    case name(String)
+
+    public var parts: AdminParts {
+        switch self {
+        case .id(let user): AdminParts(subject: user.digits)
+        case .name(let name):
+            AdminParts(subject: (UserID(digits: name) == nil ? "" : "=") + PercentText.encode(name))
+        }
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        if let user = UserID(digits: parts.subject) {
+            self = .id(user)
+        } else if let name = PercentText.decode(
+            parts.subject.dropping(prefix: "=") ?? parts.subject)
+        {
+            self = .name(name)
+        } else {
+            throw .invalidField("user", expected: "an id or a name")
+        }
+    }
+}
+
+// MARK: In the query
+
+/// `user=` as in a path, or `name=`.
+public struct UserQuery: AdminInput {
+    public let user: UserReference
+
+    public init(_ user: UserReference) { self.user = user }
+
+    public var parts: AdminParts {
+        switch user {
+        case .id(let user): AdminParts(query: "user=\(user.digits)")
+        case .name(let name): AdminParts(query: "name=\(PercentText.encode(name))")
+        }
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        if let text = parts.query.dropping(prefix: "user=") {
+            user = try UserReference(parts: AdminParts(subject: text))
+        } else if let name = parts.query.dropping(prefix: "name=").flatMap(PercentText.decode) {
+            user = .name(name)
+        } else {
+            throw .invalidField("name", expected: "in the query")
+        }
+    }
+}
+
+public struct GroupsQuery: AdminInput {
+    /// The node reads the whole state of each replica for its digest.
+    public let wantsDigests: Bool
+
+    public init(digests: Bool) { wantsDigests = digests }
+    public var parts: AdminParts { AdminParts(query: wantsDigests ? "digests=true" : "") }
+    public init(parts: AdminParts) { wantsDigests = parts.query == "digests=true" }
+}
+
+public struct RingQuery: AdminInput {
+    /// The answer also has the owner of every arc.
+    public let wantsArcs: Bool
+
+    public init(arcs: Bool) { wantsArcs = arcs }
+    public var parts: AdminParts { AdminParts(query: wantsArcs ? "arcs=1" : "") }
+    public init(parts: AdminParts) { wantsArcs = parts.query == "arcs=1" }
+}
+
+/// The newest `limit` elements with a number below `before`.
+public struct PageQuery: AdminInput {
+    public static let limitRange: ClosedRange<UInt16> = 1...1_000
+
+    public var before = UInt64.max
+    public var limit: UInt16 = 50
+
+    public init() {}
+
+    public var parts: AdminParts { AdminParts(query: "before=\(before)&limit=\(limit)") }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        if let text = parts.value(of: "before") {
+            guard let number = UInt64(text) else {
+                throw .invalidField("before", expected: "a number")
+            }
+            before = number
+        }
+        if let text = parts.value(of: "limit") {
+            guard let number = UInt16(text), Self.limitRange.contains(number) else {
+                throw .invalidField("limit", expected: "1 to \(Self.limitRange.upperBound)")
+            }
+            limit = number
+        }
+    }
+}
+
+public struct AuditQuery: AdminInput {
+    public let page: PageQuery
+    /// Nil for the entries of all.
+    public let actor: AuditActor?
+
+    public init(_ page: PageQuery = PageQuery(), of actor: AuditActor? = nil) {
+        (self.page, self.actor) = (page, actor)
+    }
+
+    public var parts: AdminParts {
+        AdminParts(query: page.parts.query + (actor.map { "&actor=\($0.jsonName)" } ?? ""))
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        page = try PageQuery(parts: parts)
+        let name = parts.value(of: "actor")
+        actor = name.flatMap { AuditActor(jsonName: $0) }
+        guard name == nil || actor != nil else {
+            throw .invalidField("actor", expected: "one of \(AuditActor.jsonNames)")
+        }
+    }
+}
+
+extension AdminParts {
+    fileprivate func value(of name: String) -> String? {
+        query.split(separator: "&").first { $0.hasPrefix(name + "=") }
+            .map { String($0.dropFirst(name.count + 1)) }
+    }
+}
+
+extension String {
+    fileprivate func dropping(prefix: String) -> String? {
+        hasPrefix(prefix) ? String(dropFirst(prefix.count)) : nil
+    }
+}

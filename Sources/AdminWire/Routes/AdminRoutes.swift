@@ -1,0 +1,98 @@
+public import Base
+
+/// All operations of the admin port. `ClusterNode/Admin` runs them.
+public enum AdminRoutes {
+    public typealias Read<Answer> = AdminRoute<NoInput, Answer>
+
+    // MARK: Probes and monitoring
+
+    /// Whether the process still runs its loop.
+    public static let health = Read<Bytes>(.get, "/healthz", for: .anybody)
+    /// Whether the node serves clients.
+    public static let readiness = Read<Bytes>(.get, "/readyz", for: .anybody)
+    public static let metrics = Read<Bytes>(.get, "/metrics")
+    public static let problems = Read<[Problem]>(.get, "/admin/v1/problems", for: .pages)
+    public static let overview = Read<Overview>(.get, "/admin/v1/overview", for: .pages)
+    public static let history = AdminRoute<HistorySpan, FigureHistory>(
+        .get, "/admin/v1/history", for: .pages)
+    public static let events = AdminRoute<EventFilter, EventList>(
+        .get, "/admin/v1/events", for: .pages)
+
+    // MARK: Nodes, groups and tables
+
+    public static let status = Read<StatusReport>(.get, "/admin/v1/status")
+    public static let nodes = Read<[NodeStatus]>(.get, "/admin/v1/nodes")
+    /// The replicas on this node.
+    public static let groups = AdminRoute<GroupsQuery, [GroupStatus]>(.get, "/admin/v1/groups")
+    /// Transfers the leadership or changes the configuration. Only the group's leader can do this.
+    public static let changeGroup = AdminRoute<ChangeOf<ReplicaGroupID, GroupChange>, GroupChanged>(
+        .post, "/admin/v1/groups/*/change")
+    public static let shards = Read<[ShardStatus]>(.get, "/admin/v1/shards")
+    /// The ring that the node last read.
+    public static let ring = AdminRoute<RingQuery, RingStatus>(.get, "/admin/v1/ring")
+    public static let ringOwner = AdminRoute<UserQuery, RingOwnerStatus>(
+        .get, "/admin/v1/ring/owner")
+    /// The assigned and the actual voters and leaders of all groups, as far as the node knows them.
+    public static let placement = Read<PlacementStatus>(.get, "/admin/v1/placement")
+    /// The format in force, and what each node supports.
+    public static let upgrade = Read<UpgradeStatus>(.get, "/admin/v1/upgrade")
+    /// Makes the cluster write the newest format that all nodes support.
+    public static let finishUpgrade = AdminRoute<NoInput, UpgradeStatus>(.post, "/admin/v1/upgrade")
+    /// The limits that all groups follow.
+    public static let settings = Read<SettingsStatus>(.get, "/admin/v1/settings")
+    public static let changeSetting = AdminRoute<SettingsStatus.Setting, SettingsStatus>(
+        .post, "/admin/v1/settings")
+    /// Linearizable.
+    public static let znode = AdminRoute<ZnodeRequest, ZnodeStatus>(.get, "/admin/v1/znodes")
+    /// The sessions of the coordination service; linearizable.
+    public static let sessions = Read<SessionsReport>(.get, "/admin/v1/sessions")
+
+    // MARK: Storage
+
+    /// A chat as this node's replica has it.
+    public static let chat = AdminRoute<ChatID, ChatStatus>(.get, "/admin/v1/chats/*")
+    /// The history on this node's disk.
+    public static let storage = Read<StorageStatus>(.get, "/admin/v1/storage")
+    /// Begins a scrub of all files of this node now.
+    public static let scrub = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/scrub")
+    /// Orders all message groups to take deleted texts out of their runs now.
+    public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
+    /// Steps that read a state or a run answer with its bytes instead.
+    public static let backup = AdminRoute<BackupRequest, BackupStatus>(.post, "/admin/v1/backup")
+
+    // MARK: Users
+
+    public static let userInPath = AdminRoute<UserReference, UserStatus>(.get, "/admin/v1/users/*")
+    public static let userInQuery = AdminRoute<UserQuery, UserStatus>(.get, "/admin/v1/users")
+    public static let importUser = AdminRoute<UserImport, UserImported>(.post, "/admin/v1/users")
+    public static let userDevices = AdminRoute<UserReference, DeviceList>(
+        .get, "/admin/v1/users/*/devices")
+    public static let changeUser = AdminRoute<ChangeOf<UserReference, AccountChange>, UserStatus>(
+        .post, "/admin/v1/users/*/change")
+    public static let issueToken = AdminRoute<TokenRequest, IssuedToken>(.post, "/admin/v1/tokens")
+
+    /// A name goes into the query, where nodes of all versions know that digits are not an id.
+    public static func user(_ user: UserReference) -> AdminCall<UserStatus> {
+        switch user {
+        case .id: userInPath(user)
+        case .name: userInQuery(UserQuery(user))
+        }
+    }
+
+    // MARK: Server keys, reports and the audit log
+
+    public static let keys = Read<KeyList>(.get, "/admin/v1/keys")
+    public static let createKey = AdminRoute<KeyCreation, KeyStatus>(.post, "/admin/v1/keys")
+    public static let revokeKeys = AdminRoute<KeyRevocation, KeyRevocation>(
+        .post, "/admin/v1/keys/revoke")
+    public static let reports = AdminRoute<PageQuery, ReportList>(.get, "/admin/v1/reports")
+    public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
+}
+
+// These shapes are the bodies of requests.
+extension BackupRequest: AdminInput {}
+extension KeyCreation: AdminInput {}
+extension KeyRevocation: AdminInput {}
+extension SettingsStatus.Setting: AdminInput {}
+extension TokenRequest: AdminInput {}
+extension UserImport: AdminInput {}

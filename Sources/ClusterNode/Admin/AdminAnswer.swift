@@ -1,0 +1,50 @@
+import AdminWire
+import Base
+import Gateway
+import HTTPWire
+import Membership
+
+/// The response to an operator.
+package struct AdminAnswer: Error, Sendable {
+    package var status: Int
+    package var body: Bytes
+    var headers = HTTPHeaders()
+
+    init(status: Int, body: Bytes) {
+        self.status = status
+        self.body = body
+    }
+
+    static func refusal(_ status: Int, _ code: String, _ message: String) -> AdminAnswer {
+        AdminAnswer(status: status, body: AdminError(code: code, message: message).encoded())
+    }
+
+    /// The error for any answer but the expected one.
+    init(failing answer: ClusterResponse) {
+        let (status, code, message) = Self.describe(answer)
+        self = .refusal(status, code, message)
+    }
+
+    static func describe(
+        _ answer: ClusterResponse
+    ) -> (status: Int, code: String, message: String) {
+        switch answer {
+        case .failed(.noQuorum): (503, "no_quorum", "a group that this needs has no leader")
+        case .failed(.timeout): (504, "timeout", "no reply in time; the change may have been made")
+        case .failed(.overloaded): (503, "overloaded", "too many requests are waiting")
+        case .failed(.diskFull): (503, "overloaded", "the disk of the group's leader is full")
+        case .failed(.notReady):
+            (503, "not_ready", "the cluster still writes format 1: see \"clusterctl upgrade\"")
+        case .found(.refused(.notFound)): (404, "not_found", "no such user")
+        case .membership(.refused(.notFound)): (404, "not_found", "no such user or device")
+        case .membership(.refused(.nameTaken)): (409, "name_taken", "the name is taken")
+        case .membership(.refused(.invalidField(let field))):
+            (400, "invalid_field", "invalid value for \(field)")
+        case .membership(.refused(.disabled)): (403, "not_allowed", "the account is disabled")
+        case .membership(.refused(.limitReached)): (409, "limit_reached", "limit reached")
+        case .membership(let reply): (500, "internal", "unexpected: \(reply)")
+        case .found(let found): (500, "internal", "unexpected: \(found)")
+        case .message, .page, .list, .treeIndex: (500, "internal", "unexpected type of answer")
+        }
+    }
+}

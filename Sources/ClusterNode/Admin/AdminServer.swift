@@ -1,0 +1,240 @@
+import AdminWire
+import Base
+import Credentials
+import Gateway
+import HTTPWire
+
+/// The operators' connections: their HTTP requests, the operations that wait, and the responses
+/// that are ready. A connection has one request at a time, so its answers keep their order.
+struct AdminServer: Sendable {
+    private struct Connection: Sendable {
+        var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
+        /// The request that has no answer yet.
+        var current: (method: HTTPMethod, keepsAlive: Bool)?
+        /// No more bytes are expected.
+        var isEnded = false
+
+        mutating func next() -> Arrival? {
+            guard current == nil else { return nil }
+            do throws(HTTPFailure) {
+                guard let request = try decoder.next() else { return isEnded ? .end : nil }
+                current = (request.method, request.keepAlive && !request.isVersion10)
+                return .request(request)
+            } catch {
+                current = (.get, false)
+                return .refused(error)
+            }
+        }
+    }
+
+    /// What arrived on a connection.
+    fileprivate enum Arrival: Sendable {
+        case request(HTTPRequest)
+        /// Respond with this failure and close the connection.
+        case refused(HTTPFailure)
+        /// Close the connection: no request follows.
+        case end
+    }
+
+    /// Of the requests that wait behind the current one.
+    private static let waitingBytesMaximum = 4 << 20
+
+    /// Until the first whole request, and from each one to the next.
+    private static let firstTimeout: Duration = .seconds(10)
+    private static let idleTimeout: Duration = .seconds(75)
+    /// A follower has learned of a commit by then.
+    private static let postponement: Duration = .milliseconds(50)
+    private static let pagePolicy =
+        "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+    private var date = HTTPDate()
+    private let token: Bytes
+    private var timeouts = DeadlineQueue<ConnectionID>()
+    private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
+    private var responses: [(ConnectionID, AdminAnswer)] = []
+    /// Connections that may have another request.
+    private var due: [ConnectionID] = []
+    /// The operations that wait for a group. They outlast their connections.
+    private var waiting: SortedMap<ConnectionID, any AdminSteps> = SortedMap()
+    /// Operations that start later, the earliest first.
+    private var postponed: [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
+    /// Those whose time has come.
+    private var ready: [(ConnectionID, any AdminSteps)] = []
+
+    init(token: Bytes) { self.token = token }
+
+    func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
+
+    /// Whether requests or responses wait for the node.
+    var hasWork: Bool { !due.isEmpty || !responses.isEmpty || !ready.isEmpty }
+
+    mutating func connected(_ connection: ConnectionID, at now: Instant) {
+        connections[connection] = Connection()
+        timeouts.set(connection, atNanoseconds: (now + Self.firstTimeout).nanoseconds)
+    }
+
+    /// The connection is closed when its whole requests are answered.
+    mutating func halfClosed(_ connection: ConnectionID) {
+        connections[connection]?.isEnded = true
+        due.append(connection)
+    }
+
+    mutating func closed(_ connection: ConnectionID) {
+        connections.removeValue(forKey: connection)
+        timeouts.cancel(connection)
+    }
+
+    mutating func timeDidAdvance(to now: Instant) {
+        while let silent = timeouts.popDue(atNanoseconds: now.nanoseconds) { halfClosed(silent) }
+        while let first = postponed.first, first.start <= now {
+            ready.append((first.connection, first.steps))
+            postponed.removeFirst()
+        }
+    }
+
+    /// Returns false, and forgets the connection, if too many bytes wait.
+    mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> Bool {
+        guard connections[connection]?.decoder.pendingBytes ?? 0 <= Self.waitingBytesMaximum else {
+            closed(connection)
+            return false
+        }
+        connections[connection]?.decoder.append(bytes)
+        due.append(connection)
+        return true
+    }
+
+    private mutating func takeArrival(at now: Instant) -> (ConnectionID, Arrival)? {
+        guard let connection = due.popLast(),
+            let arrival = connections.update(connection, { $0.next() }) ?? nil
+        else { return nil }
+        timeouts.set(connection, atNanoseconds: (now + Self.idleTimeout).nanoseconds)
+        if case .end = arrival { closed(connection) }
+        return (connection, arrival)
+    }
+
+    /// Ends the current request. Returns how to write its answer; nil if the connection is closed.
+    private mutating func finish(_ connection: ConnectionID) -> (
+        method: HTTPMethod, keepsAlive: Bool
+    )? {
+        guard let current = connections[connection]?.current else { return nil }
+        if current.keepsAlive {
+            connections[connection]?.current = nil
+            due.append(connection)
+        } else {
+            closed(connection)
+        }
+        return current
+    }
+
+    var nextDeadline: Instant? {
+        Instant.earliest(
+            postponed.first?.start,
+            timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))
+    }
+
+    // MARK: Operations
+
+    /// Takes the next request. Returns its operation, unless the request has its answer already.
+    mutating func takeOperation(
+        pages: [StaticPage], at now: Moment, into directives: inout [NodeDirective]
+    ) -> (ConnectionID, any AdminSteps)? {
+        if let first = ready.popLast() { return first }
+        guard let (connection, arrival) = takeArrival(at: now.monotonic) else { return nil }
+        switch arrival {
+        case .end: directives.append(.closeClient(connection))
+        case .refused(let failure):
+            respond(.refusal(failure.status, "malformed", "\(failure)"), to: connection)
+        case .request(let request):
+            do throws(AdminAnswer) {
+                return (connection, try operation(for: request, pages: pages, at: now.wall))
+            } catch {
+                respond(error, to: connection)
+            }
+        }
+        return nil
+    }
+
+    private func operation(for request: HTTPRequest, pages: [StaticPage], at now: WallTime)
+        throws(AdminAnswer) -> any AdminSteps
+    {
+        let method = request.method == .head ? .get : request.method
+        if method == .get, let page = pages.first(where: { $0.path == request.path }) {
+            // The files hold nothing about the cluster, so they need no token.
+            var answer = AdminAnswer(status: 200, body: page.body)
+            answer.headers = [
+                "Content-Type": page.contentType, "Content-Security-Policy": Self.pagePolicy,
+            ]
+            return Respond(answer: answer)
+        }
+        let (steps, access) = try AdminOperations.find(
+            method: method.rawValue, target: request.target.text, body: request.body)
+        guard admits(request, to: access, at: now) else {
+            var answer = AdminAnswer.refusal(
+                401, "unauthenticated", "this request needs the cluster's admin token")
+            answer.headers.append("WWW-Authenticate", "Bearer")
+            throw answer
+        }
+        return steps
+    }
+
+    private struct Respond: AdminSteps {
+        let answer: AdminAnswer
+
+        func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+            [.respond(answer)]
+        }
+    }
+
+    mutating func keepWaiting(_ steps: any AdminSteps, of connection: ConnectionID) {
+        waiting[connection] = steps
+    }
+
+    mutating func takeWaiting(of connection: ConnectionID) -> (any AdminSteps)? {
+        waiting.removeValue(forKey: connection)
+    }
+
+    mutating func postpone(_ steps: any AdminSteps, of connection: ConnectionID, at now: Instant) {
+        postponed.append((connection, steps, now + Self.postponement))
+    }
+
+    // MARK: Responses
+
+    mutating func respond(_ answer: AdminAnswer, to connection: ConnectionID) {
+        responses.append((connection, answer))
+    }
+
+    /// Drops the responses to connections that are closed.
+    mutating func sendResponses(at now: WallTime, into directives: inout [NodeDirective]) {
+        date.advance(to: now)
+        for (connection, answer) in responses {
+            guard let (method, keepsAlive) = finish(connection) else { continue }
+            var response = HTTPResponse(
+                status: answer.status, headers: answer.headers, body: answer.body)
+            if answer.headers["Content-Type"] == nil {
+                response.headers.append("Content-Type", "application/json")
+            }
+            response.headers.append("Date", date.text)
+            response.headers.append("Cache-Control", "no-store")
+            response.headers.append("X-Content-Type-Options", "nosniff")
+            if !keepsAlive { response.headers.append("Connection", "close") }
+            directives.append(.sendToClient(connection, response.encoded(answering: method)))
+            if !keepsAlive { directives.append(.closeClient(connection)) }
+        }
+        responses.removeAll()
+    }
+
+    // MARK: Authorization
+
+    /// Whether the request has the admin token, or a page's token that permits it. The comparison
+    /// takes the same time for every wrong token.
+    private func admits(_ request: HTTPRequest, to access: AdminPath.Access, at now: WallTime)
+        -> Bool
+    {
+        if access == .anybody { return true }
+        guard let given = request.bearerToken, !token.isEmpty else { return false }
+        if ConstantTime.equal(Bytes(given), token) { return true }
+        guard access == .pages, let page = PageToken(claimedBy: given), now < page.expires
+        else { return false }
+        return ConstantTime.equal(Bytes(given), Bytes(page.text(signedWith: token)))
+    }
+}

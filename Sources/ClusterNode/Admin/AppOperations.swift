@@ -1,0 +1,137 @@
+import AdminWire
+import Base
+import ChatTypes
+import Gateway
+import Membership
+
+extension AdminOperations {
+    /// Server keys, reports and the audit log.
+    static let apps: [any AdminOperation.Type] = [
+        ListKeys.self, CreateKey.self, RevokeKeys.self, ListReports.self, ListAudit.self,
+    ]
+}
+
+struct ListKeys: AdminOperation {
+    static let route = AdminRoutes.keys
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.ask(.lookUp(.app(.keys)))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.app(.keys(let keys))) = response else { return nil }
+        return [respond(KeyList(keys: keys.map { KeyStatus($0) }))]
+    }
+}
+
+struct CreateKey: AdminOperation {
+    static let route = AdminRoutes.createKey
+    let input: KeyCreation
+
+    var change: AuditedChange.Request? {
+        let rights = input.rights.map(\.jsonName).joined(separator: ",")
+        return .key(name: input.name, action: rights.isEmpty ? "create" : "create --may \(rights)")
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.ask(.decide(.app(.createKey(name: input.name, hash: input.hash, rights: input.rights))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .membership(.app(.key(let key))) = response else { return nil }
+        return [.audit, respond(KeyStatus(key), status: 201)]
+    }
+}
+
+struct RevokeKeys: AdminOperation {
+    static let route = AdminRoutes.revokeKeys
+    let input: KeyRevocation
+
+    var change: AuditedChange.Request? {
+        .key(name: input.name, action: input.key.map { "revoke --key \($0)" } ?? "revoke")
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.ask(.decide(.app(.revokeKeys(name: input.name, input.key))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        switch response {
+        case .membership(.revoked): [.audit, respond(input)]
+        case .membership(.refused(.notFound)):
+            [.refuse(404, AdminError(code: "not_found", message: "no such bot or key"))]
+        default: nil
+        }
+    }
+}
+
+struct ListReports: AdminOperation {
+    static let route = AdminRoutes.reports
+    let input: PageQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.ask(.lookUp(.app(.reports(before: ReportID(input.before), limit: input.limit))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.app(.reports(let reports))) = response else { return nil }
+        return [respond(ReportList(reports: reports.map { ReportStatus($0) }))]
+    }
+}
+
+struct ListAudit: AdminOperation {
+    static let route = AdminRoutes.audit
+    let input: AuditQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let (actor, page) = (input.actor, input.page)
+        return [.ask(.lookUp(.app(.audit(of: actor, before: page.before, limit: page.limit))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.app(.audit(let entries))) = response else { return nil }
+        return [respond(AuditList(entries: entries.map { AuditStatus($0) }))]
+    }
+}
+
+extension KeyStatus {
+    fileprivate init(_ key: ServerKey) {
+        self.init(
+            key: key.id, name: key.name, user: key.bot, rights: key.rights, created: key.created)
+    }
+}
+
+extension AuditStatus {
+    fileprivate init(_ entry: AuditEntry) {
+        self.init(
+            number: entry.number, time: entry.time, actor: entry.actor, action: entry.action,
+            result: entry.result)
+        key = entry.key.isEmpty ? nil : entry.key
+        user = entry.user
+    }
+}
+
+extension ReportStatus {
+    init(_ report: Report) {
+        self.init(
+            report: report.id, time: report.time, from: report.from, user: report.user,
+            reason: report.reason)
+        text = report.text
+        guard let message = report.message else { return }
+        do throws(JSONFailure) {
+            entry = try JSONValue.parse(message.entry)
+        } catch {
+            entry = Self.place(of: message)
+        }
+    }
+
+    /// Stands for a copy that cannot be shown whole.
+    private static func place(of message: ReportedMessage) -> JSONValue {
+        [
+            "chat": .text(message.chat.digits),
+            "seq": .integer(Int64(clamping: message.seq.rawValue)), "text": "",
+            "more": true,
+        ]
+    }
+}

@@ -1,0 +1,169 @@
+import AdminWire
+import Base
+import Gateway
+import Membership
+
+extension AdminOperations {
+    /// Nodes, groups, tables and the coordination tree.
+    static let cluster: [any AdminOperation.Type] = [
+        ShowStatus.self, ListNodes.self, ListGroups.self, ChangeGroup.self, ListShards.self,
+        ShowRing.self, ShowRingOwner.self, ShowPlacement.self, ShowUpgrade.self, FinishUpgrade.self,
+        ShowSettings.self, ChangeSetting.self, ShowZnode.self, ListSessions.self,
+    ]
+}
+
+struct ShowStatus: AdminOperation {
+    static let route = AdminRoutes.status
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.report]
+    }
+}
+
+struct ListNodes: AdminOperation {
+    static let route = AdminRoutes.nodes
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [respond([NodeStatus(node.readings(at: moment), plan: node.plan)])]
+    }
+}
+
+struct ListGroups: AdminOperation {
+    static let route = AdminRoutes.groups
+    let input: GroupsQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let groups = GroupStatus.list(
+            node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
+        guard input.wantsDigests else { return [respond(groups)] }
+        let replicas = node.replicas
+        let digested = groups.map { $0.withDigest(from: replicas) }
+        return [.keepDigests(digested), respond(digested)]
+    }
+}
+
+struct ChangeGroup: AdminOperation {
+    static let route = AdminRoutes.changeGroup
+    let input: ChangeOf<ReplicaGroupID, GroupChange>
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.changeGroup(input.subject, input.body)]
+    }
+}
+
+struct ListShards: AdminOperation {
+    static let route = AdminRoutes.shards
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let status = ShardStatus.list(
+            node.replicas, plan: node.plan, tables: node.tables, router: node.router)
+        return [respond(status)]
+    }
+}
+
+struct ShowRing: AdminOperation {
+    static let route = AdminRoutes.ring
+    let input: RingQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let status = RingStatus(
+            node.plan, tables: node.tables, replicas: node.replicas, isFenced: node.isFenced,
+            withRuns: input.wantsArcs)
+        return [respond(status)]
+    }
+}
+
+struct ShowRingOwner: AdminOperation {
+    static let route = AdminRoutes.ringOwner
+    let input: UserQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        switch input.user {
+        case .id(let user): [owner(of: user, on: node)]
+        case .name: [.lookUp(input.user)]
+        }
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.account(let account)) = response else { return nil }
+        return [owner(of: account.user, on: node)]
+    }
+
+    private func owner(of user: UserID, on node: borrowing NodeInstance) -> AdminDirective {
+        respond(
+            RingOwnerStatus(
+                of: user, node.plan, tables: node.tables, replicas: node.replicas,
+                isFenced: node.isFenced))
+    }
+}
+
+struct ShowPlacement: AdminOperation {
+    static let route = AdminRoutes.placement
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let status = PlacementStatus(
+            node.plan, tables: node.tables, replicas: node.replicas, router: node.router,
+            isFenced: node.isFenced)
+        return [respond(status)]
+    }
+}
+
+struct ShowUpgrade: AdminOperation {
+    static let route = AdminRoutes.upgrade
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let status = UpgradeStatus(
+            node.plan, tables: node.tables, replicas: node.replicas, isFenced: node.isFenced)
+        return [respond(status)]
+    }
+}
+
+struct FinishUpgrade: AdminOperation {
+    static let route = AdminRoutes.finishUpgrade
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.finishUpgrade]
+    }
+}
+
+struct ShowSettings: AdminOperation {
+    static let route = AdminRoutes.settings
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [respond(SettingsStatus(node.plan, tables: node.tables, isFenced: node.isFenced))]
+    }
+}
+
+struct ChangeSetting: AdminOperation {
+    static let route = AdminRoutes.changeSetting
+    let input: SettingsStatus.Setting
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.changeSetting(input)]
+    }
+}
+
+struct ShowZnode: AdminOperation {
+    static let route = AdminRoutes.znode
+    let input: ZnodeRequest
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.readTree(.znode(input))]
+    }
+}
+
+struct ListSessions: AdminOperation {
+    static let route = AdminRoutes.sessions
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.readTree(.sessions)]
+    }
+}

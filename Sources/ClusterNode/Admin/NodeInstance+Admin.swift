@@ -1,0 +1,126 @@
+import AdminWire
+import Base
+import Gateway
+import HistoryStorage
+import Membership
+import Messages
+import Placement
+
+/// What the operations of the admin port want from the rest of the node.
+extension NodeInstance {
+    mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
+        admin.sendResponses(at: moment.wall, into: &directives)
+        guard
+            let (connection, steps) = admin.takeOperation(
+                pages: monitor.pages, at: agreed(moment), into: &directives)
+        else { return }
+        start(steps, for: connection, at: moment)
+    }
+
+    private mutating func start(
+        _ steps: any AdminSteps, for connection: ConnectionID, at moment: Moment
+    ) {
+        var steps = steps
+        let wanted = steps.start(on: self, at: moment)
+        carryOut(wanted, of: steps, for: connection, at: moment)
+    }
+
+    mutating func continueOperation(
+        of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
+    ) {
+        guard var steps = admin.takeWaiting(of: connection) else { return }
+        let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
+        // If the operator has left, the operation ends. What it has changed is still audited.
+        carryOut(
+            admin.has(connection) ? wanted : wanted.filter(\.isAudited), of: steps, for: connection,
+            at: moment)
+    }
+
+    private mutating func carryOut(
+        _ wanted: [AdminDirective], of steps: any AdminSteps, for connection: ConnectionID,
+        at moment: Moment
+    ) {
+        for directive in wanted {
+            switch directive {
+            case .respond(let answer): admin.respond(answer, to: connection)
+            case .ask(let request):
+                admin.keepWaiting(steps, of: connection)
+                submit(request, for: .admin(connection), at: moment)
+            case .tell(let request): submit(request, for: .unawaited, at: moment)
+            case .audit: note(steps.change, .done)
+            case .refuse(let status, let error):
+                note(steps.change, .failed(error.message))
+                admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)
+            case .run(let other): start(other, for: connection, at: moment)
+            case .runSoon(let other): admin.postpone(other, of: connection, at: moment.monotonic)
+            case .beginScrub: history.beginScrub(at: moment.monotonic)
+            case .keepDigests(let groups): monitor.rememberDigests(of: groups)
+            case .report:
+                admin.respond(
+                    AdminAnswer(status: 200, body: report(at: moment).encoded()), to: connection)
+            case .issueToken(let user, let device):
+                let token = IssuedToken(
+                    for: user, on: device, by: plan, at: moment.wall, random: &random)
+                admin.respond(AdminAnswer(status: 201, body: token.encoded()), to: connection)
+            case .gather(let request): gather(request, for: connection, at: moment)
+            case .readTree(let subject): readTree(subject, for: connection, at: moment)
+            case .changeGroup(let group, let change):
+                changeGroup(group, change, for: connection, at: moment)
+            case .changeSetting(let setting):
+                let status = SettingsStatus(plan, tables: tables, isFenced: isFenced)
+                let order = TableOrder.change(
+                    setting, from: status, tables: tables, replicas: replicas, for: connection)
+                carryOutOrder(order, at: moment)
+            case .finishUpgrade:
+                let status = UpgradeStatus(
+                    plan, tables: tables, replicas: replicas, isFenced: isFenced)
+                carryOutOrder(.finishUpgrade(status, tables: tables, for: connection), at: moment)
+            case .backup(let request): serve(request, for: connection, at: moment)
+            }
+        }
+    }
+
+    private mutating func note(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
+        if let change { observations.append(.audit(AuditedChange(change, result))) }
+    }
+
+    // MARK: Backups
+
+    private mutating func serve(
+        _ request: BackupRequest, for connection: ConnectionID, at moment: Moment
+    ) {
+        let facts = BackupSource.Facts(
+            isRegistered: isReady && !isFenced, format: tables.format,
+            led: ledGroups)
+        backup.serve(request, for: connection, facts, history, at: moment.monotonic)
+        history.isMergingPaused = backup.isOpen
+    }
+
+    mutating func carryOutBackup(at moment: Moment, into directives: inout [NodeDirective]) {
+        for directive in backup.takeDirectives() {
+            switch directive {
+            case .confirm(let group, let number):
+                let read: ClusterRequest =
+                    group == GroupNumbers.membership
+                    ? .lookUp(.counts) : .groupQuery(.counts, group)
+                submit(read, for: .backup(number, group), at: moment)
+            case .began: note(.backup, .begun)
+            case .respond(let connection, let runs):
+                var status = BackupStatus(
+                    cluster: plan.cluster, shardsCount: tables.partitions.shardsCount)
+                (status.captures, status.runs) = (backup.captures, runs)
+                admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
+            case .answer(let answer, let connection): admin.respond(answer, to: connection)
+            case .copy(let step, let connection):
+                startWork(
+                    .history(step), for: .backup(.copying(for: connection)), into: &directives)
+            case .remove(let change): removeFromOutbox(change, at: moment)
+            case .encode(let state, let group, let number):
+                startWork(
+                    .encode(state), for: .backup(.encoding(group, backup: number)),
+                    into: &directives)
+            case .release(let state): startWork(.release(state), for: .release, into: &directives)
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+import AdminWire
+import Base
+import Gateway
+import Messages
+import Placement
+
+extension AdminOperations {
+    /// Chats, files and backups.
+    static let storage: [any AdminOperation.Type] = [
+        ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
+    ]
+}
+
+/// A chat as this node's own replica has it. To compare replicas, operators ask each node.
+struct ShowChat: AdminOperation {
+    static let route = AdminRoutes.chat
+    let input: ChatID
+    private var isRepeat = false
+
+    init(input: ChatID) { self.input = input }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let group = node.group(of: input)
+        guard
+            case .description(let found)? = node.replicas.answer(.describe(chat: input), of: group)
+        else {
+            // A follower learns of a commit a moment after the client has got its answer.
+            if !isRepeat, node.replicas.hasReplica(of: group), !node.replicas.isLeader(of: group) {
+                var again = self
+                again.isRepeat = true
+                return [.runSoon(again)]
+            }
+            return [
+                .respond(
+                    .refusal(404, "not_found", "no replica of chat \(input.digits) on this node"))
+            ]
+        }
+        var status = ChatStatus(
+            chat: input, kind: found.kind, title: found.title,
+            shard: node.tables.partitions.shard(of: input), group: group, node: node.plan.node)
+        status.head = found.head
+        status.ord = found.ord
+        status.digest = found.digest
+        status.membersVersion = found.membersVersion
+        status.members = found.members
+        return [respond(status)]
+    }
+}
+
+struct ShowStorage: AdminOperation {
+    static let route = AdminRoutes.storage
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let status = StorageStatus(
+            node: node.plan.node, space: node.storage.space, history: node.history,
+            replicas: node.replicas, repairs: node.repairs)
+        return [respond(status)]
+    }
+}
+
+struct BeginScrub: AdminOperation {
+    static let route = AdminRoutes.scrub
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.beginScrub, .run(ShowStorage(input: input))]
+    }
+}
+
+struct Purge: AdminOperation {
+    static let route = AdminRoutes.purge
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.run(TellEveryGroup(.purge, as: .purge, then: ShowStorage(input: input)))]
+    }
+}
+
+struct ServeBackup: AdminOperation {
+    static let route = AdminRoutes.backup
+    let input: BackupRequest
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.backup(input)]
+    }
+}
+
+/// Gives a command to one message group after the other. The command may be repeated, so an
+/// operator who gets an error asks again.
+struct TellEveryGroup: AdminSteps {
+    let change: AuditedChange.Request?
+    private let command: MessageCommand
+    private let last: any AdminSteps
+    private var left: [ReplicaGroupID] = []
+
+    init(_ command: MessageCommand, as change: AuditedChange.Request, then last: any AdminSteps) {
+        (self.command, self.change, self.last) = (command, change, last)
+    }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        left = node.tables.partitions.messageGroups
+        return tellNext()
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        response == .message(.marked) ? tellNext() : nil
+    }
+
+    private mutating func tellNext() -> [AdminDirective] {
+        left.isEmpty ? [.audit, .run(last)] : [.ask(.groupCommand(command, left.removeFirst()))]
+    }
+}

@@ -1,0 +1,212 @@
+import AdminWire
+import Base
+import Credentials
+import Gateway
+import Membership
+import Messages
+import Placement
+import Settings
+
+extension AdminOperations {
+    /// Accounts, their devices and tokens.
+    static let users: [any AdminOperation.Type] = [
+        ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
+        IssueToken.self,
+    ]
+}
+
+struct ShowUser: AdminOperation {
+    static let route = AdminRoutes.userInPath
+    let input: UserReference
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input)]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.account(let account)) = response else { return nil }
+        var chatsCount: UInt64 = 0
+        if case .chatList(let list)? = node.replicas.answer(
+            .chatList(user: account.user, since: LogIndex(.max)))
+        {
+            chatsCount = list.count
+        }
+        var status = UserStatus(
+            user: account.user, name: account.name, displayName: account.displayName,
+            devices: account.devices, chats: chatsCount, home: node.ring.owner(of: account.user))
+        status.isDisabled = account.isDisabled
+        return [respond(status)]
+    }
+}
+
+struct FindUser: AdminOperation {
+    static let route = AdminRoutes.userInQuery
+    let input: UserQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.run(ShowUser(input: input.user))]
+    }
+}
+
+struct ListDevices: AdminOperation {
+    static let route = AdminRoutes.userDevices
+    let input: UserReference
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input)]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        switch response {
+        case .found(.account(let account)): [.ask(.lookUp(.devices(of: account.user)))]
+        case .found(.devices(let devices)):
+            [respond(DeviceList(devices: devices.map(DeviceStatus.init)))]
+        default: nil
+        }
+    }
+}
+
+/// An erasure repeats its command until the user has left all group chats, and then goes on in each
+/// message group.
+struct ChangeUser: AdminOperation {
+    static let route = AdminRoutes.changeUser
+    let input: ChangeOf<UserReference, AccountChange>
+    private var user: UserID?
+
+    init(input: ChangeOf<UserReference, AccountChange>) { self.input = input }
+
+    var change: AuditedChange.Request? {
+        user.map { .account($0, action: input.body.action.rawValue) }
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input.subject)]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        if case .found(.account(let account)) = response { user = account.user }
+        guard let user, let change else { return nil }
+        let show = ShowUser(input: .id(user))
+        return switch response {
+        case .found(.account), .membership(.unfinished):
+            [.ask(.decide(.account(AccountCommand(user, AccountCommand.Change(input.body)))))]
+        case .membership(.revoked) where input.body.action == .erase:
+            [.run(TellEveryGroup(.erase(user), as: change, then: show))]
+        case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
+        default: nil
+        }
+    }
+}
+
+struct ImportUser: AdminOperation {
+    static let route = AdminRoutes.importUser
+    let input: UserImport
+
+    var change: AuditedChange.Request? {
+        .userImport(name: input.name)
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let command = MembershipCommand.register(
+            name: input.name, displayName: input.displayName, email: "", hash: Bytes(input.hash))
+        return [.ask(.decide(command))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .membership(.registered(let user)) = response else { return nil }
+        return [.audit, respond(UserImported(user: user), status: 201)]
+    }
+}
+
+struct IssueToken: AdminOperation {
+    static let route = AdminRoutes.issueToken
+    let input: TokenRequest
+    private var user: UserID?
+
+    init(input: TokenRequest) { self.input = input }
+
+    var change: AuditedChange.Request? {
+        user.map { .tokenOfUser($0) } ?? .token(name: input.name)
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(.name(input.name))]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        switch (response, user) {
+        case (.found(.account(let account)), _):
+            user = account.user
+            let logIn = AccountCommand.Change.logIn(nil, PasswordMark(account.hash))
+            return [.ask(.decide(.account(AccountCommand(account.user, logIn))))]
+        case (.membership(.deviceOpened(let device)), let user?):
+            return [.audit, .issueToken(user, device)]
+        case (.membership(.loggedIn(let device, _, _)), let user?):
+            // The list of devices shows the operator's name for this one.
+            let client = ClientDescription(name: input.device, version: "")
+            let naming = AccountCommand(user, .describeDevice(device, client))
+            return [.audit, .tell(.record(.account(naming))), .issueToken(user, device)]
+        default: return nil
+        }
+    }
+}
+
+extension AdminDirective {
+    /// Asks for an account.
+    static func lookUp(_ user: UserReference) -> AdminDirective {
+        switch user {
+        case .id(let id): .ask(.lookUp(.user(id)))
+        case .name(let name): .ask(.lookUp(.account(name: name)))
+        }
+    }
+}
+
+extension IssuedToken {
+    init(
+        for user: UserID, on device: DeviceID, by plan: NodePlan, at now: WallTime,
+        random: inout SeededRandom
+    ) {
+        let lifetime = plan.settings.gateway.tokenLifetime
+        let expires = WallTime(milliseconds: now.milliseconds + lifetime.nanoseconds / 1_000_000)
+        let token = plan.secrets.signer.issue(
+            AccessToken(
+                user: user, device: device, issued: now, expires: expires,
+                nonce: TokenNonce(high: random.next(), low: random.next())))
+        self.init(token: token, user: user, device: device, expires: expires)
+    }
+}
+
+extension AccountCommand.Change {
+    fileprivate init(_ change: AccountChange) {
+        switch change.action {
+        case .disable: self = .setDisabled(true)
+        case .enable: self = .setDisabled(false)
+        case .resetPassword:
+            self = .setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil)
+        case .erase: self = .erase
+        case .revoke: self = change.device.map { .removeDevice($0) } ?? .removeDevices
+        }
+    }
+}
+
+extension DeviceStatus {
+    fileprivate init(_ device: DeviceDescription) {
+        let client = device.client.map { [$0.name, $0.version].filter { !$0.isEmpty } } ?? []
+        self.init(
+            device: device.device, client: client.joined(separator: " "),
+            lastSeen: device.lastSeen ?? WallTime(milliseconds: 0), hasPush: device.hasPush)
+    }
+}
+
+extension NodeSecrets {
+    /// Signs with one key and accepts the tokens of all.
+    var signer: TokenSigner {
+        otherTokens.reduce(TokenSigner(key: tokens, keyID: 1)) { signer, key in
+            signer.accepting(key: key, keyID: 1)
+        }
+    }
+}

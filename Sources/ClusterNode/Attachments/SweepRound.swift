@@ -1,0 +1,96 @@
+import Base
+import Gateway
+import Messages
+import Placement
+import Settings
+
+/// Removes what nothing needs any more in the groups that this node leads: unused attachments, and
+/// deleted texts.
+struct SweepRound: Sendable {
+    enum Directive: Sendable {
+        /// Report the response to `answered`.
+        case ask(ClusterRequest)
+        /// Nobody waits for it: what has failed is found again.
+        case propose(MessageCommand, ReplicaGroupID)
+    }
+
+    private var nextStart: Instant?
+    /// The first one is being swept.
+    private var groups: [ReplicaGroupID] = []
+    /// Where it goes on; nil after its last attachment.
+    private var cursor: AttachmentID?
+    private var madeBefore = WallTime(milliseconds: 0)
+    /// While there is one, it waits for an answer.
+    private var sweep: AttachmentSweep?
+
+    /// Call it about once a second, with the time on which the nodes agree.
+    mutating func timeDidAdvance(
+        to now: Moment, _ replicas: ReplicaSet, _ partitions: PartitionMap,
+        _ settings: HistorySettings
+    ) -> [Directive] {
+        let led = partitions.messageGroups.filter { replicas.isLeader(of: $0) }
+        let purges: [Directive] = led.compactMap { group in
+            guard let since = replicas.withMachine(of: group, { $0.unpurgedSince }) ?? nil,
+                since <= now.wall.earlier(by: settings.purgeDelay)
+            else { return nil }
+            return .propose(.purge, group)
+        }
+        guard sweep == nil else { return purges }
+        let interval = settings.unusedAttachmentLifetime / 24
+        // The first round comes soon, or a node that restarts often would never have one.
+        let due = nextStart ?? now.monotonic + min(interval, .seconds(60))
+        nextStart = due
+        if groups.isEmpty, due <= now.monotonic {
+            nextStart = now.monotonic + interval
+            (groups, cursor) = (led, AttachmentID(0))
+            madeBefore = now.wall.earlier(by: settings.unusedAttachmentLifetime)
+        }
+        return purges + beginSweep(replicas, partitions)
+    }
+
+    mutating func answered(
+        _ response: ClusterResponse, _ replicas: ReplicaSet, _ partitions: PartitionMap
+    ) -> [Directive] {
+        sweep?.take(response)
+        let directives = continueSweep(partitions)
+        return sweep == nil ? directives + beginSweep(replicas, partitions) : directives
+    }
+
+    /// Takes the next attachments. One step for each group at most, so that the turn stays short.
+    private mutating func beginSweep(_ replicas: ReplicaSet, _ partitions: PartitionMap)
+        -> [Directive]
+    {
+        let end = madeBefore
+        while let group = groups.first {
+            guard let start = cursor, replicas.isLeader(of: group),
+                let found = replicas.withMachine(
+                    of: group, { $0.claims(madeBefore: end, from: start) })
+            else {
+                groups.removeFirst()
+                cursor = AttachmentID(0)
+                continue
+            }
+            cursor = found.next
+            if found.claims.isEmpty, found.next == nil { continue }
+            sweep = AttachmentSweep(found.claims)
+            return continueSweep(partitions)
+        }
+        return []
+    }
+
+    private mutating func continueSweep(_ partitions: PartitionMap) -> [Directive] {
+        guard var current = sweep.take(), let own = groups.first else { return [] }
+        if let question = current.nextQuestion(groupOf: { partitions.group(of: $0) }) {
+            sweep = current
+            return [.ask(question)]
+        }
+        guard !current.unused.isEmpty else { return [] }
+        return [.propose(.attachment(.release(current.unused, madeBefore: madeBefore)), own)]
+    }
+}
+
+extension WallTime {
+    fileprivate func earlier(by duration: Duration) -> WallTime {
+        WallTime(milliseconds: milliseconds &- duration.nanoseconds / 1_000_000)
+    }
+}

@@ -1,0 +1,98 @@
+import Base
+import Coordination
+import Gateway
+import Membership
+import Messages
+import Placement
+import Replication
+
+extension SubmittedRequest {
+    /// The chat that a request to a message group is about; nil if it is about several.
+    var chat: ChatID? {
+        do throws(DecodeFailure) {
+            switch kind {
+            case .command: return try MessageCommand(decoding: payload).chat
+            case .query: return try MessageQuery(decoding: payload).chat
+            case .decision: return nil
+            }
+        } catch {
+            unreachable("this node's own request does not decode: \(error)")
+        }
+    }
+}
+
+extension ClusterResponse {
+    /// A message group said that the chat belongs to another one.
+    var isFromAnotherGroup: Bool {
+        switch self {
+        case .message(.refused(.notHere)), .page(.refused(.notHere)): true
+        case .membership, .found, .message, .page, .list, .treeIndex, .failed: false
+        }
+    }
+
+    /// This node sent the client's only request twice: a message that it found is the one that it
+    /// has added itself, unless that is older than the request.
+    ///
+    /// - Parameter wait: since the client's request.
+    mutating func excuseRepeat(at now: WallTime, after wait: Duration) {
+        guard case .message(.posted(var posted)) = self, posted.isDuplicate else { return }
+        let waitedMilliseconds = (wait + Self.clockDifferenceMaximum).nanoseconds / 1_000_000
+        let age = now.milliseconds.subtractingReportingOverflow(posted.time.milliseconds)
+        guard !age.overflow, age.partialValue <= waitedMilliseconds else { return }
+        posted.isDuplicate = false
+        self = .message(.posted(posted))
+    }
+
+    private static let clockDifferenceMaximum: Duration = .seconds(2)
+
+    /// The request's group and kind say how to read the bytes.
+    init(_ result: RequestResult, to request: SubmittedRequest) {
+        switch result {
+        case .done(let bytes): self = Self.decode(bytes, from: request.group, as: request.kind)
+        case .notLeader, .lost: self = .failed(.noQuorum)
+        case .unknown: self = .failed(.timeout)
+        case .overloaded: self = .failed(.overloaded)
+        case .diskFull: self = .failed(.diskFull)
+        }
+    }
+
+    static func decode(_ bytes: Bytes, from group: ReplicaGroupID, as kind: RoutedRequest.Kind)
+        -> ClusterResponse
+    {
+        do throws(DecodeFailure) {
+            return switch (group, kind) {
+            case (GroupNumbers.coordination, _):
+                .treeIndex(try CoordinationCounts(decoding: bytes).through)
+            case (GroupNumbers.membership, .query): .found(try MembershipAnswer(decoding: bytes))
+            case (GroupNumbers.membership, _): .membership(try MembershipReply(decoding: bytes))
+            case (_, .query): .page(try MessageAnswer(decoding: bytes))
+            case (_, .command), (_, .decision): .message(try MessageReply(decoding: bytes))
+            }
+        } catch {
+            // A node of another version answered. This one cannot tell what happened.
+            return .failed(.timeout)
+        }
+    }
+
+    /// Nil if the request for it has failed.
+    var treeIndex: LogIndex? { if case .treeIndex(let index) = self { index } else { nil } }
+}
+
+extension ReplicaSet {
+    /// The answer of this node's replica, which may lag behind the leader. Nil without a replica.
+    func answer(_ query: MessageQuery, of group: ReplicaGroupID) -> MessageAnswer? {
+        guard let bytes = answer(query.encoded(), of: group),
+            case .page(let page) = ClusterResponse.decode(bytes, from: group, as: .query)
+        else { return nil }
+        return page
+    }
+
+    /// The same for the membership group.
+    func answer(_ query: MembershipQuery) -> MembershipAnswer? {
+        let group = GroupNumbers.membership
+        guard let bytes = answer(query.encoded(), of: group),
+            case .found(let found) = ClusterResponse.decode(bytes, from: group, as: .query)
+        else { return nil }
+        return found
+    }
+}

@@ -1,0 +1,34 @@
+public import Base
+
+/// What a node must know before it sends a command.
+extension MembershipCommand {
+    /// The command in a format that all nodes read; nil if they cannot read it.
+    public func command(in format: ClusterFormat) -> MembershipCommand? {
+        guard format < .rules else { return self }
+        if case .group = self { return nil }
+        if case .app = self { return nil }
+        if case .seen = self { return nil }
+        guard case .account(let command) = self else { return self }
+        guard case .logIn(let device, _) = command.change else { return nil }
+        return .openDevice(user: command.user, device: device, label: "")
+    }
+
+    /// Whether a second execution would change nothing.
+    public var isRepeatable: Bool {
+        switch self {
+        case .app(let command): command.isRepeatable
+        case .createDirect, .delivered: true
+        case .createGroup(let creation): !creation.key.isEmpty
+        case .group(let command):
+            if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }
+        // A late repeat of an addition would bring back a member who was removed since.
+        case .register, .openDevice, .setMember, .removeMember, .seen: false
+        case .account(let command):
+            switch command.change {
+            case .refresh, .describeDevice, .logOut, .delete, .erase: true
+            // A late repeat would undo a change that was made since.
+            default: false
+            }
+        }
+    }
+}

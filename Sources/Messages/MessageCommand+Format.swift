@@ -1,0 +1,14 @@
+public import Base
+
+extension MessageCommand {
+    /// Whether all nodes can read the command while the cluster writes this format.
+    public func fits(_ format: ClusterFormat) -> Bool { format >= .rules || isOfFirstFormat }
+
+    private var isOfFirstFormat: Bool {
+        switch self {
+        case .post(let post): post.follows == nil && !post.body.mentionsAll && post.extras == nil
+        case .importEntries, .attachment, .erase, .purge: false
+        case .change, .mark, .moveHook: true
+        }
+    }
+}

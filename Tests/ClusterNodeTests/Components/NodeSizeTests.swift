@@ -1,0 +1,11 @@
+import ClusterNode
+import Testing
+
+@Suite struct NodeSizeTests {
+    /// The compiler writes code that copies and destroys each field, wherever it copies a node.
+    @Test("large components lie on the heap, so the node's value stays small")
+    func size() {
+        #expect(MemoryLayout<NodeInstance>.size <= 7_000)
+        #expect(MemoryLayout<ReplicaSet>.size <= 256)
+    }
+}

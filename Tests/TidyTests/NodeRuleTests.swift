@@ -1,0 +1,27 @@
+import Testing
+
+@Suite struct NodeRuleTests {
+    private func extending(_ name: String, lines: Int = 1) -> SourceFile {
+        let body = String(repeating: "    func a() {}\n", count: lines)
+        return SourceFile(
+            path: "Sources/ClusterNode/\(name).swift", text: "extension NodeInstance {\n\(body)}")
+    }
+
+    @Test("only listed files extend the node, and only so far")
+    func extensions() {
+        #expect(NodeRules.findings(in: [extending("NodeInstance+Dispatch")]).isEmpty)
+        #expect(NodeRules.findings(in: [extending("NodeInstance+Another")]).count == 1)
+        let long = extending("NodeInstance+Dispatch", lines: NodeRules.linesMaximum)
+        #expect(NodeRules.findings(in: [long]).count == 1)
+    }
+
+    @Test("a route without an operation is found")
+    func routes() {
+        let routes = SourceFile(
+            path: "Sources/AdminWire/AdminRoutes.swift",
+            text: "static let ring = a\nstatic let keys = b")
+        let served = SourceFile(
+            path: "Sources/ClusterNode/Admin/A.swift", text: "static let route = AdminRoutes.ring")
+        #expect(NodeRules.unservedRoutes(in: [routes, served]).map(\.line) == [2])
+    }
+}

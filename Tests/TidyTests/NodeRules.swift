@@ -1,0 +1,50 @@
+/// An extension of `NodeInstance` may change any of the node's state, so only wiring belongs there.
+/// Decisions belong into components, whose state is private.
+enum NodeRules {
+    /// The files that may extend it. Only remove entries.
+    static let wiring: Set<String> = [
+        "Admin", "Consensus", "Coordination", "Delivery", "Dispatch", "Gateway", "Groups",
+        "History", "Hooks", "Inspection", "Membership", "Monitoring", "Peers", "ReplicaLifecycle",
+        "Replicas", "Requests", "Start", "Stop", "Storage", "Tables", "Tree",
+    ]
+    /// Of all these files together, without comments and blank lines.
+    static let linesMaximum = 2_500
+
+    static func findings(in files: [SourceFile]) -> [Finding] {
+        let extending = files.filter { file in
+            !file.isTest
+                && file.code.contains {
+                    CallRules.words(of: $0).prefix(2) == ["extension", "NodeInstance"]
+                }
+        }
+        let advice = "move the behaviour into a component that returns directives"
+        var findings = extending.filter { file in
+            !wiring.contains { file.name == "NodeInstance+\($0).swift" }
+        }.map {
+            Finding(path: $0.path, line: 0, rule: "may not extend NodeInstance: \(advice)")
+        }
+        let lines = extending.flatMap(\.code).count { !$0.allSatisfy(\.isWhitespace) }
+        if lines > linesMaximum {
+            let rule = "\(lines) lines extend NodeInstance, \(linesMaximum) at most: \(advice)"
+            findings.append(Finding(path: "Sources/ClusterNode", line: 0, rule: rule))
+        }
+        return findings
+    }
+
+    /// Routes of `AdminRoutes` that no operation serves.
+    static func unservedRoutes(in files: [SourceFile]) -> [Finding] {
+        let served = Set(
+            files.filter { $0.folder == "Sources/ClusterNode/Admin" }.flatMap(\.code).compactMap {
+                $0.firstMatch(of: /let route = AdminRoutes\.(\w+)/)?.1
+            })
+        return files.filter { $0.name == "AdminRoutes.swift" }.flatMap { file in
+            file.code.enumerated().compactMap { index, line in
+                guard let name = line.firstMatch(of: /static let (\w+)/)?.1, !served.contains(name)
+                else { return nil }
+                return Finding(
+                    path: file.path, line: index + 1,
+                    rule: "no operation in ClusterNode/Admin serves \(name)")
+            }
+        }
+    }
+}
