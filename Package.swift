@@ -27,6 +27,8 @@ struct Module {
     let uses: [String]
     /// The client library needs it. Such a module is built without the `fast` flags.
     var servesClients = false
+    /// No message passes through it, so it is optimized for size, which compiles sooner.
+    var isCold = false
     var hasTests = true
     /// Its tests compute so much that optimizing them saves time.
     var optimizesTests = false
@@ -67,13 +69,18 @@ let modules: [Module] = [
         name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base"],
         servesClients: true),
     Module(
-        name: "AdminWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base", "Settings"]),
+        name: "AdminWire", layer: .mechanisms, kind: .pure,
+        uses: ["ChatTypes", "Base", "Settings"], isCold: true),
     Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
         servesClients: true),
-    Module(name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], embedsFiles: true),
-    Module(name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], embedsFiles: true),
+    Module(
+        name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
+        embedsFiles: true),
+    Module(
+        name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
+        embedsFiles: true),
     // State machines: what replica groups agree on.
     Module(
         name: "Coordination", layer: .stateMachines, kind: .pure,
@@ -103,13 +110,13 @@ let modules: [Module] = [
         uses: ["Coordination", "ZooKeeperWire", "Credentials", "Base", "Settings"]),
     Module(
         name: "Controller", layer: .services, kind: .pure,
-        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"]),
+        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], isCold: true),
     Module(
         name: "ClientCore", layer: .services, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],
         servesClients: true),
     Module(
         name: "Configuration", layer: .services, kind: .io,
-        uses: ["Placement", "Base", "Settings"]),
+        uses: ["Placement", "Base", "Settings"], isCold: true),
     // Node: the services together.
     Module(
         name: "ClusterNode", layer: .node, kind: .pure,
@@ -155,7 +162,7 @@ let modules: [Module] = [
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings",
             "Credentials",
-        ]),
+        ], isCold: true),
     Module(
         name: "chatbench", layer: .programs, kind: .io,
         uses: [
@@ -243,6 +250,8 @@ let fast: [SwiftSetting] = [
         .when(configuration: .release))
 ]
 
+let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+
 /// Most tests take longer to optimize than to run. The modules under test stay optimized.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
@@ -250,7 +259,8 @@ func target(_ module: Module) -> Target {
     let uses = module.uses.map { Target.Dependency.byName(name: $0) }
     // The `fast` flags would put the commit into its module's interface, and programs would be
     // recompiled after each commit.
-    let settings = module.servesClients || module.embedsCommit ? common : common + fast
+    let flags = module.servesClients || module.embedsCommit ? [] : module.isCold ? small : fast
+    let settings = common + flags
     if module.name == "CSystem" {
         return .target(name: module.name, linkerSettings: [.linkedLibrary("crypt")])
     }
