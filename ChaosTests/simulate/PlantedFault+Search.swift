@@ -81,7 +81,7 @@ extension PlantedFault {
         case .purgeTakesNeighbour: (.plan("conversations"), "a purge takes only deleted texts")
         case .appliedTwiceAfterRestart: (.plan("everything"), "each entry is applied once")
         case .readAnsweredWithoutRound:
-            (.plan("everything"), "only a confirmed leader answers reads")
+            (.plan("stale_reads"), "only a confirmed leader answers reads")
         case .entriesTakenDuringInstallation:
             (.plan("tiny_limits"), "a replica appends nothing while it installs a snapshot")
         case .limitsTakenFromFile: (.plan("everything"), "limits come from the log")

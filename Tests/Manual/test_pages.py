@@ -24,7 +24,7 @@ class Pages(unittest.TestCase):
         cls.docs = url(cls.cluster) + "/docs"
 
     def test_each_page_is_served_as_text_and_as_html(self):
-        for file in PAGES.iterdir():
+        for file in PAGES.glob("*.md"):
             with self.subTest(file.name):
                 self.assertEqual(get(f"{self.docs}/{file.name}"), ("text/plain", file.read_text()))
                 kind, html = get(f"{self.docs}/{file.stem}")
@@ -33,7 +33,7 @@ class Pages(unittest.TestCase):
                 self.assertEqual(re.findall(r".{0,20}(?:`|\*\*|\]\(|\| --|&lt;!--)", prose), [])
 
     def test_links_lead_to_pages_and_their_headings(self):
-        paths = ["", "/"] + [f"/{file.stem}" for file in PAGES.iterdir()]
+        paths = ["", "/"] + [f"/{file.stem}" for file in PAGES.glob("*.md")]
         targets = {
             urljoin(self.docs + path, link): path
             for path in paths
@@ -45,12 +45,12 @@ class Pages(unittest.TestCase):
                 address, fragment = urldefrag(target)
                 self.assertIn(fragment, ["", *re.findall(r'id="(.*?)"', get(address)[1])])
 
-    def test_the_index_and_the_readme_link_every_page(self):
-        pages = set(PAGES.iterdir()) - {PAGES / "index.md"}
-        for file in [PAGES / "index.md", ROOT / "README.md"]:
+    def test_the_index_links_every_page_and_the_readme_links_the_index(self):
+        pages = set(PAGES.glob("*.md")) - {PAGES / "index.md"}
+        for file, wanted in [(PAGES / "index.md", pages), (ROOT / "README.md", {PAGES / "index.md"})]:
             links = re.findall(r"\]\((?!https?:)([^)#]+)", file.read_text())
             linked = {file.parent / link for link in links}
-            self.assertEqual(pages - linked, set(), file)
+            self.assertEqual(wanted - linked, set(), file)
             self.assertEqual([path for path in linked if not path.exists()], [], file)
 
     def quick_start(self, language):

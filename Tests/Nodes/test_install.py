@@ -84,8 +84,11 @@ class InstallTests(unittest.TestCase):
         self.assertEqual(os.listdir(self.folder), ["home"])
 
     def test_all_programs_have_one_version(self):
-        version = json.loads(self.call("clusterctl", "version", "--json"))["version"]
-        for program in ["chatnode", "clusterctl", "chatbench", "chaos", "simulate"]:
+        build = json.loads(self.call("clusterctl", "version", "--json"))
+        version, commit = build["version"], build["commit"] or "unknown"
+        for program in ["chatnode", "clusterctl"]:
+            self.assertEqual(self.call(program, "--version"), f"{program} {version} (commit {commit})\n")
+        for program in ["chatbench", "chaos", "simulate"]:
             self.assertEqual(self.call(program, "--version"), f"{program} {version}\n")
 
     def test_shells_complete_commands_and_options(self):
