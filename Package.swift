@@ -113,7 +113,7 @@ let modules: [Module] = [
         uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], isCold: true),
     Module(
         name: "ClientCore", layer: .services, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],
-        servesClients: true),
+        servesClients: true, testUses: ["ChatTypes"]),
     Module(
         name: "Configuration", layer: .services, kind: .io,
         uses: ["Placement", "Base", "Settings"], isCold: true),
