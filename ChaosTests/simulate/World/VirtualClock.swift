@@ -48,8 +48,13 @@ public struct VirtualClock: Sendable {
         let missing = instant.nanoseconds - monotonic(at: now).nanoseconds
         guard missing > 0 else { return now }
         var time = now.advanced(by: missing - missing / 1_000_000 * driftPartsPerMillion)
-        // The drift also affects the correction, and rounding adds some microseconds.
-        while monotonic(at: time) < instant { time = time.advanced(by: 1_000) }
+        // The drift also affects the correction, so go on in whole microseconds. Each step skips as
+        // many of them as cannot reach `instant`.
+        let gain = max(0, driftPartsPerMillion)
+        while case let left = instant.nanoseconds - monotonic(at: time).nanoseconds, left > 0 {
+            let microseconds = max(1, (left - gain) / (1_001 + gain / 1_000))
+            time = time.advanced(by: 1_000 * microseconds)
+        }
         return time
     }
 
