@@ -4,6 +4,8 @@
 public struct MachineRules: Hashable, Sendable {
     /// The rules of commit 66b1e09.
     public static let firstVersion: UInt32 = 1
+    /// The rules of format 3.
+    public static let secondVersion: UInt32 = 2
 
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
@@ -25,7 +27,9 @@ public struct MachineRules: Hashable, Sendable {
     }
 
     /// The newest version that every program which reads `format` knows.
-    public static func newestVersion(in format: ClusterFormat) -> UInt32 { firstVersion }
+    public static func newestVersion(in format: ClusterFormat) -> UInt32 {
+        format >= .third ? secondVersion : firstVersion
+    }
 
     /// Whether these rules may follow `present` in a log. A leader that has not heard of the latest
     /// change must not undo it.
@@ -48,7 +52,9 @@ extension MachineRules: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         version = try reader.read()
-        try reader.expect(version == Self.firstVersion, "rules of version \(version)")
+        try reader.expect(
+            (Self.firstVersion...Self.secondVersion).contains(version),
+            "rules of version \(version)")
         revision = try reader.read()
         shardsCount = try reader.read()
         limits = MachineLimits()

@@ -13,8 +13,10 @@ public struct ClusterFormat: Identifier {
     public static let first = ClusterFormat(1)
     /// Adds log entries that change the rules of a state machine, and snapshots that hold them.
     public static let rules = ClusterFormat(2)
+    /// Adds the second version of the rules. Commit f2280241 cannot read it.
+    public static let third = ClusterFormat(3)
 
-    public static let newest = rules
+    public static let newest = third
     /// All that this program reads.
     public static let supported = first...newest
 }
