@@ -172,7 +172,7 @@ let modules: [Module] = [
     Module(
         name: "simulate", layer: .programs, kind: .test,
         uses: [
-            "ClusterNode", "Gateway", "Replication", "HistoryStorage", "Peering",
+            "ClusterNode", "Backup", "Gateway", "Replication", "HistoryStorage", "Peering",
             "CoordinationService", "ClientCore", "Coordination", "Messages", "AdminWire",
             "ChatWire", "HTTPWire",
             "ZooKeeperWire", "Placement", "Raft", "LogStorage", "ChatTypes", "Base", "Settings",

@@ -103,13 +103,13 @@ struct AdminFields {
     }
 
     /// A list of node numbers; empty if the field is absent.
-    func nodesIfAny(_ name: StaticString) throws(AdminFailure) -> [NodeID] {
+    func idsIfAny<ID: Identifier>(_ name: StaticString) throws(AdminFailure) -> [ID] {
         guard let value = value(name) else { return [] }
-        let numbers = value.array?.map { $0.integer.flatMap { UInt16(exactly: $0) } }
+        let numbers = value.array?.map { $0.integer.flatMap { ID.RawValue(exactly: $0) } }
         guard let numbers, !numbers.contains(nil) else {
-            throw .invalidField("\(name)", expected: "a list of node numbers")
+            throw .invalidField("\(name)", expected: "a list of numbers")
         }
-        return numbers.compactMap { $0 }.map { NodeID($0) }
+        return numbers.compactMap { $0 }.map { ID(rawValue: $0) }
     }
 
     /// Empty if the field is absent.
@@ -179,10 +179,10 @@ extension JSONWriter {
         shape.write(into: &self)
     }
 
-    mutating func member(_ key: StaticString, nodes: [NodeID]) {
+    mutating func member(_ key: StaticString, ids: [some Identifier]) {
         self.key(key)
         beginArray()
-        for node in nodes { value(UInt64(node.rawValue)) }
+        for id in ids { value(UInt64(id.rawValue)) }
         endArray()
     }
 

@@ -36,7 +36,7 @@ public struct GroupChange: AdminShape {
         json.member("action", action.rawValue)
         json.member("node", numbered: node)
         if allowsFewerReplicas { json.member("fewer_replicas", true) }
-        if !nodesWithout.isEmpty { json.member("nodes_without", nodes: nodesWithout) }
+        if !nodesWithout.isEmpty { json.member("nodes_without", ids: nodesWithout) }
         json.endObject()
     }
 
@@ -45,7 +45,7 @@ public struct GroupChange: AdminShape {
         action = try fields.choice("action")
         node = try fields.numbered("node")
         allowsFewerReplicas = try fields.flagIfAny("fewer_replicas")
-        nodesWithout = try fields.nodesIfAny("nodes_without")
+        nodesWithout = try fields.idsIfAny("nodes_without")
     }
 }
 

@@ -83,7 +83,7 @@ public struct GroupStatus: AdminShape {
         json.member("joint", isJoint)
         json.member("lease", holdsLease)
         json.member("preferred", numbered: preferred)
-        json.member("waits_for", nodes: waitsFor)
+        json.member("waits_for", ids: waitsFor)
         if let digest { json.member("digest", digest: digest) }
         json.endObject()
     }
@@ -107,6 +107,6 @@ public struct GroupStatus: AdminShape {
         isJoint = try fields.flagIfAny("joint")
         holdsLease = try fields.flagIfAny("lease")
         preferred = try fields.numberedIfAny("preferred")
-        waitsFor = try fields.nodesIfAny("waits_for")
+        waitsFor = try fields.idsIfAny("waits_for")
     }
 }

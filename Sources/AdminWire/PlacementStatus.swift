@@ -67,7 +67,7 @@ public struct GroupPlacement: AdminShape {
         public func write(into json: inout JSONWriter) {
             json.beginObject()
             json.member("epoch", epoch)
-            json.member("voters", nodes: voters)
+            json.member("voters", ids: voters)
             json.member("preferred", numbered: preferred)
             json.endObject()
         }
@@ -75,7 +75,7 @@ public struct GroupPlacement: AdminShape {
         public init(from value: JSONValue) throws(AdminFailure) {
             let fields = try AdminFields(value, of: "assignment")
             epoch = try fields.number("epoch")
-            voters = try fields.nodesIfAny("voters")
+            voters = try fields.idsIfAny("voters")
             preferred = try fields.numbered("preferred")
         }
     }
@@ -116,7 +116,7 @@ public struct GroupPlacement: AdminShape {
         json.member("partitions", partitions)
         json.key("assignment")
         if let assignment { assignment.write(into: &json) } else { json.null() }
-        json.member("voters", nodes: voters)
+        json.member("voters", ids: voters)
         json.member("leader", numbered: leader)
         json.endObject()
     }
@@ -132,7 +132,7 @@ public struct GroupPlacement: AdminShape {
         } else {
             assignment = nil
         }
-        voters = try fields.nodesIfAny("voters")
+        voters = try fields.idsIfAny("voters")
         leader = try fields.numberedIfAny("leader")
     }
 }

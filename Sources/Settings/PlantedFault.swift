@@ -228,4 +228,11 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case oneShotWatchFiresTwice
     /// A new leader assumes that all sessions have been silent for long.
     case newLeaderGivesNoTimeout
+
+    // MARK: Reports to operators
+
+    /// A node whose disk hangs reports no problem.
+    case stallNotReported
+    /// `--may-stop` lets the only node go through which two others reach each other.
+    case bridgeMayStop
 }

@@ -3,11 +3,17 @@ import Base
 
 /// Rules for Prometheus: one for each problem code, and one for a cluster that cannot report.
 enum AlertRules {
+    /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in the
+    /// last 30 days, so the jobs of other programs raise no alert here.
+    private static let absentExpression =
+        "(max by (job) (up) == 0 and on (job) last_over_time(\(Metric.buildInfo.name)[30d]))"
+        + " or absent(\(Metric.buildInfo.name))"
+
     static var yaml: String {
         let absent = rule(
-            "metrics_absent", "absent(\(Metric.buildInfo.name))", .critical,
-            summary: "No node delivers metrics.",
-            description: "Check that the nodes run, and that Prometheus has the admin token.")
+            "metrics_absent", absentExpression, .critical,
+            summary: "No node of a cluster delivers metrics.",
+            description: "Check that the nodes run, and that Prometheus has the right token.")
         let problems = ProblemCode.allCases.filter { $0.severity != .notice }.map { code in
             rule(
                 code.rawValue,

@@ -11,6 +11,7 @@ struct ClusterReport {
     let nodes: [NodeStatus]
     let groups: [GroupSummary]
     let responses: NodeResponses<StatusReport>
+    let survey: ClusterSurvey
     /// Including pending ones.
     private let diagnosis: [Problem]
 
@@ -25,19 +26,22 @@ struct ClusterReport {
         nodes = (responses.answered.map(\.value.node) + down).sorted { $0.node < $1.node }
         var survey = ClusterSurvey(time: SystemClock.now().wall, planned: endpoints.plannedGroups)
         survey.reports = responses.answered.map(\.value)
-        survey.silent = down.map(\.node)
+        survey.silent = responses.failed.filter(\.failure.isUnreachable).map(\.node.id)
+        survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
+        self.survey = survey
         groups = survey.groups
         diagnosis = Diagnosis.problems(in: survey)
     }
 
     /// Why the loss of one more node could stop something, as far as waiting may help.
     var exceptions: [String] {
-        sentences(.nodeSilent, .nodeFenced, .nodeNotReady, .groupLeaderless, .replicaBehind)
+        sentences(.nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless, .replicaBehind, .linkBroken, .diskStalled)
     }
 
     /// The same, where an operator should repair something.
     private var problems: [String] {
-        sentences(.replicaDamaged, .replicasDiffer, .diskFull, .votersMissing)
+        sentences(.replicaDamaged, .replicasDiffer, .diskFull, .votersMissing, .historyUnreadable, .secretsDiffer, .restartBlocked)
+            + diagnosis.filter(\.isEndedCertificate).map(\.what)
     }
 
     private func sentences(_ codes: ProblemCode...) -> [String] {

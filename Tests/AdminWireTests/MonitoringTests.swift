@@ -67,7 +67,7 @@ import Testing
         #expect(last?.what == "g100 has no leader")
         #expect(last?.isPending == false)
         survey.unreported = [NodeID(2)]
-        #expect(Diagnosis.problems(in: survey).map(\.code) == ["node_silent"])
+        #expect(Diagnosis.problems(in: survey).map(\.code) == ["node_silent", "node_unreported"])
     }
 
     /// One report for each of these nodes.

@@ -12,7 +12,8 @@ struct LogLineTests {
             .of(ReplicaGroupID(100))
         #expect(
             line.plain(from: node, at: time)
-                == "2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3")
+                == "2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3"
+ + " [raft.became_leader]")
     }
 
     @Test("for programs has the event and typed fields")
@@ -42,7 +43,7 @@ struct LogLineTests {
         #expect(LogLine.foreign(Bytes([0xFF, 0x0A, 0x41])) == "\u{FFFD}?A")
         #expect(LogLine.foreign(String(repeating: "a", count: 5_000)).count == 103)
         let line = LogLine.info("a.b", "one\ntwo", .reason("three\r\nfour"))
-        #expect(line.plain(from: node, at: time).hasSuffix(" n1 one?two"))
+        #expect(line.plain(from: node, at: time).contains(" n1 one?two ["))
         #expect(line.json(from: node, at: time).contains("\"reason\":\"three??four\""))
     }
 

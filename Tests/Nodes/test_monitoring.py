@@ -1,9 +1,11 @@
 """Metrics, history, events and their commands on real nodes; the manual against the tables."""
 
 import json
+import pathlib
 import re
 import shutil
 import subprocess
+import tempfile
 import unittest
 
 from monitored import Cluster, attempts
@@ -110,6 +112,40 @@ class Monitoring(unittest.TestCase):
         ]:
             self.assertIn("rookery_problems", text)
             subprocess.run(["promtool", "check", *words.split()], input=text.encode(), check=True)
+
+    @unittest.skipUnless(shutil.which("promtool"), "needs promtool of the package prometheus")
+    def test_an_alert_fires_for_one_dead_cluster_of_two_and_not_for_other_programs(self):
+        rules = self.cluster.run("clusterctl", "metrics", "--alerts").stdout
+        series = {
+            'up{job="dead"}': "1 1 0x20",
+            'rookery_build_info{job="dead"}': "1 1 stale",
+            'up{job="living"}': "1x22",
+            'rookery_build_info{job="living"}': "1x22",
+            'up{job="other"}': "0x22",
+        }
+        alert = 'ALERTS{alertname="RookeryMetricsAbsent"}'
+        fired = {"labels": '{job="dead"}', "value": 1}
+        test = {
+            "input_series": [{"series": name, "values": values} for name, values in series.items()],
+            "interval": "1m",
+            "promql_expr_test": [
+                {"expr": f"sum by (job) ({alert})", "eval_time": "20m", "exp_samples": [fired]}
+            ],
+        }
+        with tempfile.TemporaryDirectory() as folder:
+            pathlib.Path(folder, "rules.yml").write_text(rules)
+            pathlib.Path(folder, "test.yml").write_text(
+                json.dumps({"rule_files": ["rules.yml"], "tests": [test]})
+            )
+            subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=folder, check=True)
+
+    def test_each_event_that_the_manual_names_is_in_the_source(self):
+        pattern = r"(?:raft|peering|replication|storage|node|gateway|history|hooks)\.[a-z]+_[a-z_]+"
+        manual = "".join(path.read_text() for path in SOURCES.glob("Manual/*.md"))
+        source = "".join(path.read_text() for path in SOURCES.glob("**/*.swift"))
+        named = set(re.findall(f"`({pattern})`", manual))
+        self.assertIn("storage.stopped_writes", named)
+        self.assertEqual(named - set(re.findall(f'"({pattern})"', source)), set())
 
     def test_the_manual_has_each_metric(self):
         page = (SOURCES / "Manual/monitoring.md").read_text()

@@ -183,7 +183,7 @@ struct LogEventTests {
         #expect(
             line.plain(from: NodeID(1), at: WallTime(milliseconds: 0))
                 == "1970-01-01T00:00:00.000Z warn n1 rejected log-in from 203.0.113.7:"
-                + " wrong name or password for \"anna\"")
+                + " wrong name or password for \"anna\" [gateway.rejected_login]")
         let strange = Observation.gateway(.logInRejected(account: nil, from: "::1")).logLine
         #expect(strange.fields == [.address("::1"), .account("?")])
     }

@@ -5,7 +5,7 @@ import Settings
 ///
 ///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
-/// During the faults only safety is checked. After them every operation must complete, every client
+/// During the faults only safety is checked, except on a `BadDay`. After them every operation must complete, every client
 /// must be able to write again, and all accepted messages must be there.
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
@@ -19,6 +19,7 @@ public struct Simulation: Sendable {
     var phase = Phase.faults
     private var phaseBegan = WorldTime.start
     private var sweeps = 0
+    private var eventsCount = 0
 
     /// Interval between checks of all invariants.
     private static let sweepInterval = 250 * Nanoseconds.millisecond
@@ -56,18 +57,32 @@ public struct Simulation: Sendable {
         coordination.begin(&cluster)
         scheduleNemesis()
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
-        var count = 0
-        while phase != .done, count < Self.eventsMaximum, let next = cluster.events.popFirst() {
-            cluster.now = next.time
-            handle(next.event)
-            workload.takeDeliveries(&cluster)
-            coordination.takeDeliveries(&cluster)
-            nemesis.isolateNewLeader(&cluster)
-            count += 1
+        while phase != .done, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
-            if !cluster.violations.isEmpty || !workload.violations.isEmpty { break }
+            if !cluster.violations.isEmpty || !workload.violations.isEmpty { return result }
         }
-        return result(events: count)
+        guard phase == .done, plan.goesBack else { return result }
+        var rewind = Rewind(self)
+        var found: [Violation] = []
+        do throws(Violation) { try rewind.run() } catch { found = [error] }
+        self = rewind.simulation
+        let stillValid = cluster.violations.filter { ["NodeHalts", "NodeStarts", "NodeRests"].contains($0.checker) }
+        (cluster.violations, workload.violations) = (stillValid + found, [])
+        return result
+    }
+
+    /// Handles the next event. Returns false if the run counts as stuck.
+    mutating func step() -> Bool {
+        guard eventsCount < Self.eventsMaximum, let next = cluster.events.popFirst() else {
+            return false
+        }
+        cluster.now = next.time
+        handle(next.event)
+        workload.takeDeliveries(&cluster)
+        coordination.takeDeliveries(&cluster)
+        nemesis.isolateNewLeader(&cluster)
+        eventsCount += 1
+        return true
     }
 
     private mutating func handle(_ event: WorldEvent) {
@@ -78,6 +93,7 @@ public struct Simulation: Sendable {
             nemesis.injectFault(&cluster)
             scheduleNemesis()
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
+        case .badDayEnds: nemesis.endBadDay(&cluster)
         case .sweep: sweep()
         case .network, .turn, .disk, .work, .history, .start, .grow, .powerLoss, .secondTurn:
             cluster.handle(event)
@@ -93,7 +109,10 @@ public struct Simulation: Sendable {
 
     private mutating func sweep() {
         sweeps += 1
-        if sweeps % 4 == 0, phase != .restored { cluster.sweep() }
+        if sweeps % 4 == 0, !cluster.isRestored {
+            cluster.sweep()
+            BadDayChecks.sweep(&cluster, workload)
+        }
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
         if plan.isLive, cluster.hook.since == nil, cluster.busyHookReadersCount != nil {
             cluster.hook.since = cluster.now
@@ -128,6 +147,9 @@ public struct Simulation: Sendable {
             }
             if plan.isLive, cluster.busyHookReadersCount != 0 {
                 return checkTimeLimit(passed, "to post all events")
+            }
+            if let missing = BadDayChecks.wrongReport(&cluster) {
+                return checkTimeLimit(passed, "to report \(missing)")
             }
             checkHistory()
             guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
@@ -175,15 +197,15 @@ public struct Simulation: Sendable {
         cluster.violations += violations
     }
 
-    private func result(events: Int) -> SimulationResult {
+    private var result: SimulationResult {
         var violations = cluster.violations + workload.violations
         if violations.isEmpty, phase != .done {
-            violations.append(Violation("WorkCompletes", "no end after \(events) events"))
+            violations.append(Violation("WorkCompletes", "no end after \(eventsCount) events"))
         }
         let history = workload.history
         return SimulationResult(
             seed: seed, violations: violations, traceHash: cluster.transcript.hash,
-            simulated: cluster.now, eventsCount: events,
+            simulated: cluster.now, eventsCount: eventsCount,
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
             electionsCount: cluster.raft.elections.electionsCount,

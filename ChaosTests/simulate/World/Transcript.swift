@@ -54,7 +54,7 @@ public struct Transcript: Sendable {
 }
 
 /// A rule that was broken.
-public struct Violation: Hashable, Sendable, CustomStringConvertible {
+public struct Violation: Error, Hashable, Sendable, CustomStringConvertible {
     /// The checker's name.
     public var checker: String
     public var detail: String

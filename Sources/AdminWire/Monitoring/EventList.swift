@@ -39,13 +39,13 @@ public struct EventList: AdminShape {
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("events", events)
-        json.member("missing", nodes: missing)
+        json.member("missing", ids: missing)
         json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "events")
         events = try fields.list("events")
-        missing = try fields.nodesIfAny("missing")
+        missing = try fields.idsIfAny("missing")
     }
 }

@@ -28,7 +28,7 @@ public struct FigureHistory: AdminShape {
         json.beginObject()
         json.member("time", time.milliseconds)
         json.member("step_seconds", UInt64(stepSeconds))
-        json.member("missing", nodes: missing)
+        json.member("missing", ids: missing)
         json.key("points")
         json.beginArray()
         for point in points {
@@ -42,7 +42,7 @@ public struct FigureHistory: AdminShape {
         let fields = try AdminFields(value, of: "history")
         time = try fields.time("time")
         stepSeconds = try fields.number("step_seconds")
-        missing = try fields.nodesIfAny("missing")
+        missing = try fields.idsIfAny("missing")
         guard let given = fields.value("points")?.array else {
             throw .invalidField("points", expected: "a list")
         }

@@ -7,7 +7,7 @@ public struct ClusterSurvey: AdminShape {
     public var reports: [StatusReport] = []
     /// Nodes that did not answer.
     public var silent: [NodeID] = []
-    /// Nodes that answered without a report, as those of an earlier version do.
+    /// Nodes that answered without a report that can be read, as those of the first release do.
     public var unreported: [NodeID] = []
 
     public init(time: WallTime, planned: [PlannedGroup]) {
@@ -32,8 +32,8 @@ public struct ClusterSurvey: AdminShape {
         json.member("time", time.milliseconds)
         json.member("planned", planned)
         json.member("reports", reports)
-        json.member("silent", nodes: silent)
-        json.member("unreported", nodes: unreported)
+        json.member("silent", ids: silent)
+        json.member("unreported", ids: unreported)
         json.member("figures", shape: figures)
         json.endObject()
     }
@@ -43,7 +43,7 @@ public struct ClusterSurvey: AdminShape {
         time = try fields.time("time")
         planned = try fields.list("planned")
         reports = try fields.list("reports")
-        silent = try fields.nodesIfAny("silent")
-        unreported = try fields.nodesIfAny("unreported")
+        silent = try fields.idsIfAny("silent")
+        unreported = try fields.idsIfAny("unreported")
     }
 }

@@ -31,29 +31,73 @@ public struct Diagnosis {
             nodes.flatMap { node in
                 node.obstacles.map { problem(code, "\(node.node): \($0)", on: node.node) }
             }
-        case .diskFull:
-            nodes.filter { $0.disk == .full }.map {
-                let free = "\($0.diskFreeBytes >> 20) MiB are free on its disk"
-                return problem(code, "\($0.node) rejects writes: \(free)", on: $0.node)
-            }
+        case .diskFull: fullDisks
+        case .historyUnreadable: unreadableHistory
+        case .secretsDiffer: differingSecrets
+        case .linkBroken: BrokenLink.all(in: survey).map(broken)
+        case .nodeUnreported:
+            survey.unreported.map { problem(code, "\($0) sends no report", on: $0) }
+        case .backupOld: Array(distinct(code).prefix(1))
         case .versionsMixed: distinct(code) + mixedCommits
         case .hookParked: distinct(code)
         case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
-            .clientsRefused:
-            seen(code).compactMap { symptom in
-                symptom.node.map { problem(code, "\($0): \(symptom.detail)", on: $0) }
-            }
+            .clientsRefused, .diskStalled, .restartBlocked:
+            seen(code).compactMap { ofOneNode(code, $0) }
         }
     }
 
     // MARK: Nodes
+
+    private func ofOneNode(_ code: ProblemCode, _ symptom: Symptom) -> Problem? {
+        guard let node = symptom.node else { return nil }
+        var found = problem(code, "\(node): \(symptom.detail)", on: node)
+        if symptom.isCritical { found.severity = ProblemCode.Severity.critical.rawValue }
+        return found
+    }
+
+    private var fullDisks: [Problem] {
+        nodes.filter { $0.disk == .full }.map { node in
+            let told = seen(.diskFull).first { $0.node == node.node && !$0.detail.isEmpty }
+            let cause = told?.detail ?? "\(node.diskFreeBytes >> 20) MiB are free on its disk"
+            return problem(.diskFull, "\(node.node) rejects writes: \(cause)", on: node.node)
+        }
+    }
+
+    private func broken(_ link: BrokenLink) -> Problem {
+        let details = link.details.isEmpty ? "" : " (\(link.details.joined(separator: "; ")))"
+        return problem(
+            .linkBroken, "the link between \(link.first) and \(link.second) is broken\(details)",
+            on: nil, seconds: link.seconds)
+    }
+
+    /// For each secret, names the nodes that do not fit the node that most others fit.
+    private var differingSecrets: [Problem] {
+        var users = SortedMap<String, [(node: NodeID, prints: SecretPrints)]>()
+        for report in survey.reports {
+            for prints in report.health?.secrets ?? [] {
+                users[prints.name, default: []].append((report.node.node, prints))
+            }
+        }
+        return users.compactMap { name, all in
+            let misfits = all.map { one in
+                (node: one.node, others: all.filter { !$0.prints.fits(one.prints) }.map(\.node))
+            }.filter { !$0.others.isEmpty }
+            guard let usual = misfits.min(by: { $0.others.count < $1.others.count }) else {
+                return nil
+            }
+            let odd = Self.names(usual.others)
+            return problem(
+                .secretsDiffer, "the secret \"\(name)\" of \(odd) differs from that of \(usual.node)",
+                on: usual.others.count == 1 ? usual.others.first : nil)
+        }
+    }
 
     private func silent(_ node: NodeID) -> Problem {
         var found = problem(.nodeSilent, "\(node) does not answer", on: node)
         let own = groups.filter { $0.voters.contains(node) }
         guard let weakest = own.min(by: { spareVoters($0) < spareVoters($1) }) else { return found }
         let left = "\(answering(weakest)) of \(weakest.voters.count) voters"
-        let weak = names(own.filter { spareVoters($0) == spareVoters(weakest) }.map(\.group))
+        let weak = Self.names(own.filter { spareVoters($0) == spareVoters(weakest) }.map(\.group))
         found.means =
             switch spareVoters(weakest) {
             case ..<0: "Without a majority, \(weak) cannot work: \(left) left."
@@ -93,7 +137,7 @@ public struct Diagnosis {
             // Two commits have run side by side since the second of them started.
             let ages = commits.values.compactMap { $0.map(\.uptimeSeconds).max() }.sorted()
             guard let seconds = ages.dropLast().last else { return nil }
-            let list = commits.map { "\($0) on \(names($1.map(\.node)))" }.joined(separator: "; ")
+            let list = commits.map { "\($0) on \(Self.names($1.map(\.node)))" }.joined(separator: "; ")
             return problem(
                 .versionsMixed, "the nodes run different commits of version \(version): \(list)",
                 on: nil, seconds: UInt32(min(max(0, seconds), Double(UInt32.max))))
@@ -110,7 +154,7 @@ public struct Diagnosis {
         let isUnwatched = stopped.contains { answering($0) == 0 }
         let lost = isUnwatched ? survey.silent.compactMap { age(.nodeSilent, on: $0) }.min() : nil
         var found = problem(
-            .groupLeaderless, "\(names(ids)) \(ids.count == 1 ? "has" : "have") no leader",
+            .groupLeaderless, "\(Self.names(ids)) \(ids.count == 1 ? "has" : "have") no leader",
             on: nil, seconds: age(.groupLeaderless, in: ids) ?? lost)
         found.means =
             if stopped.contains(where: { $0.kind == .coordination }) {
@@ -123,7 +167,7 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
-        if !needed.isEmpty { found.todo = "Missing: \(names(needed)). \(found.todo)" }
+        if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
     }
 
@@ -139,7 +183,7 @@ public struct Diagnosis {
         }
         return lagging.map { node, ids in
             problem(
-                .replicaBehind, "\(names(ids)): the replica on \(node) is not in step", on: node,
+                .replicaBehind, "\(Self.names(ids)): the replica on \(node) is not in step", on: node,
                 seconds: age(.replicaBehind, on: node, in: ids))
         }
     }
@@ -156,13 +200,26 @@ public struct Diagnosis {
         }
     }
 
+    private var unreadableHistory: [Problem] {
+        var lacking = SortedMap<ReplicaGroupID, [Symptom]>()
+        for symptom in seen(.historyUnreadable) {
+            if let group = symptom.group { lacking[group, default: []].append(symptom) }
+        }
+        return lacking.map { group, symptoms in
+            let nodes = Self.names(symptoms.compactMap(\.node))
+            return problem(
+                .historyUnreadable, "\(group): \(nodes) cannot get \(symptoms[0].detail)", on: nil,
+                seconds: symptoms.map(\.seconds).max())
+        }
+    }
+
     private var differing: [Problem] {
         let digested = survey.reports.flatMap { $0.health?.digested ?? [] }
         return GroupSummary.summarize(digested, planned: [], queried: []).compactMap { group in
             let nodes = group.differing.map(\.node)
             return nodes.isEmpty
                 ? nil
-                : problem(.replicasDiffer, "\(group.group): the replicas on \(names(nodes)) differ")
+                : problem(.replicasDiffer, "\(group.group): the replicas on \(Self.names(nodes)) differ")
         }
     }
 
@@ -209,9 +266,9 @@ public struct Diagnosis {
             means: code.means, todo: code.todo, command: code.command(on: node))
     }
 
-    private func names(_ ids: [some Identifier]) -> String {
-        let rest = ids.count - Self.namesMaximum
-        return ids.prefix(Self.namesMaximum).map { "\($0)" }.joined(separator: ", ")
+    static func names(_ ids: [some Identifier]) -> String {
+        let rest = ids.count - namesMaximum
+        return ids.prefix(namesMaximum).map { "\($0)" }.joined(separator: ", ")
             + (rest > 0 ? " and \(rest) more" : "")
     }
 }
@@ -223,12 +280,15 @@ extension ProblemCode {
         case .replicaDamaged, .nodeNotReady: node.map { "journalctl -u rookery@\($0.digits)" }
         case .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing: "clusterctl groups"
         case .replicasDiffer: "clusterctl groups --digests"
-        case .diskFull, .diskFullSoon: "df -h"
+        case .diskFull, .diskFullSoon: "df -h; df -i"
+        case .diskStalled: "journalctl -k"
+        case .historyUnreadable: "clusterctl storage"
+        case .restartBlocked: "clusterctl config check"
         case .diskSlow, .clientsRefused: "clusterctl top"
         case .clockOff: "timedatectl"
-        case .versionsMixed: "clusterctl upgrade"
-        case .hookParked: "clusterctl events --level warn"
-        case .certificateEnds, .nodeNotice: nil
+        case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
+        case .hookParked, .linkBroken: "clusterctl events --level warn"
+        case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice: nil
         }
     }
 }

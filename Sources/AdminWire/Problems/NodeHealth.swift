@@ -12,6 +12,10 @@ public struct NodeHealth: AdminShape {
     public var refusals: [String] = []
     /// The replicas as they were when an operator last asked for digests.
     public var digested: [GroupStatus] = []
+    /// Groups whose replica here lacks runs or parts, which it fetches or cannot get.
+    public var groupsLackingHistory: [ReplicaGroupID] = []
+    /// Empty from version 0.4.
+    public var secrets: [SecretPrints] = []
 
     public init() {}
 
@@ -23,6 +27,10 @@ public struct NodeHealth: AdminShape {
         json.member("figures", shape: figures)
         json.member("refusals", texts: refusals)
         json.member("digested", digested)
+        if !groupsLackingHistory.isEmpty {
+            json.member("lacks_history", ids: groupsLackingHistory)
+        }
+        if !secrets.isEmpty { json.member("secrets", secrets) }
         json.endObject()
     }
 
@@ -34,5 +42,7 @@ public struct NodeHealth: AdminShape {
         figures = try fields.shape("figures")
         refusals = try fields.textsIfAny("refusals")
         digested = try fields.listIfAny("digested")
+        groupsLackingHistory = try fields.idsIfAny("lacks_history")
+        secrets = try fields.listIfAny("secrets")
     }
 }

@@ -16,6 +16,11 @@ public struct Problem: AdminShape {
     /// A first step, for a shell.
     public var command: String?
 
+    public var isEndedCertificate: Bool {
+        code == ProblemCode.certificateEnds.rawValue
+            && severity == ProblemCode.Severity.critical.rawValue
+    }
+
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("code", code)

@@ -6,6 +6,12 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case replicaDamaged = "replica_damaged"
     case replicasDiffer = "replicas_differ"
     case diskFull = "disk_full"
+    case diskStalled = "disk_stalled"
+    case historyUnreadable = "history_unreadable"
+    case secretsDiffer = "secrets_differ"
+    case linkBroken = "link_broken"
+    case nodeUnreported = "node_unreported"
+    case restartBlocked = "restart_blocked"
     case nodeNotReady = "node_not_ready"
     case replicaBehind = "replica_behind"
     case votersMissing = "voters_missing"
@@ -15,6 +21,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case clockOff = "clock_off"
     case versionsMixed = "versions_mixed"
     case certificateEnds = "certificate_ends"
+    case backupOld = "backup_old"
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
     case nodeNotice = "node_notice"
@@ -31,9 +38,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var severity: Severity {
         switch self {
         case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
-            .diskFull:
+            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer:
             .critical
-        case .nodeNotReady, .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
+        case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady, .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked:
             .warning
@@ -45,10 +52,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     var delaySeconds: UInt32 {
         switch self {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
-            .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice:
+            .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
+            .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked, .backupOld:
             0
         case .groupLeaderless: 2
-        case .nodeSilent, .clockOff: 5
+        case .nodeSilent, .linkBroken, .clockOff: 5
         case .nodeNotReady: 10
         case .replicaBehind: 30
         case .diskSlow, .clientsRefused: 60
@@ -65,7 +73,14 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A replica has stopped, or a node's log does not fit those of the others."
         case .replicasDiffer:
             "The last `clusterctl groups --digests` found different states at the same index."
-        case .diskFull: "A node rejects writes because its disk is full."
+        case .diskFull: "A node rejects writes because its disk has no space or no inodes left."
+        case .diskStalled: "Reads or writes on a node's disk do not return."
+        case .historyUnreadable: "A run or an attachment is damaged, and no replica supplies it."
+        case .secretsDiffer: "A node does not accept what another signs with a secret."
+        case .linkBroken: "Two running nodes have had no working link of their own for 5 s."
+        case .nodeUnreported: "A node answers, but sends no report that can be read."
+        case .restartBlocked:
+            "A node could not start or join again with its present configuration, secrets or certificates."
         case .nodeNotReady: "A node has been starting or stopping for 10 s."
         case .replicaBehind:
             "A voter is not in step with its leader, and its lag has not shrunk for 30 s."
@@ -77,7 +92,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
-        case .certificateEnds: "A node's TLS certificate ends within 14 days, or has ended."
+        case .certificateEnds: 
+            "A certificate of a node, of its chain or of an authority is in the last quarter of its life, and ends within 14 days. It is critical from its end on."
+        case .backupOld: "The last complete backup is older than `backup.ageSecondsMaximum`."
         case .clientsRefused:
             "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
         case .hookParked: "A hook has failed for 10 minutes."
@@ -96,6 +113,13 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .replicasDiffer: "Users may read different data after a change of leader."
         case .diskFull:
             "The node serves reads. Groups need a majority of nodes with space to take writes."
+        case .diskStalled: "The node leads no groups. Its groups have one replica fewer."
+        case .historyUnreadable: "Users cannot read the messages or the attachment in that file."
+        case .secretsDiffer: "Tokens work on some nodes only, so users must log in again and again."
+        case .linkBroken:
+            "A third node passes their messages on, if one reaches both. Then they depend on it."
+        case .nodeUnreported: "The node's problems are missing from this list."
+        case .restartBlocked: "The node works now, but would stay away after a stop or a crash."
         case .nodeNotReady: "Load balancers send it no clients."
         case .replicaBehind: "The group may stall if it loses another voter."
         case .votersMissing: "The group survives fewer failures than planned."
@@ -106,6 +130,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "The times in its log are wrong. If most clocks are off, so are those of messages."
         case .versionsMixed: "What needs the new version stays off."
         case .certificateEnds: "From its end on, new TLS connections to the node fail."
+        case .backupOld: "A restore would lose everything since then."
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .hookParked: "Its events wait, and its notifications are late."
         case .nodeNotice: "The cluster works, but perhaps not as you expect."
@@ -125,7 +150,17 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .replicasDiffer:
             "Stop the node that differs from the majority, move its data directory away and"
                 + " start it. Check its memory and disk."
-        case .diskFull: "Free or add space. The node notices it within a second."
+        case .diskFull: "Free or add space or inodes. The node notices it within a second."
+        case .diskStalled:
+            "Check the disk and the kernel's log. The node goes on when its disk answers again."
+        case .historyUnreadable:
+            "Start the group's other nodes. If all copies are damaged, copy the file from a backup into one data directory."
+        case .secretsDiffer: "Copy the secrets of the majority to the other nodes, and restart those."
+        case .linkBroken:
+            "Check the network between them: firewall, tunnel and MTU. The nodes keep dialling."
+        case .nodeUnreported: "Check that it runs the same version and has the same admin token."
+        case .restartBlocked:
+            "Repair the file that it names, and check it with `clusterctl config check`."
         case .nodeNotReady: "Check that g1 has a leader, then read the node's log."
         case .replicaBehind:
             "Wait if the node receives a snapshot. Otherwise check its disk and network."
@@ -138,7 +173,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clockOff: "Repair the time service of its machine."
         case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."
         case .certificateEnds:
-            "Replace the certificate and key files. The node reads them within a second."
+            "Replace the file that it names. The node reads it within a second."
+        case .backupOld: "Repair the job that makes backups, or run `clusterctl backup`."
         case .clientsRefused:
             "Solve other problems first. Then raise the limits in `gateway`, or add nodes."
         case .hookParked:

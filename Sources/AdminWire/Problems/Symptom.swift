@@ -11,6 +11,8 @@ public struct Symptom: AdminShape {
     public var detail: String
     /// How long it has lasted. Unlike a time, this is right on a node with a wrong clock.
     public var seconds: UInt32 = 0
+    /// It is critical, although its code is only a warning: a certificate has ended.
+    public var isCritical = false
 
     public init(
         _ code: ProblemCode, node: NodeID? = nil, group: ReplicaGroupID? = nil, detail: String = ""
@@ -28,6 +30,7 @@ public struct Symptom: AdminShape {
         json.member("group", numbered: group)
         json.member("detail", detail)
         json.member("seconds", UInt64(seconds))
+        if isCritical { json.member("critical", true) }
         json.endObject()
     }
 
@@ -38,5 +41,6 @@ public struct Symptom: AdminShape {
         group = try fields.numberedIfAny("group")
         detail = try fields.text("detail")
         seconds = try fields.number("seconds")
+        isCritical = try fields.flagIfAny("critical")
     }
 }

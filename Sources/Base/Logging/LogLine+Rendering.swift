@@ -3,9 +3,11 @@ extension LogLine {
     public static let textCharactersMaximum = 1_000
     public static let foreignCharactersMaximum = 100
 
-    /// For people: `2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3`.
+    /// For people: `2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3
+    /// [raft.became_leader]`. The manual names events, so each line ends with its event.
     public func plain(from node: NodeID, at time: WallTime) -> String {
         "\(time.iso8601) \(level.name) \(node) \(Self.printable(text, Self.textCharactersMaximum))"
+            + " [\(event)]"
     }
 
     /// For programs: one JSON object. `time` is in milliseconds since 1970.

@@ -1,4 +1,4 @@
-import AdminWire
+package import AdminWire
 public import Base
 public import Gateway
 import Peering
@@ -51,7 +51,7 @@ extension NodeInstance {
             space: storage.space, spaceLevel: storage.level, vitals: vitals)
     }
 
-    mutating func report(at moment: Moment) -> StatusReport {
+    package mutating func report(at moment: Moment) -> StatusReport {
         let readings = readings(at: moment)
         var report = StatusReport(
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),

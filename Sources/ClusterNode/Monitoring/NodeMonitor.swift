@@ -1,14 +1,15 @@
 import AdminWire
 import Base
 import Gateway
+import HistoryStorage
 import Placement
 import Replication
 import Settings
 
 /// What a node remembers for operators. Nothing here changes what the node does.
 ///
-/// It has no timer for samples: the shell calls `NodeInstance.sample`, and a simulated node never
-/// samples.
+/// It has no timer for samples: the shell calls `NodeInstance.sample`, and a simulated node only
+/// reports.
 struct NodeMonitor: Sendable {
     /// The period of present rates.
     private static let recentSeconds = 10
@@ -108,6 +109,12 @@ struct NodeMonitor: Sendable {
         var health = NodeHealth()
         health.commit = plan.commit
         health.symptoms = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
+        health.groupsLackingHistory = readings.shortfalls.map(\.group)
+        health.secrets = readings.vitals.secrets.map {
+            SecretPrints(
+                name: $0.name, signs: HexDigits.encode($0.signing),
+                accepts: $0.accepted.map { HexDigits.encode($0) })
+        }
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)
         health.digested = digested.filter { $0.replica == replicas.replicaID(of: $0.group) }

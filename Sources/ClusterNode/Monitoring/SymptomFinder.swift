@@ -10,7 +10,6 @@ private enum Threshold {
     static let syncSeconds = 0.020
     static let memoryShare = 0.8
     static let clockMilliseconds: Int64 = 1_000
-    static let certificateMilliseconds: Int64 = 14 * 86_400_000
     static let failedShare = 0.01
 }
 
@@ -33,6 +32,9 @@ struct SymptomFinder {
     ) -> (seen: [Symptom], lags: [Symptom: Int]) {
         let now = readings.moment.monotonic
         var seen = serviceSymptoms + diskSymptoms + machineSymptoms
+        seen += stallSymptoms + historySymptoms + restartSymptoms
+        seen += linkSymptoms(peers.statuses)
+        seen += backupSymptoms(ageMaximum: plan.settings.backupAgeMaximum)
         for node in plan.nodes where node.id != plan.node {
             guard let silence = peers.silence(of: node.id, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node.id)
@@ -84,7 +86,7 @@ struct SymptomFinder {
     }
 
     private var machineSymptoms: [Symptom] {
-        let (vitals, wall) = (readings.vitals, readings.moment.wall)
+        let vitals = readings.vitals
         var seen: [Symptom] = []
         if let limit = vitals.memoryBytesMaximum,
             Double(vitals.residentBytes) > Double(limit) * Threshold.memoryShare
@@ -96,12 +98,6 @@ struct SymptomFinder {
         if abs(offset) > Threshold.clockMilliseconds {
             let direction = offset < 0 ? "ahead" : "behind"
             seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))
-        }
-        if let end = vitals.certificateEnd,
-            end.milliseconds - wall.milliseconds < Threshold.certificateMilliseconds
-        {
-            let verb = end < wall ? "ended" : "ends"
-            seen.append(own(.certificateEnds, "the certificate \(verb) at \(end.iso8601)"))
         }
         return seen
     }
@@ -125,7 +121,7 @@ struct SymptomFinder {
         return seen
     }
 
-    private func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
+    func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
         Symptom(code, node: node, detail: detail)
     }
 }

@@ -20,9 +20,6 @@ struct ProblemsCommand: Command {
         let problems = overview.problems
         let text = problems.isEmpty ? "no problems\n" : problems.text
         console.write(options.printsJSON ? Problem.encodeList(problems).line : text)
-        for node in overview.survey.unreported {
-            console.writeError("\(node) runs a version that sends no report")
-        }
         let notice = ProblemCode.Severity.notice.rawValue
         return problems.allSatisfy { $0.severity == notice } ? .good : .bad
     }

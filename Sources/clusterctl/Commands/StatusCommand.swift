@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Configuration
 import SystemIO
@@ -17,11 +18,12 @@ struct StatusCommand: Command {
         ],
         isWatchable: true,
         details: """
-            Exits with 0 only if every node is ready, and every group has a leader and all its
-            voters in step. Otherwise it exits with 1 and names each exception. A group's line is
-            what its leader reports, or the most advanced replica if none leads.
-            With --may-stop, exits with 0 if every group keeps a majority in step without the node,
-            and with 1 if one does not. JSON: {node, may_stop, obstacles}.
+            Exits with 0 only if every node is ready, every group has a leader and all its voters in
+            step, and no problem costs service or redundancy. Otherwise it exits with 1 and names
+            each exception. A group's line is what its leader reports, or the most advanced replica
+            if none leads.
+            With --may-stop, exits with 0 if the others serve everybody without the node and it
+            would start again, and otherwise with 1. JSON: {node, may_stop, obstacles}.
             """)
 
     private static let pollInterval = Duration.milliseconds(100)
@@ -55,7 +57,7 @@ struct StatusCommand: Command {
         }
         let deadline = SystemClock.instant() + waitLimit
         var report = try ClusterReport(endpoints.limited(to: waitLimit))
-        while !report.isReady || !report.exceptions.isEmpty {
+        while !report.isReady || report.status != .good {
             let left = deadline - SystemClock.instant()
             guard left > .zero else {
                 _ = print(report, options, &console)
@@ -76,11 +78,31 @@ struct StatusCommand: Command {
             throw .usage("the configuration has no node \(node.digits)")
         }
         let report = try ClusterReport(endpoints)
-        let check = StopCheck(node, report)
-        console.write(options.printsJSON ? check.json : check.text)
+        let obstacles = StopCheck(node, in: report.survey).obstacles
+        console.write(options.printsJSON ? Self.json(node, obstacles) : Self.text(node, obstacles))
         report.responses.writeErrors(to: &console)
         if report.responses.status == .unreachable { return .unreachable }
-        return check.obstacles.isEmpty ? .good : .bad
+        return obstacles.isEmpty ? .good : .bad
+    }
+
+    private static func text(_ node: NodeID, _ obstacles: [String]) -> String {
+        obstacles.isEmpty
+            ? "\(node) may be stopped: every group keeps a majority in step\n"
+            : "\(node) must not be stopped now:\n"
+                + obstacles.map { "\(Table.printable($0))\n" }.joined()
+    }
+
+    private static func json(_ node: NodeID, _ obstacles: [String]) -> String {
+        var json = JSONWriter(reserving: 256)
+        json.beginObject()
+        json.member("node", UInt64(node.rawValue))
+        json.member("may_stop", obstacles.isEmpty)
+        json.key("obstacles")
+        json.beginArray()
+        for obstacle in obstacles { json.value(obstacle) }
+        json.endArray()
+        json.endObject()
+        return json.take().line
     }
 
     private func print(

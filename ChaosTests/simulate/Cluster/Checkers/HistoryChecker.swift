@@ -22,6 +22,7 @@ public enum HistoryChecker {
         MessagesAreCurrent.check(history, logs: logs, into: &violations)
         FilesAreWhole.check(history, into: &violations)
         ListsAreWhole.check(history, into: &violations)
+        GroupsAreCreatedOnce.check(history, into: &violations)
         PushesBeginAtWelcome.check(history, into: &violations)
         MessagesArriveInTime.check(history, into: &violations)
     }

@@ -22,6 +22,12 @@ extension Nemesis {
 }
 
 extension Nemesis {
+    mutating func restartWithOtherLimits(_ node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.plans[node].settings.limits.textScalarsMaximum = random.choice(of: Self.textLimits)
+        cluster.plans[node].settings.limitsInFile = ["chats.textScalarsMaximum"]
+        cluster.notify(node, .shutdownRequested)
+    }
+
     mutating func setLimit(_ node: Int, _ cluster: inout SimulatedCluster) {
         let value = random.choice(of: Self.textLimits)
         let setting = SettingsStatus.Setting(
@@ -60,25 +66,6 @@ extension SimulatedCluster {
             if $0.group == group, $0.role == .leader { isLeader = true }
         }
         return isLeader
-    }
-
-    /// Sends an operator's request on its own connection and ignores the response.
-    mutating func sendAdminRequest<Answer>(_ call: AdminCall<Answer>, to node: Int) {
-        let request = call.request
-        guard nodes[node].isUp else { return }
-        operatorsCount += 1
-        let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)
-        let body = request.body
-        var writer = ByteWriter()
-        writer.writeRaw(
-            Bytes(
-                "\(request.method.rawValue) \(request.target) HTTP/1.1\r\nHost: simulated\r\n"
-                    + "Authorization: Bearer \(ClusterBlueprint.adminToken)\r\n"
-                    + "Content-Type: application/json\r\nContent-Length: \(body.count)\r\n"
-                    + "Connection: close\r\n\r\n"))
-        writer.writeRaw(body)
-        notify(node, .clientConnected(connection, .admin))
-        notify(node, .clientReceived(connection, writer.take()))
     }
 
     /// Replaces the disk with an empty one.

@@ -128,6 +128,7 @@ extension Nemesis {
         let free = random.choice(of: [0, segment / 4, segment, 3 * segment])
         cluster.nodes[node].capacityBytes = cluster.nodes[node].disk.usedBytes + free
         cluster.measureDisk(node)
+        endLater(.fullDisk(node: node), milliseconds: 500...5_000, &cluster)
     }
 
     mutating func slowDisk(_ node: Int, _ cluster: inout SimulatedCluster) {

@@ -22,7 +22,7 @@ struct Nemesis: Sendable {
 
     let kinds: [NemesisKind]
     private let meanInterval: Int64
-    private let endsAt: WorldTime
+    let endsAt: WorldTime
     var random: SeededRandom
     private var activeFaults: [ActiveFault] = []
     /// The offset that all wall clocks share.
@@ -110,19 +110,15 @@ struct Nemesis: Sendable {
         case .weekPasses: passWeek(&cluster)
         case .clocksAhead: moveClocksAhead(&cluster)
         case .setLimit: setLimit(node, &cluster)
-        case .otherLimits:
-            cluster.plans[node].settings.limits.textScalarsMaximum = random.choice(
-                of: Self.textLimits)
-            cluster.plans[node].settings.limitsInFile = ["chats.textScalarsMaximum"]
-            cluster.notify(node, .shutdownRequested)
+        case .otherLimits: restartWithOtherLimits(node, &cluster)
         case .otherShards: cluster.startWithOtherShards(node)
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
         case .slowDisk: slowDisk(node, &cluster)
         case .failSync: cluster.nodes[node].failsNextSync = true
-        case .diskFull:
-            fillDisk(node, &cluster)
-            endLater(.fullDisk(node: node), milliseconds: 500...5_000, &cluster)
+        case .diskFull: fillDisk(node, &cluster)
+        case .readsHang, .filesHang, .logHangs, .linksStick, .largeFramesLost, .fallBehind:
+            beginBadDay(kind, on: someLeader(cluster) ?? node, &cluster)
         }
     }
 
@@ -160,6 +156,7 @@ struct Nemesis: Sendable {
     mutating func heal(_ cluster: inout SimulatedCluster) {
         cluster.transcript.note(cluster.now, "all faults end")
         clearLinks(&cluster)
+        cluster.badDay = nil
         cluster.triggeredFaults = []
         cluster.hook.isReliable = true
         for node in cluster.nodes.indices {

@@ -83,10 +83,24 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case backUp
     /// A bit flips in a run of one node, or the file is lost. Groups must keep their voters.
     case harmRun
+    /// For half a minute, no read of a run or a part returns on one node.
+    case readsHang
+    /// The same for its writes of runs, parts and snapshots.
+    case filesHang
+    /// The same for its log.
+    case logHangs
+    /// The open connections between one node and the others pass nothing any more. New ones work.
+    case linksStick
+    /// For half a minute, each connection of one node passes nothing from its first large frame on.
+    case largeFramesLost
+    /// One node stays away, and must then catch up over slow links while clients write.
+    case fallBehind
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.
     public static let ordinary = allCases.filter {
-        ![.logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp, .harmRun]
-            .contains($0)
+        ![
+            .logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp, .harmRun,
+            .readsHang, .filesHang, .logHangs, .linksStick, .largeFramesLost, .fallBehind,
+        ].contains($0)
     }
 }

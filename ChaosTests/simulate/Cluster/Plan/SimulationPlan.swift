@@ -38,6 +38,8 @@ public struct SimulationPlan: Hashable, Sendable {
     public var peoplePercent = 0
     /// Whether the cluster has a hook, messages have mentions, and the last client never connects.
     public var isLive = false
+    /// Whether the run ends with a `Rewind`: a restore, a recovery, or a cluster begun anew.
+    public var goesBack = false
     public var nemeses: [NemesisKind] = NemesisKind.ordinary
     /// Whether each run uses only a random half of the nemeses.
     public var isSwarm = true
@@ -84,6 +86,8 @@ extension SimulationPlan {
             try set(key, to: member.value)
         }
         guard lateNodes < nodes else { throw .badValue("lateNodes") }
+        // The coordination group must outlive the loss of two nodes.
+        guard !goesBack || nodes == 5 else { throw .badValue("nodes") }
     }
 
     private mutating func set(
@@ -112,6 +116,7 @@ extension SimulationPlan {
         case "memberPercent": memberPercent = Int(try Self.integer(value, key, 0...100))
         case "peoplePercent": peoplePercent = Int(try Self.integer(value, key, 0...100))
         case "live": isLive = try Self.flag(value, key)
+        case "goesBack": goesBack = try Self.flag(value, key)
         case "swarm": isSwarm = try Self.flag(value, key)
         case "brokenLink": hasBrokenLink = try Self.flag(value, key)
         case "smallLimitsProbability":

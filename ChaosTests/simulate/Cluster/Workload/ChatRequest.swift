@@ -125,6 +125,7 @@ struct RequestAttempt: Sendable {
     var state: State
     /// Number of connections opened for it.
     var attemptsCount = 0
+    var lastNode: Int?
     /// Whether the outcome of an earlier attempt is unknown.
     var isUncertain = false
     var deadline: WorldTime

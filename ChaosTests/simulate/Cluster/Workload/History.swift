@@ -50,6 +50,8 @@ public struct History: Sendable {
         public var completed: WorldTime?
         /// Position from which the change applies.
         public var seq: SequenceNumber?
+        /// False for a creation that was answered at its first attempt.
+        public var isUncertain = true
 
         public init(client: Int, kind: Kind, chat: ChatID?, invoked: WorldTime) {
             self.client = client
@@ -237,6 +239,9 @@ public struct History: Sendable {
     public var connectedSince = SortedMap<Int, WorldTime>()
 
     public init() {}
+
+    /// Of the group chat that a change creates.
+    static func title(ofChange index: Int) -> String { "g\(index)" }
 
     mutating func begin(_ send: Send) -> Int {
         sends.append(send)

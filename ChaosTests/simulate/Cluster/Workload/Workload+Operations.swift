@@ -46,7 +46,8 @@ extension Workload {
         } else {
             let count = clients[client].random.within(1...others.count)
             let members = clients[client].random.shuffled(others).prefix(count).sorted()
-            request = .group(GroupRequest(title: "g\(history.changes.count)", members: members))
+            let title = History.title(ofChange: history.changes.count)
+ request = .group(GroupRequest(title: title, members: members))
         }
         history.changes.append(
             History.Change(client: client, kind: .create, chat: nil, invoked: cluster.now))

@@ -27,7 +27,11 @@ extension Workload {
     }
 
     private mutating func connect(_ client: Int, _ cluster: inout SimulatedCluster) {
-        let node = clients[client].random.below(cluster.nodes.count)
+        // A client that a node has failed goes on to the next one.
+        let node =
+            clients[client].attempt?.lastNode.map { ($0 + 1) % cluster.nodes.count }
+            ?? clients[client].random.below(cluster.nodes.count)
+        clients[client].attempt?.lastNode = node
         let connection = clients[client].nextConnection()
         clients[client].attempt?.attemptsCount += 1
         clients[client].attempt?.state = .connecting(connection, node: node)

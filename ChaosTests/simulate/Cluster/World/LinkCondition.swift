@@ -12,6 +12,8 @@ public struct LinkCondition: Hashable, Sendable {
     public var reordering = 0.0
     /// Whether nothing passes.
     public var isBlocked = false
+    /// A larger frame does not pass, and neither does anything after it on its connection.
+    public var frameBytesMaximum = Int.max
 
     public init() {}
 }

@@ -44,9 +44,11 @@ public struct SimulatedCluster: Sendable {
     var configurations = SortedMap<ReplicaGroupID, CommittedConfiguration>()
     /// Number of operators' connections so far.
     var operatorsCount: UInt64 = 0
+    var directCall: DirectCall?
     var noChangesBefore = WorldTime.start
     /// No fault begins before then.
     var quietUntil = WorldTime.start
+    var badDay: BadDay?
     /// The new leader that the nemesis must isolate.
     var leaderToIsolate: Int?
     /// Common offset of all wall clocks.
@@ -54,7 +56,7 @@ public struct SimulatedCluster: Sendable {
     var second: SecondProcess?
     var runs = RunLedger()
     var hook = SimulatedHook()
-    /// Whether all nodes have got their backups, which ends the checks of Raft.
+    /// Whether the cluster may have gone back in time, which ends the checks of Raft.
     var isRestored = false
 
     /// Maximum number of turns without events in ten milliseconds.
@@ -118,13 +120,14 @@ public struct SimulatedCluster: Sendable {
             notify(node, .workCompleted(id, result))
         case .history(let node, let processNumber, let id, let step):
             guard isCurrentProcess(node, processNumber) else { return }
+            if let end = endOfHangingRead(on: node) { return events.schedule(event, at: end) }
             var worker = HistoryWorker(settings: plans[node].settings.history)
             notify(node, .workCompleted(id, .history(worker.run(step, on: nodes[node].disk))))
         case .start(let node): start(node)
         case .grow(let node): grow(node)
         case .powerLoss(let node): end(node, by: .powerLoss)
         case .secondTurn: takeSecondTurn()
-        case .client, .coordinationClient, .nemesis, .faultEnds, .sweep:
+        case .client, .coordinationClient, .nemesis, .faultEnds, .badDayEnds, .sweep:
             unreachable("the cluster does not handle \(event)")
         }
     }
@@ -269,7 +272,9 @@ public struct SimulatedCluster: Sendable {
 
     private mutating func perform(_ directive: NodeDirective, _ node: Int) {
         switch directive {
-        case .sendToClient(let connection, let bytes): send(bytes, node, connection)
+        case .sendToClient(let connection, let bytes):
+            if connection == directCall?.connection { receiveForDirectCall(bytes) }
+            send(bytes, node, connection)
         case .sendToPeer(let connection, let bytes):
             send(bytes, node, connection)
             inspect(bytes, from: node, over: connection)

@@ -29,6 +29,8 @@ struct VirtualConnection: Sendable {
         var isPumping = false
         /// Nothing is transferred before this time.
         var stalledUntil = WorldTime.start
+        /// Nothing passes from this end any more, not even its close, and the sender is not told.
+        var isStuck = false
         /// Whether the other end has stopped reading.
         var isUnread = false
         /// When the first packet did not pass of those that were sent since the last one passed.

@@ -107,6 +107,10 @@ public struct VirtualNetwork: Sendable {
         into events: inout EventQueue<WorldEvent>, deliveries: inout [Delivery]
     ) {
         guard let (number, side) = find(endpoint) else { return }
+        if bytes.count > condition(number, from: side).frameBytesMaximum {
+            connections[number][side].isStuck = true
+        }
+        guard !connections[number][side].isStuck else { return }
         if connections[number].isLossy {
             sendFrame(bytes, number, side, at: now, into: &events, deliveries: &deliveries)
         } else {
@@ -125,6 +129,7 @@ public struct VirtualNetwork: Sendable {
             connections[number].state = .closed
             return
         }
+        guard !connections[number][side].isStuck else { return }
         if connections[number].isLossy {
             let link = condition(number, from: side)
             schedule(number, .closeArrives(from: side), at: now.advanced(by: delay(link)), &events)
@@ -178,6 +183,14 @@ public struct VirtualNetwork: Sendable {
     /// The open connections, oldest first.
     public func openConnections() -> [Int] {
         connections.indices.filter { connections[$0].state == .open }
+    }
+
+    /// The open connections between a node and the other nodes.
+    func peerConnections(of node: Int) -> [Int] {
+        openConnections().filter {
+            let places = [connections[$0].dialler, connections[$0].acceptor].map(\.endpoint.place)
+            return connections[$0].isBetweenNodes && places.contains(.node(node))
+        }
     }
 
     // MARK: Events

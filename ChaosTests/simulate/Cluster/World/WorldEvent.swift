@@ -24,6 +24,7 @@ public enum WorldEvent: Sendable {
     case nemesis
     /// A lasting fault ends: its index.
     case faultEnds(Int)
+    case badDayEnds
     /// All invariants are checked.
     case sweep
 }

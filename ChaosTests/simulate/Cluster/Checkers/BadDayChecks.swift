@@ -1,0 +1,112 @@
+import AdminWire
+import Base
+import ClusterNode
+
+/// What must hold while one node has a long fault, and clients go on.
+///
+/// - *ServiceGoesOn*: no request waits for the end of the fault.
+/// - *ReplicasCatchUp*: a node that was away gets all history although clients keep writing.
+/// - *ProblemsAreTold*: `problems` names the fault, and `--may-stop` keeps the sound nodes running.
+/// - *ProblemsAreReal*: `problems` accuses no sound node.
+enum BadDayChecks {
+    /// The nodes' longest deadline, an election, and an attempt that a client gives up.
+    static let patience = 27 * Nanoseconds.second
+
+    /// Call it once a second.
+    static func sweep(_ cluster: inout SimulatedCluster, _ workload: Workload) {
+        guard var day = cluster.badDay else { return }
+        let isWaiting = cluster.nodes[day.node].lanes.contains {
+            $0.isBusy && $0.stalledUntil == day.ends
+        }
+        if isWaiting { day.firstWait = day.firstWait ?? cluster.now }
+        if day.kind == .fallBehind, cluster.isSound, isNearItsLeaders(day.node, cluster) {
+            day.hasCaughtUp = true
+        }
+        cluster.badDay = day
+        guard let (since, what) = workload.oldestRequest,
+            max(since, day.began).advanced(by: patience) < cluster.now
+        else { return }
+        cluster.violations.append(
+            Violation(
+                "ServiceGoesOn",
+                "\(day.kind) on n\(day.node + 1) since \(day.began): \(what) since \(since);"
+                    + cluster.unfinished))
+    }
+
+    /// A replica that needs another snapshot is further behind than this.
+    private static func isNearItsLeaders(_ node: Int, _ cluster: SimulatedCluster) -> Bool {
+        guard let process = cluster.nodes[node].process.first else { return false }
+        return process.groups.allSatisfy {
+            process.applied(of: $0).distance(to: cluster.raft.commits[$0] ?? .zero) < 5
+        }
+    }
+
+    static func checkEnd(_ cluster: inout SimulatedCluster) {
+        guard let day = cluster.badDay else { return }
+        let (sick, survey) = (cluster.plans[day.node].node, cluster.survey())
+        let problems = Diagnosis.problems(in: survey)
+        let told = problems.map { "\($0.code): \($0.what)" }
+        func fail(_ rule: String, _ what: String) {
+            cluster.violations.append(Violation(rule, "\(day.kind) on \(sick): \(what); \(told)"))
+        }
+        if day.kind == .fallBehind, !day.hasCaughtUp {
+            fail("ReplicasCatchUp", "it is still behind:" + cluster.unfinished)
+        }
+        let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
+        if stalled.contains(where: { $0.node != sick }) { fail("ProblemsAreReal", "another node") }
+        guard let wait = day.firstWait, wait.advanced(by: patience) < cluster.now else { return }
+        if stalled.isEmpty { fail("ProblemsAreTold", "no disk_stalled") }
+        for other in survey.reports.map(\.node.node) where other != sick && cluster.nodes.count == 3 {
+            guard StopCheck(other, in: survey).obstacles.isEmpty else { continue }
+            fail("ProblemsAreTold", "\(other) may be stopped")
+        }
+    }
+
+    /// After all faults, names what `problems` or `--may-stop` still gets wrong.
+    static func wrongReport(_ cluster: inout SimulatedCluster) -> String? {
+        let survey = cluster.survey()
+        let problems = Diagnosis.problems(in: survey)
+        let isLinkTold = problems.contains { $0.code == ProblemCode.linkBroken.rawValue }
+        if cluster.plan.hasBrokenLink {
+            if !isLinkTold { return "the broken link" }
+            let mayStop = StopCheck(cluster.plans[2].node, in: survey).obstacles.isEmpty
+            return mayStop ? "that n1 and n2 need n3" : nil
+        }
+        let passing: [ProblemCode] = [.diskStalled, .historyUnreadable, .linkBroken, .diskFull]
+        return problems.first { passing.map(\.rawValue).contains($0.code) }
+            .map { "the end of \($0.code) (\($0.what))" }
+    }
+}
+
+extension SimulatedCluster {
+    /// What `clusterctl status` would get from the nodes.
+    mutating func survey() -> ClusterSurvey {
+        let planned = plans[0].groups.map { PlannedGroup($0, replicasCount: 3) }
+        var survey = ClusterSurvey(time: VirtualClock.wall(at: now), planned: planned)
+        for node in nodes.indices {
+            guard nodes[node].status == .running else {
+                survey.silent.append(plans[node].node)
+                continue
+            }
+            let moment = nodes[node].clock.moment(at: now)
+            nodes[node].process[0].beginMonitoring(pages: [], replicasCount: 3)
+            survey.reports.append(nodes[node].process[0].report(at: moment))
+        }
+        return survey
+    }
+}
+
+extension Workload {
+    /// The request or message that has waited longest for its answer.
+    var oldestRequest: (since: WorldTime, what: String)? {
+        let waiting = clients.flatMap { client -> [(since: WorldTime, what: String)] in
+            let name = "client\(client.index + 1) waits for"
+            let request = client.attempt.map { ($0.invoked, "\(name) \($0.request.route)") }
+            let send = client.waitingSends.values.min().map {
+                (history.sends[$0].invoked, "\(name) a message to \(history.sends[$0].chat)")
+            }
+            return [request, send].compactMap(\.self)
+        }
+        return waiting.min { $0.since < $1.since }
+    }
+}

@@ -1,0 +1,18 @@
+import Base
+import ChatWire
+
+/// A request that a client sent once takes effect once, even if nodes pass it on again. Each group
+/// chat has a title of its own, so a second chat with that title shows a second effect.
+enum GroupsAreCreatedOnce {
+    static func check(_ history: History, into violations: inout [Violation]) {
+        var chats = SortedMap<String, ChatID>()
+        for index in history.changes.indices where !history.changes[index].isUncertain {
+            chats[History.title(ofChange: index)] = history.changes[index].chat
+        }
+        for row in history.finalLists.flatMap(\.rows) {
+            guard let title = row.title, let chat = chats[title], chat != row.chat else { continue }
+            return violations.append(
+                Violation("GroupsAreCreatedOnce", "one request created \(chat) and \(row.chat)"))
+        }
+    }
+}

@@ -1,0 +1,90 @@
+import Base
+import ClusterNode
+
+/// One long fault of one node, with no other fault beside it. The other nodes are sound, so the
+/// cluster must serve its clients meanwhile, and say what is wrong: see `BadDayChecks`.
+struct BadDay: Sendable {
+    static let length = 40 * Nanoseconds.second
+    /// How long `fallBehind` keeps the node away.
+    static let absence = 10 * Nanoseconds.second
+
+    let kind: NemesisKind
+    let node: Int
+    let began: WorldTime
+    /// When the node first waited for the hanging disk. Until then it cannot know of the fault.
+    var firstWait: WorldTime?
+    /// Whether the node that fell behind has caught up.
+    var hasCaughtUp = false
+
+    var ends: WorldTime { began.advanced(by: Self.length) }
+}
+
+extension Nemesis {
+    /// A link with a wrong MTU passes frames up to this size.
+    private static let smallFrameBytes = 1_400
+
+    mutating func beginBadDay(_ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster) {
+        let day = BadDay(kind: kind, node: node, began: cluster.now)
+        guard day.ends < endsAt, cluster.badDay == nil, cluster.isSound else { return }
+        cluster.badDay = day
+        cluster.quietUntil = day.ends
+        clearLinks(&cluster)
+        cluster.transcript.note(cluster.now, "n\(node + 1) has a bad day until \(day.ends)")
+        if kind == .filesHang || kind == .logHangs {
+            let lane: StorageLane = kind == .logHangs ? .log : .bulk
+            cluster.nodes[node].lanes[lane.number].stalledUntil = day.ends
+        }
+        if kind == .linksStick { stickLinks(of: node, &cluster) }
+        if kind == .largeFramesLost {
+            changeLinks(of: node, &cluster) { $0.frameBytesMaximum = Self.smallFrameBytes }
+        }
+        if kind == .fallBehind {
+            cluster.nodes[node].awayUntil = cluster.now.advanced(by: BadDay.absence)
+            cluster.end(node, by: .kill)
+            changeLinks(of: node, &cluster) { $0.delayMinimum = 5 * Nanoseconds.millisecond }
+        }
+        cluster.events.schedule(.badDayEnds, at: day.ends)
+    }
+
+    mutating func endBadDay(_ cluster: inout SimulatedCluster) {
+        BadDayChecks.checkEnd(&cluster)
+        cluster.badDay = nil
+        clearLinks(&cluster)
+    }
+
+    /// All of the node's connections, or some of them; in both directions, or in one.
+    private mutating func stickLinks(of node: Int, _ cluster: inout SimulatedCluster) {
+        let share = random.choice(of: [0.3, 1])
+        let sides: [Side] = random.choice(of: [[.dialler], [.acceptor], [.dialler, .acceptor]])
+        for number in cluster.network.peerConnections(of: node) where random.chance(share) {
+            for side in sides { cluster.network.connections[number][side].isStuck = true }
+        }
+    }
+
+    private func changeLinks(
+        of node: Int, _ cluster: inout SimulatedCluster, _ change: (inout LinkCondition) -> Void
+    ) {
+        cluster.network.changeLinks { from, to, link in
+            if from == node || to == node { change(&link) }
+        }
+    }
+}
+
+extension SimulatedCluster {
+    /// Whether all nodes serve clients, and have all their history.
+    var isSound: Bool {
+        nodes.allSatisfy {
+            $0.status == .running && $0.process.first?.isReadyForClients == true
+                && hasAllRuns($0.index)
+        }
+    }
+
+    /// When a read of the node's runs or parts can return, if a bad day holds it up.
+    mutating func endOfHangingRead(on node: Int) -> WorldTime? {
+        guard let day = badDay, day.kind == .readsHang, day.node == node, now < day.ends else {
+            return nil
+        }
+        badDay?.firstWait = day.firstWait ?? now
+        return day.ends
+    }
+}

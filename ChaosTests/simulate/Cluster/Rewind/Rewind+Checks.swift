@@ -1,0 +1,144 @@
+import AdminWire
+import Base
+import ChatWire
+import HTTPWire
+
+/// What must hold after a cluster has gone back in time.
+///
+/// - *IdsAreGivenOnce*: no new user, device or chat has the id of a lost one.
+/// - *TokensOpenTheirAccount*: an old token opens its own account, or none.
+/// - *StaleCursorsAreReset*: who has seen a message that is lost is told to read anew, and no
+///   session lasts through a recovery.
+/// - *GroupsAgreeOnChats*: after each change of members, exactly the members can read a chat.
+/// - *BackupsKeepTheirHistory*: a backup continues its own history, and replaces no other.
+/// - *VoidTokensAreRefused*: after `token void`, no earlier token or socket gives access.
+extension Rewind {
+    /// What clients have stored before the loss.
+    struct Memory {
+        let people: [Person]
+        let chats: [ChatID]
+        let messages: [Message]
+        /// Of the first person.
+        let cursor: Bytes
+    }
+
+    mutating func remember() throws(Violation) -> Memory {
+        let response = try call(.chats(cursor: nil, limit: 100), token: people[0].session.token)
+        let page = try decode(response, ConversationPage.init(decoding:))
+        return Memory(people: people, chats: chats, messages: messages, cursor: page.cursor)
+    }
+
+    /// After a restore or a recovery.
+    mutating func check(after old: Memory) throws(Violation) {
+        people = [try logIn(old.people[0].name)]
+        var isAnyLost = false
+        for message in old.messages where !(try isThere(message)) { isAnyLost = true }
+        chats = []
+        try live(steps: 30)
+        for new in others.map(\.session) {
+            let sessions = old.people.map(\.session)
+            guard sessions.contains(where: { $0.user == new.user || $0.device == new.device })
+            else { continue }
+            throw Violation("IdsAreGivenOnce", "\(new.user) or \(new.device) is given again")
+        }
+        if let chat = chats.first(where: old.chats.contains) {
+            throw Violation("IdsAreGivenOnce", "\(chat) is given again")
+        }
+        people += try checkTokens(of: old.people.dropFirst())
+        if isAnyLost { try expectReset(of: old.cursor) }
+        for chat in old.chats { try checkMembers(of: chat) }
+    }
+
+    /// A new cluster gives the same ids, to as many people as the old one had.
+    mutating func checkNewCluster(after old: Memory) throws(Violation) {
+        (people, chats) = ([], [])
+        while people.last?.session.user ?? UserID(0) < old.people[old.people.count - 1].session.user {
+            try live(steps: 10)
+        }
+        _ = try checkTokens(of: old.people[...])
+        guard let same = people.first(where: { $0.session.user == old.people[0].session.user })
+        else { return }
+        people[0] = same
+        try expectReset(of: old.cursor)
+    }
+
+    mutating func checkVoidedTokens() throws(Violation) {
+        let (began, request) = (cluster.now, AdminRoutes.voidTokens().request)
+        let route = APIRoute("POST", Bytes(request.target))
+        let token = Bytes(ClusterBlueprint.adminToken)
+        let response = try call(route, body: request.body, token: token, on: .admin)
+        _ = try decode(response) { $0 }
+        if let person = try checkTokens(of: people[...]).first {
+            throw Violation("VoidTokensAreRefused", "the token of \(person.name) still works")
+        }
+        pass(seconds: 1)
+        try expectNoSession(from: began, "`token void`", rule: "VoidTokensAreRefused")
+        for index in people.indices { people[index] = try logIn(people[index].name) }
+    }
+
+    mutating func checkBackups(
+        continuing earlier: SimulatedBackup?, not other: SimulatedBackup
+    ) throws(Violation) {
+        let backup = try backUp()
+        if let earlier, !backup.continues(earlier) {
+            throw Violation("BackupsKeepTheirHistory", "the restored backup is not continued")
+        }
+        if backup.continues(other) {
+            throw Violation("BackupsKeepTheirHistory", "a backup of a lost history is replaced")
+        }
+    }
+
+    /// The clients of the run's first part are still connected.
+    func expectNoSession(
+        from time: WorldTime, _ what: String, rule: String = "StaleCursorsAreReset"
+    ) throws(Violation) {
+        for client in simulation.workload.clients {
+            guard let welcomed = client.received?.welcomedAt, welcomed < time else { continue }
+            throw Violation(rule, "the session of client\(client.index + 1) outlives \(what)")
+        }
+    }
+
+    private mutating func isThere(_ message: Message) throws(Violation) -> Bool {
+        let before = SequenceNumber(message.seq.rawValue - 1)
+        let response = try call(.read(message.chat, after: before), as: people[0])
+        guard response.status != 404 else { return false }
+        return try decode(response, EntryPage.init(decoding:)).entries.first?.text == message.text
+    }
+
+    /// Returns those whose tokens still work.
+    private mutating func checkTokens(of old: ArraySlice<Person>) throws(Violation) -> [Person] {
+        var living: [Person] = []
+        for person in old {
+            let response = try call(APIRoute("GET", "/v1/users/me"), token: person.session.token)
+            if response.status == 401 || response.status == 404 { continue }
+            let account = response.body.text ?? ""
+            guard account.contains("\"\(person.name)\"") else {
+                throw Violation("TokensOpenTheirAccount", "that of \(person.name) opens \(account)")
+            }
+            living.append(person)
+        }
+        return living
+    }
+
+    private mutating func expectReset(of cursor: Bytes) throws(Violation) {
+        let response = try call(.chats(cursor: cursor, limit: 100), token: people[0].session.token)
+        guard !(try decode(response, ConversationPage.init(decoding:)).isReset) else { return }
+        throw Violation("StaleCursorsAreReset", "a cursor from before the loss gets no reset")
+    }
+
+    /// The membership group decides changes, and the message group who reads. A change that the
+    /// first finds needless shows whether the second agrees.
+    private mutating func checkMembers(of chat: ChatID) throws(Violation) {
+        for person in others {
+            let (user, adds) = (person.session.user, random.chance(0.5))
+            let change: ChatRequest =
+                adds ? .add(user, to: chat, change: 0) : .remove(user, from: chat, change: 0)
+            let status = try call(change, as: people[0]).status
+            let reads = try call(.read(chat, after: nil), as: person).status == 200
+            guard reads != (adds && status < 300) else { continue }
+            throw Violation(
+                "GroupsAgreeOnChats",
+                "\(change.route) -> \(status), but \(user) \(reads ? "reads" : "cannot read") it")
+        }
+    }
+}

@@ -1,0 +1,180 @@
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import Placement
+import Settings
+
+/// The last part of a run that goes back in time. People register and write, all that is lost, and
+/// the operator brings the cluster back. The usual checkers assume that nothing is ever lost, so
+/// this part has its own: see `Rewind+Checks`.
+///
+/// It reads from top to bottom: each call runs the simulation until its answer is there.
+struct Rewind {
+    enum Kind: CaseIterable {
+        /// From a backup, with one call on each machine.
+        case restore
+        /// Two of three disks of the membership group are lost.
+        case recoverAccounts
+        case recoverMessages
+        /// All disks are lost, and the secrets are kept.
+        case beginAnew
+    }
+
+    struct Person {
+        let name: String
+        var session: SessionAnswer
+    }
+
+    /// A message that was acknowledged.
+    struct Message {
+        let chat: ChatID
+        let seq: SequenceNumber
+        let text: Bytes
+    }
+
+    var simulation: Simulation
+    var random: SeededRandom
+    /// The first one owns all chats, and is older than the loss.
+    var people: [Person] = []
+    var chats: [ChatID] = []
+    var messages: [Message] = []
+
+    var cluster: SimulatedCluster {
+        _read { yield simulation.cluster }
+        _modify { yield &simulation.cluster }
+    }
+
+    init(_ simulation: consuming Simulation) {
+        random = Chance(seed: simulation.seed).stream(.nemesis, member: 1)
+        self.simulation = simulation
+    }
+
+    mutating func run() throws(Violation) {
+        let kind = random.choice(of: Kind.allCases)
+        cluster.isRestored = true
+        cluster.transcript.note(cluster.now, "going back in time: \(kind)")
+        try live(steps: 6)
+        if random.chance(0.3) { try checkVoidedTokens() }
+        switch kind {
+        case .restore: try restore()
+        case .recoverAccounts: try recover(GroupNumbers.membership)
+        case .recoverMessages: try recover(GroupNumbers.messages(of: ShardID(0)))
+        case .beginAnew: try beginAnew()
+        }
+    }
+
+    /// People register, create chats, join and leave them, and write.
+    mutating func live(steps: Int) throws(Violation) {
+        for _ in 0..<2 { people.append(try register("person-\(cluster.operatorsCount)")) }
+        chats.append(try createChat())
+        for _ in 0..<steps {
+            let (chat, other) = (random.choice(of: chats), random.choice(of: others))
+            switch random.below(5) {
+            case 0: chats.append(try createChat())
+            case 1: _ = try call(.add(other.session.user, to: chat, change: 0), as: people[0])
+            case 2: _ = try call(.remove(other.session.user, from: chat, change: 0), as: people[0])
+            default: try write(to: chat)
+            }
+        }
+        try write(to: random.choice(of: chats))
+    }
+
+    var others: [Person] { Array(people.dropFirst()) }
+
+    // MARK: The ways back
+
+    private mutating func restore() throws(Violation) {
+        let monday = try backUp()
+        try live(steps: 12)
+        let (tuesday, lost) = (try backUp(), try remember())
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].disk = try monday.disk(of: cluster.plans[node], random: &random)
+        }
+        try startAll()
+        try check(after: lost)
+        try checkBackups(continuing: monday, not: tuesday)
+    }
+
+    private mutating func beginAnew() throws(Violation) {
+        let (backup, lost) = (try backUp(), try remember())
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices { cluster.nodes[node].disk = VirtualDisk() }
+        try startAll()
+        try checkNewCluster(after: lost)
+        try checkBackups(continuing: nil, not: backup)
+    }
+
+    private mutating func recover(_ group: ReplicaGroupID) throws(Violation) {
+        let planned = cluster.plans[0].groups.first { $0.id == group }?.voters ?? []
+        let voters = random.shuffled(planned).map { Int($0.rawValue) - 1 }
+        stop([voters[0]])
+        try live(steps: 12)
+        let lost = try remember()
+        start(voters[0], after: Nanoseconds.second)
+        stop(Array(voters.dropFirst()))
+        for node in voters.dropFirst() { cluster.nodes[node].disk = VirtualDisk() }
+        pass(seconds: 12)
+        let began = cluster.now
+        try recoverAllGroups()
+        try startAll()
+        try expectNoSession(from: began, "the recovery")
+        try check(after: lost)
+    }
+
+    /// As `clusterctl group recover --all` does. The node may crash at any moment after the order.
+    private mutating func recoverAllGroups() throws(Violation) {
+        var mayCrash = true
+        for _ in 0..<20 {
+            let stopped = cluster.survey().groups.filter { $0.leader == nil }
+            if stopped.isEmpty { return }
+            for group in stopped {
+                let newest = group.replicas.max { ($0.lastTerm, $0.last) < ($1.lastTerm, $1.last) }
+                guard let node = newest?.node else { continue }
+                let index = Int(node.rawValue) - 1
+                let order = AdminRoutes.changeGroup(group.group, GroupChange(.recover, node))
+                cluster.sendAdminRequest(order, to: index)
+                guard mayCrash, random.chance(0.4) else { continue }
+                mayCrash = false
+                pass(nanoseconds: random.within(1...80 as ClosedRange<Int64>) * Nanoseconds.millisecond)
+                cluster.end(index, by: .powerLoss)
+            }
+            pass(seconds: 3)
+        }
+        throw Violation("WorkCompletes", "groups cannot be recovered:" + cluster.unfinished)
+    }
+
+    // MARK: Processes
+
+    private mutating func stop(_ nodes: [Int]) {
+        for node in nodes {
+            cluster.nodes[node].awayUntil = cluster.now.advanced(by: 3_600 * Nanoseconds.second)
+            cluster.end(node, by: .kill)
+        }
+    }
+
+    private mutating func start(_ node: Int, after nanoseconds: Int64) {
+        cluster.nodes[node].awayUntil = cluster.now
+        cluster.scheduleStart(node, after: nanoseconds)
+    }
+
+    private mutating func startAll() throws(Violation) {
+        for node in cluster.nodes.indices { start(node, after: 1) }
+        try settle()
+        // The groups compare their chats.
+        pass(seconds: 5)
+    }
+
+    /// Waits until all nodes are ready, and all groups have their leaders and voters.
+    mutating func settle() throws(Violation) {
+        for _ in 0..<120 {
+            pass(nanoseconds: 500 * Nanoseconds.millisecond)
+            let groups = cluster.survey().groups
+            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }) {
+                return
+            }
+        }
+        throw Violation("WorkCompletes", "the cluster does not come back:" + cluster.unfinished)
+    }
+}

@@ -1,0 +1,38 @@
+public import Base
+
+/// Fingerprints of one secret as a node uses it. They show whether two nodes fit together, and
+/// reveal nothing else.
+public struct SecretPrints: AdminShape {
+    /// The name of its file, such as `tokens`.
+    public var name: String
+    /// Of the key with which the node signs.
+    public var signs: String
+    /// Of all keys that the node accepts. During a rotation there are two.
+    public var accepts: [String]
+
+    public init(name: String, signs: String, accepts: [String]) {
+        self.name = name
+        self.signs = signs
+        self.accepts = accepts
+    }
+
+    /// Whether each of two nodes accepts what the other signs.
+    func fits(_ other: SecretPrints) -> Bool {
+        accepts.contains(other.signs) && other.accepts.contains(signs)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("name", name)
+        json.member("signs", signs)
+        json.member("accepts", texts: accepts)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "secret")
+        name = try fields.text("name")
+        signs = try fields.text("signs")
+        accepts = try fields.textsIfAny("accepts")
+    }
+}

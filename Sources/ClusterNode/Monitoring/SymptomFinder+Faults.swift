@@ -1,0 +1,88 @@
+import AdminWire
+import Base
+import HistoryStorage
+import Peering
+import Settings
+
+/// What hangs, what is missing, and what will fail later.
+extension SymptomFinder {
+    /// A short-lived certificate is renewed later than this, so only its last quarter counts.
+    private static let certificateWarningMilliseconds: Int64 = 14 * 86_400_000
+    /// A longer list of files ends with a count.
+    private static let filesNamedMaximum = 3
+
+    var stallSymptoms: [Symptom] {
+        guard let since = readings.stalls.map(\.since).min(), !isPlanted(.stallNotReported) else {
+            return []
+        }
+        let works = readings.stalls.map(\.work.description).joined(separator: ", ")
+        return [aged(own(.diskStalled, "no progress in \(works)"), since: since)]
+    }
+
+    var historySymptoms: [Symptom] {
+        readings.shortfalls.filter(\.isUnsupplied).map { shortfall in
+            let seals = shortfall.unsuppliedSeals.map { seals in
+                let damaged = shortfall.damagedRuns.first { $0.seals.overlaps(seals) }
+                return damaged?.file.text
+                    ?? "the run of seals \(seals.lowerBound) to \(seals.upperBound)"
+            }
+            let files = seals + shortfall.unsuppliedParts.map(\.file.text)
+            let rest = files.count - Self.filesNamedMaximum
+            let detail =
+                files.prefix(Self.filesNamedMaximum).joined(separator: ", ")
+                + (rest > 0 ? " and \(rest) more" : "")
+            return Symptom(.historyUnreadable, node: node, group: shortfall.group, detail: detail)
+        }
+    }
+
+    /// `Diagnosis` leaves out the links to nodes that are down.
+    func linkSymptoms(_ links: [PeerLinkStatus]) -> [Symptom] {
+        links.compactMap { link in
+            var facts: [String]
+            switch link.condition {
+            case .works: return nil
+            case .down: facts = ["no connection"]
+            case .stuck: facts = ["connections open and carry nothing"]
+            case .losesLargeFrames: facts = ["large packets are lost"]
+            }
+            if let refusal = link.refusal { facts.append(refusal.explanation) }
+            facts += link.helpers.map { "detour through \($0)" }
+            let detail = facts.joined(separator: ", ")
+            return aged(Symptom(.linkBroken, node: link.peer, detail: detail), since: link.since)
+        }
+    }
+
+    var restartSymptoms: [Symptom] {
+        readings.vitals.restartObstacles.map { own(.restartBlocked, $0) }
+            + readings.vitals.certificates.compactMap(symptom)
+    }
+
+    private func symptom(of certificate: CertificateInUse) -> Symptom? {
+        let (end, now) = (certificate.end, readings.moment.wall)
+        let quarter = (end.milliseconds - certificate.begin.milliseconds) / 4
+        guard end.milliseconds - now.milliseconds < min(quarter, Self.certificateWarningMilliseconds)
+        else { return nil }
+        let name =
+            switch certificate.role {
+            case .node: "the certificate"
+            case .chain: "the certificate \"\(certificate.subject)\" in its chain"
+            case .authority: "the certificate of the authority \"\(certificate.subject)\""
+            }
+        var symptom = own(.certificateEnds, "\(name) \(end < now ? "ended" : "ends") at \(end.iso8601)")
+        symptom.isCritical = end < now
+        return symptom
+    }
+
+    func backupSymptoms(ageMaximum: Duration) -> [Symptom] {
+        guard let last = readings.lastBackup, ageMaximum > .zero,
+            .milliseconds(readings.moment.wall.milliseconds - last.milliseconds) > ageMaximum
+        else { return [] }
+        return [Symptom(.backupOld, detail: "the last backup was completed at \(last.iso8601)")]
+    }
+
+    private func aged(_ symptom: Symptom, since: Instant) -> Symptom {
+        var aged = symptom
+        aged.seconds = UInt32(clamping: (readings.moment.monotonic - since).components.seconds)
+        return aged
+    }
+}
