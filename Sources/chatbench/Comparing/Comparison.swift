@@ -32,11 +32,15 @@ public enum Comparison {
             caseName: "8x32", what: "8 WebSockets, 32 in flight each",
             others: [
                 other("etcd", "put_8x32"), other("zookeeper", "set_8x32"),
-                other("rabbitmq", "pub_1x256"),
+                other("rabbitmq", "pub_8x32"), other("rabbitmq", "pub_1x256"),
+                other("nats", "nofsync_pub_8x32"),
             ]),
         Row(
             caseName: "1x256", what: "one WebSocket, 256 in flight",
-            others: [other("rabbitmq", "pub_1x256"), other("nats", "nofsync_pub_1x256")]),
+            others: [
+                other("etcd", "put_1x256"), other("zookeeper", "set_1x256"),
+                other("rabbitmq", "pub_1x256"), other("nats", "nofsync_pub_1x256"),
+            ]),
         Row(caseName: "1x1", what: "one WebSocket, one at a time", others: oneAtATime),
         Row(caseName: "1x1_http", what: "one HTTP connection, one at a time", others: oneAtATime),
         Row(
@@ -57,7 +61,8 @@ public enum Comparison {
 
     private static let by256 = [
         other("etcd", "put_c256"), other("zookeeper", "set_256x1"),
-        other("rabbitmq", "pub_64x4"), other("nats", "nofsync_pub_256x1_all3"),
+        other("rabbitmq", "pub_256x1"), other("rabbitmq", "pub_64x4"),
+        other("nats", "nofsync_pub_256x1_all3"),
     ]
 
     private static let oneAtATime = [
