@@ -63,6 +63,9 @@ package struct PeerLinks: Sendable {
         return silence > .seconds(2) ? silence : nil
     }
 
+    /// How the links to each peer are doing.
+    package var statuses: [PeerLinkStatus] { instance.statuses }
+
     // MARK: Processes
 
     func process(of node: NodeID) -> Incarnation? { instance.process(of: node) }
@@ -110,6 +113,10 @@ package struct PeerLinks: Sendable {
             .workCompleted, .shutdownRequested:
             break
         }
+    }
+
+    mutating func failedTLS(_ connection: ConnectionID, reason: String, at moment: Moment) {
+        instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
     }
 
     package var nextDeadline: Instant? { instance.nextDeadline }

@@ -3,7 +3,7 @@ import Base
 /// One channel to one peer.
 ///
 ///     idle ──dial──▶ dialing ──connected──▶ greeting ──welcomed──▶ open
-///       ▲               │failed                │refused, late         │closed
+///       ▲               │failed                │refused, late         │closed, stuck
 ///       └───retryAt─────┴──────────────────────┴──────────────────────┘
 ///
 /// The node with the smaller id dials; the other one only probes, to learn whether the peer's
@@ -22,6 +22,19 @@ struct PeerLink: Sendable {
         var deadline: Instant
         var ownNonce: PeerNonce
         var peer: Incarnation
+        /// Waits for the pong.
+        var proof: PeerProof?
+    }
+
+    /// What the checks of the present connection have found.
+    struct Watch: Sendable {
+        /// Nil for a peer of format 1, which may be silent for any time.
+        var checkAt: Instant?
+        /// Checks since the last byte arrived.
+        var silentChecks = 0
+        /// Checks since the peer answered a `PeerQuestion`, or a full socket took bytes.
+        var unansweredChecks = 0
+        var wasAnswered = false
     }
 
     /// The way through another node.
@@ -36,6 +49,12 @@ struct PeerLink: Sendable {
     /// Whether this node is the one that dials.
     let dials: Bool
     var state: State
+    /// Since when the direct way works, or does not.
+    var since: Instant
+    /// Of the direct way, also while the link takes a detour.
+    var condition = PeerLinkStatus.Condition.down
+    var refusal: PeerLinkStatus.Refusal?
+    var watch = Watch()
     /// How the present connection, or the attempt, reaches the peer; nil if directly.
     var detour: Detour?
     /// When to look next whether the peer can be reached directly.
@@ -76,8 +95,22 @@ struct PeerLink: Sendable {
         switch state {
         case .idle(let retryAt): dials ? retryAt : probeAt
         case .dialing(_, let deadline): deadline
-        case .open: directAt
+        case .open: Instant.earliest(watch.checkAt, directAt)
         case .greeting(_, let greeting): greeting.deadline
         }
+    }
+
+    /// Whether the peer's program knows neither pings nor keep-alives: see `PeerQuestion`.
+    var needsQuestions: Bool { format == .rules }
+
+    mutating func note(_ found: PeerLinkStatus.Condition, at now: Instant) {
+        if (found == .works) != (condition == .works) { since = now }
+        if found == .works { refusal = nil }
+        condition = found
+    }
+
+    mutating func note(_ refusal: PeerLinkStatus.Refusal, at now: Instant) {
+        note(.down, at: now)
+        self.refusal = refusal
     }
 }

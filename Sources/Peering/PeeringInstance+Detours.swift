@@ -11,8 +11,6 @@ import Settings
 /// The helper passes bytes on as they are. The two others greet each other as on a direct
 /// connection, so they need not trust it.
 extension PeeringInstance {
-    /// How often the dialer looks whether the peer can be reached directly again.
-    private static var directInterval: Duration { .seconds(5) }
     /// A detour with more bytes on their way is closed, so that a slow node costs no other one its
     /// memory.
     private static var backlogBytesMaximum: Int { 64 << 20 }
@@ -65,36 +63,13 @@ extension PeeringInstance {
         directives.append(.send(connection, frame.encoded()))
     }
 
-    /// The link is open through another node: look for the direct way from time to time.
-    mutating func tryDirectly(
-        _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
-    ) {
-        links[index].directAt = now + Self.directInterval
-        probe(index, at: now, into: &directives)
-    }
-
     mutating func detourOpened(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
         links[index].directAt = nil
         guard let helper = links[index].detour?.helper else { return }
         directives.append(.observe(.detoured(links[index].peer, through: helper)))
-        links[index].directAt = now + Self.directInterval
-    }
-
-    /// The peer can be reached directly: its links through others are given up. False if there are
-    /// none.
-    mutating func endDetours(
-        to peer: NodeID, at now: Instant, into directives: inout [PeeringDirective]
-    ) -> Bool {
-        var hadSome = false
-        for index in links.indices where links[index].peer == peer && links[index].detour != nil {
-            guard case .open(let connection, _) = links[index].state else { continue }
-            directives.append(.close(connection))
-            lose(index, at: now, into: &directives)
-            hadSome = true
-        }
-        return hadSome
+        if links[index].dials { links[index].directAt = now + Self.trialInterval(of: links[index]) }
     }
 
     // MARK: The helper

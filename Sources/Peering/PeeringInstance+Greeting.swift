@@ -1,17 +1,33 @@
 import Base
 import Settings
 
-/// The greeting: hello, challenge with proof, proof, welcome.
+/// The greeting: hello, challenge with proof, ping, pong, proof, welcome.
 ///
 ///     dialer                                acceptor
 ///       ── hello: cluster, ids, formats, D ───▶   chooses the newest common format
 ///       ◀── challenge: nonce A, code(acceptor) ─
+///       ── ping: 10 KiB ──────────────────────▶   from format 3 on
+///       ◀── pong: 10 KiB ───────────────────────
 ///       ── proof: code(dialer) ───────────────▶   open
 ///       ◀── welcome ────────────────────────────
 ///     open
+///
+/// Neither side opens a link that loses large packets. So a node with a wrong MTU has no links and
+/// steps back like any node that is cut off, and a single such link takes a detour.
 extension PeeringInstance {
     /// Far more than a hello and a proof take.
     private static let greetingBytesMaximum = 4 << 10
+    /// After the challenge, a ping and a repeat of it may come as well.
+    private static let pingedBytesMaximum = greetingBytesMaximum + 2 * PeerPing.paddingBytes
+
+    /// The ping and the pong each get the time of a greeting.
+    var pingTimeout: Duration { settings.greetingTimeout * 2 }
+
+    func hello(on link: PeerLink, _ nonce: PeerNonce) -> PeerHello {
+        PeerHello(
+            cluster: identity.cluster, dialer: identity.node, acceptor: link.peer,
+            channel: link.channel, formats: identity.formats, nonce: nonce)
+    }
 
     mutating func sendHello(
         _ index: Int, _ connection: ConnectionID, at moment: Moment,
@@ -25,10 +41,7 @@ extension PeeringInstance {
             PeerLink.Greeting(
                 deadline: moment.monotonic + settings.greetingTimeout, ownNonce: nonce,
                 peer: Incarnation(0)))
-        let hello = PeerHello(
-            cluster: identity.cluster, dialer: identity.node, acceptor: links[index].peer,
-            channel: links[index].channel, formats: identity.formats,
-            nonce: nonce)
+        let hello = hello(on: links[index], nonce)
         // Every program reads a hello, so it is always written in the first format.
         links[index].format = .first
         send(.hello, hello.encoded(), to: Incarnation(0), onLink: index, moment, &directives)
@@ -44,11 +57,15 @@ extension PeeringInstance {
         newcomer.receivedBytes += bytes.count
         let next = try newcomer.decoder.next()
         unauthenticated[connection] = newcomer
-        guard newcomer.receivedBytes <= Self.greetingBytesMaximum else {
+        let limit = newcomer.challenge == nil ? Self.greetingBytesMaximum : Self.pingedBytesMaximum
+        guard newcomer.receivedBytes <= limit else {
             return reject(connection, .unexpected("a long greeting"), at: moment, into: &directives)
         }
         guard let frame = next else { return }
         if let challenge = newcomer.challenge {
+            if frame.kind == .ping, challenge.format >= .third, challenge.ping == nil {
+                return try answerPing(frame, challenge, connection, at: moment, into: &directives)
+            }
             // A repeat: the deadline settles it.
             guard frame.kind == .proof else { return dropped.count(.unexpected) }
             return admit(frame, challenge, connection, at: moment, into: &directives)
@@ -63,7 +80,7 @@ extension PeeringInstance {
             return passOn(hello, frame, connection, into: &directives)
         }
         if let reason = rejection(of: hello, frame) {
-            return reject(connection, reason, at: moment, into: &directives)
+            return reject(hello, connection, reason, at: moment, into: &directives)
         }
         if let running = reportedProcess(of: hello.dialer, at: moment.monotonic),
             running != frame.sender
@@ -118,6 +135,24 @@ extension PeeringInstance {
         directives.append(.send(connection, frame.encoded()))
     }
 
+    private mutating func answerPing(
+        _ frame: PeerFrame, _ challenge: Challenge, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) throws(PeerFrameFailure) {
+        do throws(DecodeFailure) {
+            let ping = try PeerPing(decoding: frame.payload)
+            unauthenticated[connection]?.challenge?.ping = ping
+        } catch {
+            throw .undecodable(error)
+        }
+        let deadline = moment.monotonic + pingTimeout
+        unauthenticated[connection]?.deadline = deadline
+        let pong = PeerFrame(
+            format: challenge.format, kind: .pong, sender: identity.incarnation,
+            receiver: challenge.process, wall: moment.wall, payload: PeerPing.padding)
+        directives.append(.send(connection, pong.encoded()))
+    }
+
     /// A frame on a link's own connection.
     mutating func take(
         _ frame: PeerFrame, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
@@ -140,8 +175,13 @@ extension PeeringInstance {
             } catch {
                 reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
             }
-        case (.greeting(_, let greeting), .challenge):
+        case (.open(_, let incarnation), .ping) where links[index].format >= .third:
+            send(.pong, PeerPing.padding, to: incarnation, onLink: index, moment, &directives)
+        case (.open, .pong): break
+        case (.greeting(_, let greeting), .challenge) where greeting.peer == Incarnation(0):
             answer(frame, greeting, index, connection, at: moment, into: &directives)
+        case (.greeting(_, let greeting), .pong):
+            prove(greeting, index, connection, at: moment, into: &directives)
         case (.greeting(_, let greeting), .welcome):
             guard frame.sender == greeting.peer, greeting.peer != Incarnation(0) else {
                 dropped.count(.otherIncarnation)
@@ -151,7 +191,7 @@ extension PeeringInstance {
         case (.greeting, .alreadyRunning):
             refused(by: links[index].peer, frame, connection, at: moment, into: &directives)
         case (_, .hello), (_, .challenge), (_, .proof), (_, .welcome), (_, .sections),
-            (_, .alreadyRunning), (_, .detour):
+            (_, .alreadyRunning), (_, .detour), (_, .ping), (_, .pong):
             // A repeat, or one that overtook another: the greeting's deadline settles it.
             dropped.count(.unexpected)
         }
@@ -162,7 +202,11 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         do throws(DecodeFailure) {
-            let sections = try PeerSection.decode(frame.payload)
+            var sections = try PeerSection.decode(frame.payload)
+            if links[index].needsQuestions {
+                takeAnswers(from: &sections, of: links[index].peer, at: moment.monotonic)
+            }
+            guard !sections.isEmpty else { return }
             directives.append(
                 .received(links[index].peer, links[index].channel, sections, frame.progress))
         } catch {
@@ -188,11 +232,28 @@ extension PeeringInstance {
         }
         var greeting = greeting
         greeting.peer = frame.sender
-        links[index].state = .greeting(connection, greeting)
-        links[index].format = frame.format
-        let own = PeerProof(
+        greeting.proof = PeerProof(
             nonce: greeting.ownNonce, code: authenticator.code(.dialer, over: transcript))
-        send(.proof, own.encoded(), to: frame.sender, onLink: index, moment, &directives)
+        links[index].format = frame.format
+        guard frame.format >= .third, !isPlanted(.greetingWithoutPing) else {
+            return prove(greeting, index, connection, at: moment, into: &directives)
+        }
+        greeting.deadline = moment.monotonic + pingTimeout
+        links[index].state = .greeting(connection, greeting)
+        let ping = PeerPing(helper: links[index].detour?.helper)
+        send(.ping, ping.encoded(), to: frame.sender, onLink: index, moment, &directives)
+    }
+
+    private mutating func prove(
+        _ greeting: PeerLink.Greeting, _ index: Int, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        guard let proof = greeting.proof else { return dropped.count(.unexpected) }
+        var greeting = greeting
+        greeting.proof = nil
+        greeting.deadline = moment.monotonic + settings.greetingTimeout
+        links[index].state = .greeting(connection, greeting)
+        send(.proof, proof.encoded(), to: greeting.peer, onLink: index, moment, &directives)
     }
 
     /// A proved connection takes the place of an old one: the dialer knows best that that is gone.
@@ -206,7 +267,8 @@ extension PeeringInstance {
             return reject(connection, .staleIncarnation, at: moment, into: &directives)
         }
         guard authenticator.isRight(proof.code, from: .dialer, over: challenge.transcript) else {
-            return reject(connection, .wrongSecret(hello.dialer), at: moment, into: &directives)
+            let reason = PeerRejection.wrongSecret(hello.dialer)
+            return reject(hello, connection, reason, at: moment, into: &directives)
         }
         // A peer may have named the node's process since the hello.
         if let running = reportedProcess(of: hello.dialer, at: moment.monotonic),
@@ -223,6 +285,9 @@ extension PeeringInstance {
         unauthenticated.removeValue(forKey: connection)
         links[index].decoder = PeerFrameDecoder(formats: identity.formats)
         links[index].format = challenge.format
+        links[index].detour = challenge.ping?.helper.map {
+            PeerLink.Detour(helper: $0, nonce: hello.nonce)
+        }
         links[index].heardAt = moment.monotonic
         links[index].state = .open(connection, peer: frame.sender)
         send(.welcome, Bytes(), to: frame.sender, onLink: index, moment, &directives)
@@ -245,6 +310,12 @@ extension PeeringInstance {
         links[index].lastPeer = peer
         links[index].backlogBytes = 0
         links[index].isConfirmed = false
+        links[index].watch = PeerLink.Watch(checkAt: Self.firstCheck(of: links[index], at: now))
+        if links[index].detour == nil, !links[index].needsQuestions {
+            links[index].note(.works, at: now)
+        } else if links[index].condition == .works {
+            links[index].note(.down, at: now)
+        }
         directives.append(.opened(links[index].peer, links[index].channel))
         directives.append(.observe(.opened(links[index].peer, links[index].channel)))
         detourOpened(index, at: now, into: &directives)
@@ -274,7 +345,7 @@ extension PeeringInstance {
             dialerNonce: dialerNonce, acceptorNonce: acceptorNonce)
     }
 
-    private func send(
+    func send(
         _ kind: PeerFrame.Kind, _ payload: Bytes, to receiver: Incarnation,
         onLink index: Int, _ moment: Moment, _ directives: inout [PeeringDirective]
     ) {

@@ -113,7 +113,7 @@ extension PeeringInstance {
             directives.append(.send(connection, frame.encoded()))
         }
         let reason = PeerRejection.secondProcess(hello.dialer, running: running)
-        reject(connection, reason, at: moment, into: &directives)
+        reject(hello, connection, reason, at: moment, into: &directives)
     }
 
     /// The peer turned this process away.

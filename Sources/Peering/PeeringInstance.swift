@@ -19,6 +19,10 @@ public struct PeeringInstance: Sendable {
         SortedMap()
     /// Dialled only to find out whether a process listens.
     var probes: SortedMap<ConnectionID, (peer: NodeID, deadline: Instant)> = SortedMap()
+    /// Dialled only to find out whether a link still needs its detour.
+    var trials: SortedMap<ConnectionID, Trial> = SortedMap()
+    /// When a link was lost, until the others are pinged.
+    var pingAt: Instant?
     /// Of other nodes, through this one.
     var detours = PeerDetours()
     var random: SeededRandom
@@ -36,6 +40,8 @@ public struct PeeringInstance: Sendable {
         let process: Incarnation
         let transcript: PeerAuthenticator.Transcript
         let format: ClusterFormat
+        /// Nil until it has come.
+        var ping: PeerPing?
     }
 
     struct UnauthenticatedConnection: Sendable {
@@ -60,7 +66,7 @@ public struct PeeringInstance: Sendable {
             PeerChannel.allCases.map { channel in
                 PeerLink(
                     peer: peer, channel: channel, dials: identity.node < peer,
-                    state: .idle(retryAt: now))
+                    state: .idle(retryAt: now), since: now)
             }
         }
         // Whether a peer runs at all must be known soon, also one that dials this node.
@@ -74,7 +80,7 @@ public struct PeeringInstance: Sendable {
     }
 
     /// Reads the links in place: they are large, and each message to a peer asks.
-    private func openLink(to peer: NodeID, _ channel: PeerChannel) -> Int? {
+    func openLink(to peer: NodeID, _ channel: PeerChannel) -> Int? {
         links.indices.first {
             links[$0].peer == peer && links[$0].channel == channel && links[$0].isOpen
         }
@@ -128,7 +134,8 @@ public struct PeeringInstance: Sendable {
         for probe in probes.values {
             earliest = earliest.map { min($0, probe.deadline) } ?? probe.deadline
         }
-        return earliest
+        for trial in trials.values { earliest = Instant.earliest(earliest, trial.deadline) }
+        return Instant.earliest(earliest, pingAt)
     }
 
     // MARK: Sending
@@ -168,12 +175,9 @@ public struct PeeringInstance: Sendable {
     ) {
         if let probe = probes.removeValue(forKey: connection) {
             directives.append(.close(connection))
-            let now = moment.monotonic
-            if !endDetours(to: probe.peer, at: now, into: &directives) {
-                probeLater(probe.peer, at: now)
-            }
-            return
+            return probeLater(probe.peer, at: moment.monotonic)
         }
+        if trialConnected(connection, at: moment, into: &directives) { return }
         if detourConnected(connection, into: &directives) { return }
         guard let index = links.firstIndex(where: { $0.connection == connection }) else {
             directives.append(.close(connection))
@@ -192,13 +196,21 @@ public struct PeeringInstance: Sendable {
             if let index = consensusLink(to: peer) { find(index, goneInto: &directives) }
             return
         }
+        if let index = trials[connection]?.link {
+            directives.append(.observe(.unreachable(links[index].peer)))
+            failTrial(connection, nil, at: moment.monotonic)
+            return
+        }
         if endDetour(connection, into: &directives) { return }
         guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
         if links[index].channel == .consensus {
             directives.append(.observe(.unreachable(links[index].peer)))
         }
         // A helper that refuses says nothing of the peer.
-        if wasRefused, links[index].detour == nil { find(index, goneInto: &directives) }
+        if links[index].detour == nil {
+            links[index].note(.down, at: moment.monotonic)
+            if wasRefused { find(index, goneInto: &directives) }
+        }
         retreat(index, at: moment.monotonic)
     }
 
@@ -206,10 +218,15 @@ public struct PeeringInstance: Sendable {
     private mutating func find(_ index: Int, goneInto directives: inout [PeeringDirective]) {
         guard !links[index].isOpen, !links[index].isFoundGone else { return }
         links[index].isFoundGone = true
-        directives.append(.refused(links[index].peer))
+        let peer = links[index].peer
+        for other in links.indices where links[other].peer == peer && !links[other].isOpen {
+            links[other].condition = .down
+            links[other].refusal = nil
+        }
+        directives.append(.refused(peer))
     }
 
-    private func consensusLink(to peer: NodeID) -> Int? {
+    func consensusLink(to peer: NodeID) -> Int? {
         links.firstIndex { $0.peer == peer && $0.channel == .consensus }
     }
 
@@ -218,9 +235,26 @@ public struct PeeringInstance: Sendable {
     ) {
         unauthenticated.removeValue(forKey: connection)
         probes.removeValue(forKey: connection)
+        if failTrial(connection, .closedByPeer, at: moment.monotonic) { return }
         if endDetour(connection, into: &directives) { return }
         guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
-        lose(index, at: moment.monotonic, into: &directives)
+        guard case .greeting = links[index].state else {
+            return lose(index, at: moment.monotonic, into: &directives)
+        }
+        failGreeting(index, .closedByPeer, at: moment.monotonic, into: &directives)
+    }
+
+    /// TLS has failed on this connection. The shell closes it.
+    public mutating func failedTLS(
+        _ connection: ConnectionID, reason: String, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        let refusal = PeerLinkStatus.Refusal.failedTLS(reason: reason)
+        failTrial(connection, refusal, at: moment.monotonic)
+        guard let index = links.firstIndex(where: { $0.connection == connection }),
+            case .greeting = links[index].state
+        else { return }
+        failGreeting(index, refusal, at: moment.monotonic, into: &directives)
     }
 
     public mutating func received(
@@ -231,6 +265,7 @@ public struct PeeringInstance: Sendable {
             if let index = links.firstIndex(where: { $0.connection == connection }) {
                 links[index].decoder.append(bytes)
                 links[index].heardAt = moment.monotonic
+                links[index].watch.silentChecks = 0
                 refuseOthers(than: index, at: moment, into: &directives)
                 while let frame = try nextFrame(ofLink: index, connection) {
                     take(frame, onLink: index, connection, at: moment, into: &directives)
@@ -239,6 +274,8 @@ public struct PeeringInstance: Sendable {
                 try meet(connection, bytes, at: moment, into: &directives)
             } else if let other = detours.other(than: connection) {
                 directives.append(.send(other, bytes))
+            } else {
+                try continueTrial(connection, bytes, at: moment, into: &directives)
             }
         } catch {
             reject(connection, .frame(error), at: moment, into: &directives)
@@ -252,6 +289,7 @@ public struct PeeringInstance: Sendable {
         guard let index = links.firstIndex(where: { $0.connection == connection }) else {
             return limitDetour(connection, backlog: bytes, into: &directives)
         }
+        if bytes < links[index].backlogBytes { links[index].watch.unansweredChecks = 0 }
         links[index].backlogBytes = bytes
     }
 
@@ -266,10 +304,16 @@ public struct PeeringInstance: Sendable {
             case .idle: dial(index, at: moment, into: &directives)
             case .greeting(let connection, _):
                 directives.append(.close(connection))
-                retreat(index, at: now)
+                failGreeting(index, nil, at: now, into: &directives)
             case .dialing(let connection, _): giveUp(connection, at: moment, into: &directives)
-            case .open: tryDirectly(index, at: now, into: &directives)
+            case .open where links[index].directAt == deadline:
+                beginTrial(index, at: now, into: &directives)
+            case .open(let connection, _): check(index, connection, at: moment, into: &directives)
             }
+        }
+        if pingAt != nil { pingAll(at: moment, into: &directives) }
+        for (connection, trial) in trials where trial.deadline <= now {
+            giveUp(connection, at: moment, into: &directives)
         }
         for (connection, probe) in probes where probe.deadline <= now {
             giveUp(connection, at: moment, into: &directives)
@@ -312,10 +356,19 @@ public struct PeeringInstance: Sendable {
     /// An open link that breaks is dialled again at once, or probed by the side that does not dial:
     /// whether a process still answers distinguishes a crash from a broken connection.
     mutating func lose(
-        _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
+        _ index: Int, as condition: PeerLinkStatus.Condition = .down, at now: Instant,
+        into directives: inout [PeeringDirective]
     ) {
         let link = links[index]
         guard link.isOpen else { return retreat(index, at: now) }
+        if link.detour == nil {
+            // A peer of format 2 has greeted, and then answered no large question. That counts as
+            // a failed greeting, so the next dial takes a detour.
+            let isUnanswered = !link.watch.wasAnswered && link.watch.unansweredChecks >= 3
+            links[index].note(isUnanswered ? .losesLargeFrames : condition, at: now)
+            if isUnanswered { links[index].failures = 1 }
+        }
+        pingAt = now
         links[index].state = .idle(retryAt: now)
         links[index].decoder = PeerFrameDecoder()
         admitNext(of: link.peer, at: now)
@@ -337,6 +390,27 @@ public struct PeeringInstance: Sendable {
     private mutating func probeLater(_ peer: NodeID, at now: Instant) {
         guard let index = consensusLink(to: peer), case .idle = links[index].state else { return }
         links[index].probeAt = now + nextWait(of: index)
+    }
+
+    /// The dialer's greeting has ended without a welcome. A failed detour says nothing about the
+    /// direct way.
+    ///
+    /// - Parameter refusal: nil if the time is up.
+    private mutating func failGreeting(
+        _ index: Int, _ refusal: PeerLinkStatus.Refusal?, at now: Instant,
+        into directives: inout [PeeringDirective]
+    ) {
+        defer { retreat(index, at: now) }
+        guard links[index].detour == nil, case .greeting(_, let greeting) = links[index].state
+        else { return }
+        if greeting.proof != nil {
+            links[index].note(.losesLargeFrames, at: now)
+            directives.append(.observe(.lostLargeFrame(links[index].peer)))
+        } else if let refusal {
+            links[index].note(refusal, at: now)
+        } else {
+            links[index].note(.stuck, at: now)
+        }
     }
 
     /// Back to idle, with a longer wait each time.
@@ -363,8 +437,21 @@ public struct PeeringInstance: Sendable {
         directives.append(.observe(.rejected(connection, reason)))
         directives.append(.close(connection))
         unauthenticated.removeValue(forKey: connection)
-        if let index = links.firstIndex(where: { $0.connection == connection }) {
-            lose(index, at: moment.monotonic, into: &directives)
+        failTrial(connection, .rejected(reason), at: moment.monotonic)
+        guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
+        lose(index, at: moment.monotonic, into: &directives)
+        if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }
+    }
+
+    /// Turns away the connection that `hello` began. Anybody can send a hello, so the reason is
+    /// noted only for a link that is closed anyway.
+    mutating func reject(
+        _ hello: PeerHello, _ connection: ConnectionID, _ reason: PeerRejection, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        reject(connection, reason, at: moment, into: &directives)
+        for index in links.indices where links[index].peer == hello.dialer && !links[index].isOpen {
+            links[index].note(.rejected(reason), at: moment.monotonic)
         }
     }
 }

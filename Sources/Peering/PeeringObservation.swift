@@ -4,6 +4,10 @@ public import Base
 public enum PeeringObservation: Hashable, Sendable {
     case opened(NodeID, PeerChannel)
     case lost(NodeID, PeerChannel)
+    /// The connection was open and carried nothing.
+    case stuck(NodeID, PeerChannel)
+    /// The peer answered the hello, but not the ping.
+    case lostLargeFrame(NodeID)
     /// The peer cannot be reached directly.
     case detoured(NodeID, through: NodeID)
     /// The peer did not accept a connection.
@@ -23,6 +27,18 @@ extension PeeringObservation: Loggable {
             .warn(
                 "peering.lost_connection", "lost connection to \(node) (\(channel))", .peer(node),
                 .channel("\(channel)"))
+        case .stuck(let node, let channel):
+            .warn(
+                "peering.closed_stuck_connection",
+                "closed the connection to \(node) (\(channel)), which carried nothing: check that"
+                    + " node, and tunnels and proxies on the way", .peer(node),
+                .channel("\(channel)"))
+        case .lostLargeFrame(let node):
+            .warn(
+                "peering.lost_large_frame",
+                "\(node) answers small frames, but no large one: check the MTU of both machines and"
+                    + " of the network between them", .peer(node)
+            ).oncePerMinute
         case .detoured(let node, let helper):
             .warn(
                 "peering.took_detour",
@@ -72,7 +88,7 @@ extension PeerRejection {
         }
     }
 
-    fileprivate var explanation: String {
+    var explanation: String {
         switch self {
         case .otherCluster: "it belongs to another cluster"
         case .unknownNode(let node): "the configuration does not let \(node) connect to this node"

@@ -57,7 +57,12 @@ extension NodeShell {
 
     /// For the node, a broken connection is the same as a closed one.
     private func fail(_ connection: ShellConnection, _ error: any Error) {
-        if error is TLSFailure { reportTLS("\(error)", of: connection) }
+        if error is TLSFailure {
+            reportTLS("\(error)", of: connection)
+            if connection.port == .peer {
+                node.peerFailedTLS(connection.id, "\(error)", at: SystemClock.now())
+            }
+        }
         drop(connection)
     }
 

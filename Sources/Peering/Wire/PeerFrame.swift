@@ -30,6 +30,10 @@ public struct PeerFrame: Hashable, Sendable {
         /// The sender will open another connection, for the node that the payload names. Since
         /// format 2.
         case detour = 7
+        /// A `PeerPing`, which asks for a `pong`. Since format 3.
+        case ping = 8
+        /// Has the size of a `ping`, and tests the other direction. Since format 3.
+        case pong = 9
     }
 
     public static let headerBytes = 48

@@ -1,0 +1,103 @@
+import Base
+import Settings
+
+/// The way back from a detour. A port that accepts connections proves little, so the dialer greets
+/// the peer over a separate connection, and stops before the proof. The link stays as it is unless
+/// that trial succeeds.
+extension PeeringInstance {
+    struct Trial: Sendable {
+        let link: Int
+        var deadline: Instant
+        var decoder = PeerFrameDecoder()
+        /// What it means if the trial ends now.
+        var failure = PeerLinkStatus.Condition.down
+    }
+
+    /// The time between two trials. A peer of format 2 answers no ping, so only the link itself can
+    /// try a large frame, and each failure interrupts it.
+    static func trialInterval(of link: PeerLink) -> Duration {
+        link.needsQuestions && link.condition == .losesLargeFrames ? .seconds(60) : .seconds(5)
+    }
+
+    mutating func beginTrial(
+        _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        links[index].directAt = now + Self.trialInterval(of: links[index])
+        let connection = nextConnection()
+        trials[connection] = Trial(link: index, deadline: now + settings.greetingTimeout)
+        directives.append(.dial(connection, links[index].peer, links[index].channel))
+    }
+
+    /// Whether the connection belongs to a trial, which goes on now.
+    mutating func trialConnected(
+        _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
+    ) -> Bool {
+        guard let index = trials[connection]?.link else { return false }
+        if isPlanted(.detourLeftUntested) {
+            passTrial(connection, at: moment.monotonic, into: &directives)
+            return true
+        }
+        let deadline = moment.monotonic + settings.greetingTimeout
+        trials[connection]?.deadline = deadline
+        trials[connection]?.failure = .stuck
+        let nonce = PeerNonce(high: random.next(), low: random.next())
+        let frame = PeerFrame(
+            kind: .hello, sender: identity.incarnation, receiver: Incarnation(0),
+            wall: moment.wall, payload: hello(on: links[index], nonce).encoded())
+        directives.append(.send(connection, frame.encoded()))
+        return true
+    }
+
+    mutating func continueTrial(
+        _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) throws(PeerFrameFailure) {
+        trials[connection]?.decoder.append(bytes)
+        while let frame = try trials[connection]?.decoder.next() {
+            let isPinged = trials[connection]?.failure == .losesLargeFrames
+            if frame.kind == (isPinged ? .pong : .challenge), isPinged || frame.format < .third {
+                passTrial(connection, at: moment.monotonic, into: &directives)
+            } else if frame.kind == .challenge, !isPinged {
+                let deadline = moment.monotonic + pingTimeout
+                trials[connection]?.deadline = deadline
+                trials[connection]?.failure = .losesLargeFrames
+                let ping = PeerFrame(
+                    format: frame.format, kind: .ping, sender: identity.incarnation,
+                    receiver: frame.sender, wall: moment.wall, payload: PeerPing().encoded())
+                directives.append(.send(connection, ping.encoded()))
+            } else {
+                dropped.count(.unexpected)
+            }
+        }
+    }
+
+    /// The peer can be reached directly: the link gives up its detour and dials again.
+    private mutating func passTrial(
+        _ connection: ConnectionID, at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        guard let index = trials.removeValue(forKey: connection)?.link else { return }
+        directives.append(.close(connection))
+        guard links[index].detour != nil, case .open(let detour, _) = links[index].state else {
+            return
+        }
+        directives.append(.close(detour))
+        lose(index, at: now, into: &directives)
+    }
+
+    /// Whether the connection belonged to a trial, which has failed now.
+    ///
+    /// - Parameter refusal: why the peer's answer was of no use; nil without an answer.
+    @discardableResult
+    mutating func failTrial(
+        _ connection: ConnectionID, _ refusal: PeerLinkStatus.Refusal?, at now: Instant
+    ) -> Bool {
+        guard let trial = trials.removeValue(forKey: connection) else { return false }
+        guard links[trial.link].detour != nil else { return true }
+        if let refusal, trial.failure != .losesLargeFrames {
+            links[trial.link].note(refusal, at: now)
+        } else {
+            links[trial.link].note(trial.failure, at: now)
+        }
+        return true
+    }
+}
