@@ -19,11 +19,31 @@ struct PeerClocks: Sendable {
     /// Between two reports of the same deviation.
     private static let reportInterval: Duration = .seconds(60)
 
+    /// A node takes a turn at least once a second, so a longer gap is a pause of its process.
+    private static let pauseMinimum: Duration = .seconds(3)
+    /// How long a node may read frames that have waited in its sockets during a pause.
+    private static let afterPause: Duration = .seconds(1)
+
+    private var runningAt: Instant?
+    private var resumedAt: Instant?
     private var reportedAt: Instant?
     private var readings: SortedMap<NodeID, Reading> = SortedMap()
 
+    /// Call it in every turn.
+    mutating func noteRunning(at now: Instant) {
+        if let runningAt, now - runningAt > Self.pauseMinimum { resumedAt = now }
+        runningAt = now
+    }
+
     /// Returns whether one of the two clocks was set since the last reading.
     mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
+        noteRunning(at: moment.monotonic)
+        // A frame that has waited shows an old time. No newer one follows if its sender has closed
+        // the link meanwhile.
+        if let resumedAt, moment.monotonic - resumedAt < Self.afterPause {
+            readings[node]?.receivedAt = moment.monotonic
+            return false
+        }
         // No clock is a thousand years off. Larger numbers would overflow sums.
         let bound: Int64 = 1 << 45
         let offset = min(max(wall.milliseconds &- moment.wall.milliseconds, -bound), bound)

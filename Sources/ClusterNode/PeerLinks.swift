@@ -155,6 +155,7 @@ package struct PeerLinks: Sendable {
     /// - Parameter durableFrame: how far the log is durable.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
+        clocks.noteRunning(at: moment.monotonic)
         for route in outgoing.keys {
             var sections: [PeerSection] = []
             outgoing.update(route) { swap(&sections, &$0) }
