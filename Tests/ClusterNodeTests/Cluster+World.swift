@@ -71,13 +71,17 @@ extension Cluster {
     mutating func close(_ end: End, tellsBoth: Bool) {
         guard let other = peers.removeValue(forKey: end) else { return }
         peers.removeValue(forKey: other)
-        tell(other.node, .peerClosed(other.connection))
+        if !stuckEnds.contains(end) { tell(other.node, .peerClosed(other.connection)) }
         if tellsBoth { tell(end.node, .peerClosed(end.connection)) }
     }
 
     /// Delivers a frame without the sections that a test holds back.
     private mutating func carry(_ bytes: Bytes, from end: End) {
         guard let other = peers[end] else { return }
+        if bytes.count > 1_400, narrowLinks.contains([end.node, other.node]) {
+            stuckEnds.insert(end)
+        }
+        guard !stuckEnds.contains(end) else { return }
         // Tests run newer programs, too.
         var decoder = PeerFrameDecoder(formats: .first...ClusterFormat(9))
         decoder.append(bytes)

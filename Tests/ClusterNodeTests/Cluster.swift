@@ -41,6 +41,10 @@ struct Cluster {
     var nodes: [Node]
     var now: Int64 = 1_000_000_000
     var peers: [End: End] = [:]
+    /// Ends from which nothing arrives any more, not even that they were closed.
+    var stuckEnds: Set<End> = []
+    /// Pairs of nodes whose connections stick at their first large frame.
+    var narrowLinks: Set<Set<Int>> = []
     /// Consensus of these groups does not pass between nodes.
     var heldGroups: Set<ReplicaGroupID> = []
     /// Sections between nodes, of the kinds that a test wants to count.

@@ -1,0 +1,100 @@
+import Base
+import ChatWire
+import ClusterNode
+import Peering
+import Placement
+import Settings
+import Testing
+
+@Suite("Links that carry nothing, or only small packets")
+struct StuckLinkTests {
+    private static let long = String(repeating: "x", count: 3_000)
+
+    private func lossesCount(_ cluster: Cluster) -> Int {
+        cluster.nodes.flatMap(\.observations).count {
+            if case .peering(.lost) = $0 { true } else { false }
+        }
+    }
+
+    /// Three nodes that know no newer format than `format`.
+    private func cluster(format: UInt8) throws -> Cluster {
+        var cluster = try Cluster()
+        for node in cluster.nodes.indices { cluster.kill(node) }
+        cluster.nodes = cluster.nodes.map { Cluster.Node(plan: $0.plan) }
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].plan.formats = .first...ClusterFormat(format)
+        }
+        for node in cluster.nodes.indices { try cluster.start(node) }
+        return cluster
+    }
+
+    @Test("a node whose connections all stick serves again over new ones", arguments: [2, 3])
+    func allStuck(format: UInt8) throws {
+        var cluster = try cluster(format: format)
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
+        let before = lossesCount(cluster)
+        cluster.pass(.seconds(35))
+        #expect(lossesCount(cluster) == before)
+        cluster.stuckEnds = Set(
+            cluster.peers.filter { $0.key.node == 2 || $0.value.node == 2 }.keys)
+        cluster.pass(.seconds(12))
+        _ = try cluster.post(1, "again", to: chat, by: anna, at: 2)
+        #expect(try cluster.texts(of: chat, by: anna, at: 2) == ["again"])
+    }
+
+    @Test("a node that has lost its links in a long pause returns, and does not doubt its clock")
+    func longPause() throws {
+        var cluster = try Cluster()
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+        // A finished node takes no turns, and its events wait.
+        cluster.nodes[2].isFinished = true
+        cluster.pass(.seconds(20))
+        cluster.nodes[2].isFinished = false
+        cluster.pass(.seconds(5))
+        #expect(cluster.serves(2))
+        let doubtsClock = cluster.nodes[2].observations.contains {
+            if case .clockOff = $0 { true } else { false }
+        }
+        #expect(!doubtsClock)
+    }
+
+    @Test("the leader of g0 steps back while its links lose large packets, and returns")
+    func sickNode() throws {
+        var cluster = try Cluster()
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
+        let sick = try #require(cluster.leader(of: GroupNumbers.coordination))
+        let sound = cluster.nodes.indices.filter { $0 != sick }
+        cluster.narrowLinks = Set(sound.map { [$0, sick] })
+        _ = try cluster.begin(
+            .postMessage(chat), cluster.draft(1, Self.long), by: anna, at: sick)
+        cluster.pass(.seconds(20))
+        for round in 0..<20 {
+            #expect(!cluster.serves(sick))
+            #expect(cluster.groups.allSatisfy { cluster.leader(of: $0.id) != sick })
+            _ = try cluster.post(
+                UInt64(2 + round), Self.long, to: chat, by: anna, at: sound[round % 2])
+            cluster.pass(.seconds(1))
+        }
+        cluster.narrowLinks = []
+        let isBack = cluster.run { $0.serves(sick) && $0.hasConverged }
+        #expect(isBack)
+    }
+
+    @Test("a detour carries a link that loses large packets", arguments: [2, 3])
+    func oneNarrowLink(format: UInt8) throws {
+        var cluster = try cluster(format: format)
+        cluster.narrowLinks = [[0, 1]]
+        cluster.pass(.seconds(20))
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
+        let before = lossesCount(cluster)
+        for round in 0..<15 {
+            _ = try cluster.post(UInt64(1 + round), Self.long, to: chat, by: anna, at: round % 3)
+            cluster.pass(.seconds(1))
+        }
+        #expect(lossesCount(cluster) == before)
+    }
+}
