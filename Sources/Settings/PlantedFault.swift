@@ -121,6 +121,14 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case dialNeverEnds
     /// A second process of a node takes the place of the first one, which still lives.
     case secondProcessAdmitted
+    /// A link that carries nothing stays open.
+    case stuckLinkKept
+    /// A link opens although no large frame has passed.
+    case greetingWithoutPing
+    /// A node that has lost a link does not test its other links.
+    case otherLinksNotPinged
+    /// A detour is given up as soon as the peer's port accepts a connection.
+    case detourLeftUntested
 
     // MARK: The node and its gateway
 

@@ -37,6 +37,7 @@ struct LogEventTests {
     private static let services: [Observation] = [
         .peering(.opened(peer, .bulk)), .peering(.lost(peer, .consensus)),
         .peering(.unreachable(peer)), .peering(.detoured(peer, through: NodeID(3))),
+        .peering(.stuck(peer, .bulk)), .peering(.lostLargeFrame(peer)),
         .peering(.rejected(ConnectionID(5), .wrongSecret(peer))),
         .peering(.rejected(ConnectionID(5), .staleIncarnation)),
         .peering(.rejected(ConnectionID(5), .frame(.notOurProtocol(magic: 1)))),
@@ -165,6 +166,7 @@ struct LogEventTests {
                 "node.failed_reading_usage",
                 "node.failed_tls", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
+                "peering.lost_large_frame",
                 "peering.received_invalid_frame", "peering.rejected_connection",
                 "peering.took_detour",
                 "raft.dropped_invalid_message", "replication.declined_replica",
@@ -283,10 +285,12 @@ struct LogEventTests {
         node.started_shutdown info
         node.stopped info
         node.unfenced info
+        peering.closed_stuck_connection warn peer channel
         peering.connected info peer channel
         peering.dropped_malformed_message warn peer reason
         peering.failed_connection warn peer
         peering.lost_connection warn peer channel
+        peering.lost_large_frame warn peer
         peering.received_invalid_frame warn connection reason
         peering.rejected_connection info connection reason
         peering.rejected_connection warn connection peer reason
