@@ -63,6 +63,9 @@ package struct PeerLinks: Sendable {
         return silence > .seconds(2) ? silence : nil
     }
 
+    /// How the links to each peer are doing.
+    package var statuses: [PeerLinkStatus] { instance.statuses }
+
     // MARK: Processes
 
     func process(of node: NodeID) -> Incarnation? { instance.process(of: node) }
@@ -112,6 +115,10 @@ package struct PeerLinks: Sendable {
         }
     }
 
+    mutating func failedTLS(_ connection: ConnectionID, reason: String, at moment: Moment) {
+        instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
+    }
+
     package var nextDeadline: Instant? { instance.nextDeadline }
 
     package mutating func timeDidAdvance(to moment: Moment) {
@@ -148,6 +155,7 @@ package struct PeerLinks: Sendable {
     /// - Parameter durableFrame: how far the log is durable.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
+        clocks.noteRunning(at: moment.monotonic)
         for route in outgoing.keys {
             var sections: [PeerSection] = []
             outgoing.update(route) { swap(&sections, &$0) }
