@@ -13,17 +13,24 @@ public struct BackupRequest: AdminShape {
         case state(ReplicaGroupID, offset: Int)
         /// The runs that a captured state needs.
         case runs(ReplicaGroupID)
+        /// All runs of the group that the node has now, also damaged ones. Nodes of format 2 take
+        /// it for `runs`.
+        case allRuns(ReplicaGroupID)
         /// A part of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)
         /// Says that all is captured and the backup goes on.
         case keep
         case end
+        /// The folder has the whole backup. Any node has the cluster remember the time.
+        case completed
     }
 
     /// Of a full part.
     public static let partBytes = 1 << 20
     /// The status of an empty answer that means: ask again.
     public static let laterStatus = 202
+    /// The status of a refusal that means: another backup has begun on this node.
+    public static let supersededStatus = 409
 
     /// A random number, the same in all steps.
     public var backup: UInt64
@@ -48,12 +55,17 @@ public struct BackupRequest: AdminShape {
         case .runs(let group):
             json.member("step", "runs")
             json.member("group", numbered: group)
+        case .allRuns(let group):
+            json.member("step", "runs")
+            json.member("group", numbered: group)
+            json.member("all", true)
         case .run(let name, let offset):
             json.member("step", "run")
             json.member("name", name)
             json.member("offset", Int64(offset))
         case .keep: json.member("step", "keep")
         case .end: json.member("step", "end")
+        case .completed: json.member("step", "completed")
         }
         json.endObject()
     }
@@ -66,12 +78,16 @@ public struct BackupRequest: AdminShape {
         case "capture-messages": step = .captureMessages
         case "capture-accounts": step = .captureAccounts
         case "state": step = .state(try fields.numbered("group"), offset: try fields.size("offset"))
-        case "runs": step = .runs(try fields.numbered("group"))
+        case "runs":
+            let group: ReplicaGroupID = try fields.numbered("group")
+            step = try fields.flagIfAny("all") ? .allRuns(group) : .runs(group)
         case "run": step = .run(try fields.text("name"), offset: try fields.size("offset"))
         case "keep": step = .keep
         case "end": step = .end
+        case "completed": step = .completed
         default:
-            let known = "begin, capture-messages, capture-accounts, state, runs, run, keep, end"
+            let known =
+                "begin, capture-messages, capture-accounts, state, runs, run, keep, end, completed"
             throw .invalidField("step", expected: "one of \(known)")
         }
     }
@@ -110,16 +126,19 @@ public struct BackupStatus: AdminShape {
     public struct File: AdminShape {
         public var name: String
         public var bytes: Int
+        public var isDamaged: Bool
 
-        public init(name: String, bytes: Int) {
+        public init(name: String, bytes: Int, isDamaged: Bool = false) {
             self.name = name
             self.bytes = bytes
+            self.isDamaged = isDamaged
         }
 
         public func write(into json: inout JSONWriter) {
             json.beginObject()
             json.member("name", name)
             json.member("bytes", Int64(bytes))
+            if isDamaged { json.member("damaged", true) }
             json.endObject()
         }
 
@@ -127,6 +146,7 @@ public struct BackupStatus: AdminShape {
             let fields = try AdminFields(value, of: "file")
             name = try fields.text("name")
             bytes = try fields.size("bytes")
+            isDamaged = try fields.flagIfAny("damaged")
         }
     }
 
@@ -134,7 +154,7 @@ public struct BackupStatus: AdminShape {
     public var shardsCount: Int
     /// All that this node has captured for the backup.
     public var captures: [Capture] = []
-    /// Only for the step `runs`.
+    /// Only for the steps `runs` and `allRuns`.
     public var runs: [File] = []
 
     public init(cluster: String, shardsCount: Int) {
@@ -161,7 +181,7 @@ public struct BackupStatus: AdminShape {
 }
 
 extension AdminFields {
-    fileprivate func size(_ name: StaticString) throws(AdminFailure) -> Int {
+    func size(_ name: StaticString) throws(AdminFailure) -> Int {
         guard let number = value(name)?.integer, (0..<1 << 60).contains(number) else {
             throw .invalidField("\(name)", expected: "an integer from 0 to 2^60")
         }

@@ -16,6 +16,8 @@ public enum RookeryPaths {
     public static let format: ZnodePath = "/rookery/format"
     /// A `SettingsTable`; missing while the cluster writes the first format.
     public static let settings: ZnodePath = "/rookery/settings"
+    /// When the last backup was completed; missing if none was.
+    public static let backup: ZnodePath = "/rookery/backup"
     /// Below it a `GroupAssignment` for each replica group.
     public static let groups: ZnodePath = "/rookery/groups"
 

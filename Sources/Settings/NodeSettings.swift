@@ -27,6 +27,9 @@ public struct NodeSettings: Sendable {
     /// How long a stopping node waits for its clients to leave. Longer if
     /// `gateway.goawayPerSecondMaximum` demands it.
     public var drainTimeout: Duration = .seconds(2)
+    /// The last backup is too old after this time; zero for never. A week and a day, so that
+    /// weekly backups raise no warning.
+    public var backupAgeMaximum: Duration = .seconds(8 * 24 * 60 * 60)
 
     public init() {}
 }

@@ -6,7 +6,7 @@ struct BackupRequestTests {
     private static let group = ReplicaGroupID(100)
     static let steps: [BackupRequest.Step] = [
         .begin, .captureMessages, .captureAccounts, .state(group, offset: 1 << 40), .runs(group),
-        .run("history-100-a-1-8-b", offset: 0), .keep, .end,
+        .run("history-100-a-1-8-b", offset: 0), .keep, .end, .allRuns(group), .completed,
     ]
 
     @Test("each step is read back, and needs the admin token", arguments: steps)
@@ -20,6 +20,7 @@ struct BackupRequestTests {
         var status = BackupStatus(cluster: "harbor", shardsCount: 4)
         status.captures = [.init(group: Self.group, index: LogIndex(1 << 52), lineage: .max)]
         status.runs = [.init(name: "history-100-a-1-8-b", bytes: 1 << 33)]
+        status.runs.append(.init(name: "history-100-a-9-9-c", bytes: 9, isDamaged: true))
         #expect(try BackupStatus.decode(status.encoded()) == status)
     }
 

@@ -16,6 +16,8 @@ public struct AuditedChange: Hashable, Sendable {
         case account(UserID, action: String)
         case backup
         case purge
+        /// From a list of erasures.
+        case deletion(ChatID, SequenceNumber)
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)
         /// A limit of all groups, by its key.
@@ -81,6 +83,8 @@ extension AuditedChange: Loggable {
                 )
             case .backup: ("audit.requested_backup", "make a backup", [])
             case .purge: ("audit.requested_purge", "purge deleted texts", [])
+            case .deletion(let chat, let seq):
+                ("audit.requested_deletion", "delete \(chat):\(seq.digits)", [])
             case .upgrade(let format):
                 (
                     "audit.requested_upgrade", "finish the upgrade to format \(format.digits)",

@@ -19,6 +19,8 @@ package struct BackupSource: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
         case confirm(ReplicaGroupID, backup: UInt64)
         case began
+        /// Write the time into the tables, and answer.
+        case noteCompletion(for: ConnectionID)
         /// Answer with the `captures` and these runs.
         case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
         case answer(AdminAnswer, to: ConnectionID)
@@ -101,10 +103,8 @@ package struct BackupSource: Sendable {
         _ history: HistoryStore, at now: Instant
     ) {
         func answer(_ answer: AdminAnswer) { directives.append(.answer(answer, to: connection)) }
-        guard request.step == .begin || continues(request.backup, at: now) else {
-            let message = "this node has ended the backup: it restarted, or another backup began"
-            return answer(.refusal(404, "not_found", message))
-        }
+        guard [.begin, .completed].contains(request.step) || continues(request.backup, at: now)
+        else { return answer(refusalOfEndedBackup) }
         var runs: [BackupStatus.File] = []
         switch request.step {
         case .begin where !facts.isRegistered:
@@ -127,6 +127,10 @@ package struct BackupSource: Sendable {
                 return answer(.part(.later))
             }
             runs = found.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) }
+        case .allRuns(let group):
+            runs = history.allRuns(of: group).map { run, isDamaged in
+                .init(name: run.name.description, bytes: run.bytes, isDamaged: isDamaged)
+            }
         case .run(let name, let offset):
             let step =
                 FileName(name).flatMap(AttachmentPart.init).map { history.copying($0) }
@@ -137,8 +141,17 @@ package struct BackupSource: Sendable {
             return directives.append(.copy(step, for: connection))
         case .keep: endHold()
         case .end: end()
+        case .completed: return directives.append(.noteCompletion(for: connection))
         }
         directives.append(.respond(to: connection, runs: runs))
+    }
+
+    private var refusalOfEndedBackup: AdminAnswer {
+        guard isOpen else {
+            let message = "this node has ended the backup: it restarted, or another backup began"
+            return .refusal(404, "not_found", message)
+        }
+        return .refusal(BackupRequest.supersededStatus, "not_allowed", "another backup has begun")
     }
 
     /// The read of `confirm` has ended.

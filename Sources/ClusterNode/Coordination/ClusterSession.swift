@@ -15,6 +15,8 @@ enum TableChange: Hashable, Sendable {
     case format(ClusterFormat, for: ConnectionID)
     /// A limit of all groups, for an operator who waits on this connection.
     case setting(SettingsStatus.Setting, for: ConnectionID)
+    /// The time of the last backup, for an operator who waits on this connection.
+    case backup(for: ConnectionID)
 }
 
 /// This node as a client of the coordination service: its session, its registration and its changes

@@ -35,6 +35,8 @@ struct ClusterTables: Sendable {
     private(set) var voters = SortedMap<ReplicaGroupID, [NodeID]>()
     /// Groups that lost their majority for good.
     private(set) var recoveries = SortedMap<ReplicaGroupID, GroupRecovery>()
+    /// When the last backup was completed; nil if none was.
+    private(set) var lastBackup: WallTime?
     /// Paths whose newest bytes do not decode, ascending. Their last good tables are in force.
     private(set) var undecodable: [String] = []
     /// The change that wrote the newest bytes of each path, and their version.
@@ -65,6 +67,11 @@ struct ClusterTables: Sendable {
     /// The node that should lead the group. The configuration counts until the table names one.
     func preferredLeader(of group: ReplicaGroupID, among planned: [GroupPlan]) -> NodeID? {
         assignments[group]?.preferredLeader ?? planned.first { $0.id == group }?.preferredLeader
+    }
+
+    /// The age of the last backup, if the settings call that too old.
+    func overdueBackupAge(at now: WallTime, _ settings: NodeSettings) -> Duration? {
+        lastBackup.flatMap { BackupTable(completed: $0).overdueAge(at: now, settings) }
     }
 
     // MARK: Limits
@@ -153,6 +160,9 @@ struct ClusterTables: Sendable {
         areComplete =
             version(of: RookeryPaths.ring) != nil
             && (self.format < .rules || self.settings != nil)
+        read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
+            tables.lastBackup = try BackupTable(decoding: bytes).completed
+        }
         for group in groups {
             read(RookeryPaths.group(group), machine, &changes) {
                 (tables, bytes) throws(DecodeFailure) in

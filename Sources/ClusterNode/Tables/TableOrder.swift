@@ -4,7 +4,7 @@ import Controller
 import Placement
 import ZooKeeperWire
 
-/// What becomes of an operator's order to change the table of the format or of the settings.
+/// What becomes of an operator's order to change the format, the settings or the last backup.
 enum TableOrder: Sendable {
     /// Nothing has to be written.
     case answer(ChangeReply)
@@ -79,6 +79,28 @@ enum TableOrder: Sendable {
         _ setting: SettingsStatus.Setting, _ error: ZooKeeperError, for connection: ConnectionID
     ) -> ChangeReply {
         Caller(connection, .setting(setting.key, setting.value)).notWritten("setting", error)
+    }
+
+    // MARK: The last backup
+
+    /// Writes the time into `/rookery/backup`.
+    static func noteBackup(
+        at now: WallTime, tables: ClusterTables, for connection: ConnectionID
+    ) -> TableOrder {
+        .write(
+            tables.writing(BackupTable(completed: now).encoded(), to: RookeryPaths.backup),
+            for: .backup(for: connection), withoutSession: Caller(connection, .backup).notRegistered
+        )
+    }
+
+    /// The reply once that time is written or not.
+    static func replyToBackup(
+        _ error: ZooKeeperError?, _ plan: NodePlan, for connection: ConnectionID
+    ) -> ChangeReply {
+        let caller = Caller(connection, .backup)
+        if let error { return caller.notWritten("time of the backup", error) }
+        let status = BackupStatus(cluster: plan.cluster, shardsCount: plan.partitions.shardsCount)
+        return caller.reply(status.encoded(), .done)
     }
 }
 

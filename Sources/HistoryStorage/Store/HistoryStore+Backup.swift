@@ -9,6 +9,12 @@ extension HistoryStore {
         return runs.cover(through: seal) ? runs : nil
     }
 
+    /// The runs that the replica reads, whether or not they cover all seals.
+    public func allRuns(of group: ReplicaGroupID) -> [(run: Run, isDamaged: Bool)] {
+        guard let runs = groups[group]?.runs else { return [] }
+        return runs.intact.map { ($0, false) } + runs.damaged.map { ($0, true) }
+    }
+
     /// Work that reads a part of a run; nil if the run is not here, or ends before `offset`.
     public func copying(_ name: RunName, from offset: Int, count: Int) -> HistoryWork? {
         guard let run = groups[name.group]?.runs.intact.first(where: { $0.name == name }),

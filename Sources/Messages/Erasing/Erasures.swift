@@ -24,6 +24,9 @@ struct Erasures: Sendable {
         generation == 0 ? nil : MessagePurge(generation: generation, users: users, deleted: sealed)
     }
 
+    /// The notes of all deleted messages in their order. They only grow at the end.
+    var deletionNotes: [Bytes] { sealed.values + [Bytes(open)] }
+
     mutating func noteDeletion(of seq: SequenceNumber, in chat: ChatID, at time: WallTime) {
         var writer = ByteWriter(reserving: 20)
         writer.writeVarint(chat.rawValue)

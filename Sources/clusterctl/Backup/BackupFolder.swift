@@ -16,6 +16,15 @@ struct BackupFolder {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
     }
 
+    /// A folder that must have a complete backup, of whichever cluster.
+    static func open(_ path: String) throws(ControlFailure) -> (BackupFolder, BackupManifest) {
+        // Only runs need the cluster's name, and the manifest has it.
+        guard let manifest = try BackupFolder(path, cluster: "").manifest() else {
+            throw .bad("\(path) has no complete backup: the file \(BackupManifest.file) is missing")
+        }
+        return (BackupFolder(path, cluster: manifest.cluster), manifest)
+    }
+
     /// Carries out work on the folder. Its failures name the folder or the file.
     func access<Value>(_ body: () throws -> Value) throws(ControlFailure) -> Value {
         do {

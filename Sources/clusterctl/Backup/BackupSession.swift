@@ -6,6 +6,8 @@ import HTTPWire
 import SystemIO
 
 /// The requests of one backup to the nodes that take part in it.
+///
+/// A node that does not answer, or has restarted, takes no part until the next capture.
 struct BackupSession {
     /// A group's state, and the node that has it.
     struct Source {
@@ -13,23 +15,35 @@ struct BackupSession {
         let capture: BackupStatus.Capture
     }
 
-    /// How long leaders, states and runs are waited for.
+    /// How long leaders, states, runs and nodes that restart are waited for.
     static let waitMaximum = Duration.seconds(60)
     private static let keepInterval = Duration.seconds(30)
 
     private let endpoints: AdminEndpoints
     private var number: UInt64 = 0
     private var keptAt = SystemClock.instant()
+    /// Those that take part now.
     private(set) var nodes: [NodeConfiguration] = []
+    /// All that have taken part in any capture.
+    private var joined: Set<NodeID> = []
+    /// Why nodes have left since the last `begin`.
+    private var failures: [AdminCallFailure] = []
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
+
+    var hasLostNode: Bool { !failures.isEmpty }
+
+    /// Of the configuration's nodes, those that take no part now.
+    var absentNodes: [NodeID] { endpoints.nodes.map(\.id).filter { !takesPart($0) } }
+
+    private func takesPart(_ node: NodeID) -> Bool { nodes.contains { $0.id == node } }
 
     // MARK: Capturing
 
     /// Has each group captured by its leader. Begins anew while one has none.
     mutating func capture() throws(ControlFailure) -> [Source] {
         let groups = BackupManifest.groups(shardsCount: endpoints.configuration.shardsCount)
-        let deadline = SystemClock.instant() + .seconds(15)
+        let deadline = SystemClock.instant() + Self.waitMaximum
         while true {
             try begin()
             _ = try askAll(.captureMessages)
@@ -39,26 +53,35 @@ struct BackupSession {
             _ = try askAll(.keep)
             // Two nodes have a group if its leader changed meanwhile.
             let newest = groups.map { group in
-                sources.filter { $0.capture.group == group }
+                sources.filter { $0.capture.group == group && takesPart($0.node.id) }
                     .max { $0.capture.index < $1.capture.index }
             }
             guard let missing = newest.firstIndex(where: { $0 == nil }) else {
                 return newest.compactMap(\.self)
             }
-            guard SystemClock.instant() < deadline else {
-                throw .bad("\(groups[missing]) has no leader among the nodes that answer")
+            // Wait only for a cluster that was there: a wrong address or token stays wrong.
+            guard !joined.isEmpty, SystemClock.instant() < deadline else {
+                if nodes.isEmpty, let worst = failures.max(by: { $0.weight < $1.weight }) {
+                    throw worst.asControlFailure()
+                }
+                throw .bad(
+                    "\(groups[missing]) had no leader among the nodes that answer for"
+                        + " \(Self.waitMaximum)")
             }
-            try pause(.milliseconds(250))
+            try pause(.seconds(1))
         }
     }
 
     private mutating func begin() throws(ControlFailure) {
+        // To begin again would end the other backup, which would then end this one.
+        _ = try askAll(.keep)
+        guard !nodes.isEmpty || !failures.contains(where: \.isSuperseded) else {
+            throw .bad("another backup of this cluster has begun, which ends this one")
+        }
         // Waiting for a node that is down must not use up the hold of the outbox.
-        let answers = try endpoints.askAll(AdminRoutes.health())
-        var running: [NodeConfiguration] = []
-        for answer in answers { if case .success = answer.outcome { running.append(answer.node) } }
+        let running = try endpoints.askAll(AdminRoutes.health()).filter(\.isReached).map(\.node)
         nodes = running.isEmpty ? endpoints.nodes : running
-        (number, keptAt) = (SystemRandom.seed(), SystemClock.instant())
+        (number, keptAt, failures) = (SystemRandom.seed(), SystemClock.instant(), [])
         let configuration = endpoints.configuration
         for (node, status) in try askAll(.begin)
         where status.cluster != configuration.cluster
@@ -68,6 +91,8 @@ struct BackupSession {
                 "\(node.id) has cluster: \"\(Table.printable(status.cluster))\" and shards:"
                     + " \(status.shardsCount), and the configuration has other values")
         }
+        joined.formUnion(nodes.map(\.id))
+        if !nodes.isEmpty { failures = [] }
     }
 
     /// Nodes that fail take no further part.
@@ -75,21 +100,44 @@ struct BackupSession {
         _ step: BackupRequest.Step
     ) throws(ControlFailure) -> [(NodeConfiguration, BackupStatus)] {
         var statuses: [(NodeConfiguration, BackupStatus)] = []
-        var worst = AdminCallFailure.notReached("there is no node to ask")
         for answer in try endpoints.ask(all: nodes, request(step)) {
             do throws(AdminCallFailure) {
                 statuses.append((answer.node, try answer.shape()))
             } catch {
-                if error.weight >= worst.weight { worst = error }
+                drop(answer.node, for: error)
             }
         }
-        nodes = statuses.map(\.0)
-        guard !nodes.isEmpty else { throw worst.asControlFailure() }
         return statuses
     }
 
-    /// Nodes that this does not reach end the backup by themselves.
-    func end() throws(ControlFailure) { _ = try endpoints.ask(all: nodes, request(.end)) }
+    private mutating func drop(_ node: NodeConfiguration, for failure: AdminCallFailure) {
+        nodes.removeAll { $0.id == node.id }
+        failures.append(failure)
+    }
+
+    /// Whether another capture may find files that this one lacks, because nodes have left. Waits
+    /// for a node that left before this capture.
+    mutating func mayOfferMore() throws(ControlFailure) -> Bool {
+        if hasLostNode { return true }
+        let away = endpoints.nodes.filter { joined.contains($0.id) && !takesPart($0.id) }
+        let deadline = SystemClock.instant() + Self.waitMaximum
+        while !away.isEmpty, SystemClock.instant() < deadline {
+            for answer in try endpoints.ask(all: away, AdminRoutes.readiness()) {
+                if case .success(let response) = answer.outcome, response.status == 200 {
+                    return true
+                }
+            }
+            try pause(.milliseconds(500))
+        }
+        return false
+    }
+
+    /// Also tells the nodes that have left. Those that this does not reach end the backup by
+    /// themselves.
+    func end() throws(ControlFailure) {
+        let all = endpoints.nodes.filter { joined.contains($0.id) }
+        _ = try endpoints.limited(to: .seconds(2)).ask(all: all, request(.end))
+    }
 
     /// Tells all nodes from time to time that the backup goes on.
     mutating func keep() throws(ControlFailure) {
@@ -106,23 +154,55 @@ struct BackupSession {
     ) throws(ControlFailure) -> Result<Bytes, AdminCallFailure> {
         let deadline = SystemClock.instant() + Self.waitMaximum
         while SystemClock.instant() < deadline {
-            try keep()
-            guard let answer = try endpoints.ask(node, request(step)) else { break }
-            do throws(AdminCallFailure) {
-                let response = try answer.outcome.get()
-                if response.status == 200 { return .success(response.body) }
-                if response.status != BackupRequest.laterStatus {
-                    throw .refused(status: response.status, try answer.shape(AdminError.self))
-                }
-            } catch {
-                return .failure(error)
+            switch try ask(step, of: node) {
+            case .success(let body?): return .success(body)
+            case .success(nil): try pause(.milliseconds(10))
+            case .failure(let failure): return .failure(failure)
             }
-            try pause(.milliseconds(10))
         }
         return .failure(.unreadable("it was not ready within \(Self.waitMaximum)"))
     }
 
+    /// The body of a node's answer; nil for "later".
+    mutating func ask(
+        _ step: BackupRequest.Step, of node: NodeConfiguration
+    ) throws(ControlFailure) -> Result<Bytes?, AdminCallFailure> {
+        try keep()
+        guard takesPart(node.id), let answer = try endpoints.ask(node, request(step)) else {
+            return .failure(.notReached("it has left the backup"))
+        }
+        let failure: AdminCallFailure
+        do throws(AdminCallFailure) {
+            let response = try answer.outcome.get()
+            if response.status == 200 { return .success(response.body) }
+            if response.status == BackupRequest.laterStatus { return .success(nil) }
+            failure = .refused(status: response.status, try answer.shape(AdminError.self))
+        } catch {
+            failure = error
+        }
+        // A node answers 404 for a file that it lacks, and also after a restart.
+        if failure.isNotFound, step != .keep {
+            if case .failure(let reason) = try ask(.keep, of: node) { return .failure(reason) }
+            return .failure(.unreadable("it has no intact copy"))
+        }
+        drop(node, for: failure)
+        return .failure(failure)
+    }
+
     private func request(_ step: BackupRequest.Step) -> AdminCall<BackupStatus> {
         AdminRoutes.backup(BackupRequest(step, of: number))
+    }
+}
+
+extension NodeAnswer {
+    var isReached: Bool { if case .success = outcome { true } else { false } }
+}
+
+extension AdminCallFailure {
+    var isNotFound: Bool { if case .refused(status: 404, _) = self { true } else { false } }
+
+    fileprivate var isSuperseded: Bool {
+        guard case .refused(let status, let error) = self else { return false }
+        return status == BackupRequest.supersededStatus && error.code == "not_allowed"
     }
 }

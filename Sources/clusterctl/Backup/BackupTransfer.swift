@@ -7,25 +7,35 @@ import LogStorage
 import SystemIO
 
 /// Copies the states of all groups, and the runs and parts that they need, into a folder.
+///
+/// Only one node has a captured state. If that node fails, or the remaining nodes lack a file, all
+/// groups are captured again. Runs and parts that were copied stay.
 struct BackupTransfer {
-    private static let capturesMaximum = 5
+    private static let capturesMaximum = 10
+    private static let advice =
+        "Start the nodes that are down, or copy these files from another backup into this folder."
+        + " Then run the command again: it keeps what it has copied."
 
     private let configuration: ClusterConfiguration
     private let target: BackupFolder
     private let previous: BackupManifest?
     private var session: BackupSession
-    /// Runs that are known to be whole in the folder.
-    private var present: Set<Run> = []
+    private var history: HistoryTransfer
+    /// Why the last capture did not become a backup.
+    private var setback = ""
 
-    /// How often the states were copied until they fitted together.
+    /// How often the groups were captured.
     private(set) var capturesCount = 0
-    private(set) var copiedRuns: [Run] = []
+    var copiedRuns: [Run] { history.copiedRuns }
+    /// Runs of the backup that only the folder had intact.
+    var rescuedRuns: [Run] { history.rescuedRuns }
     /// Chats that differ in the cluster itself.
     private(set) var mismatches: [CutCheck.Mismatch] = []
 
     init(from endpoints: AdminEndpoints, to target: BackupFolder, after previous: BackupManifest?) {
         configuration = endpoints.configuration
         session = BackupSession(endpoints)
+        history = HistoryTransfer(to: target, beside: previous?.runs ?? [])
         self.target = target
         self.previous = previous
     }
@@ -48,26 +58,33 @@ struct BackupTransfer {
             let sources = try session.capture()
             capturesCount += 1
             let before = Set(mismatches)
-            var groups = try copyStates(from: sources)
+            guard var groups = try copyStates(from: sources) else { continue }
             // A difference that two captures share does not come from their moments.
-            guard before.isSuperset(of: mismatches) else { continue }
-            for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
-                let runs = try copyRuns(through: groups[place].seal, from: source)
-                groups[place].runs = runs
-                for part in groups[place].parts { try obtain(part, first: source.node) }
+            guard before.isSuperset(of: mismatches) else {
+                setback =
+                    "the states of the groups did not fit together: nodes must answer within a"
+                    + " second or two, see \"clusterctl status\""
+                continue
             }
-            return BackupManifest(cluster: configuration.cluster, time: time, groups: groups)
+            let missing = try history.copy(for: &groups, from: sources, in: &session)
+            guard !missing.isEmpty else {
+                return BackupManifest(cluster: configuration.cluster, time: time, groups: groups)
+            }
+            setback = missing.joined(separator: "\n") + "\n" + Self.advice
+            guard try session.mayOfferMore() else { break }
         }
+        let kept = previous.map { "The folder still has the backup of \($0.time.iso8601)." }
         throw .bad(
-            "the states of the groups did not fit together in \(capturesCount) captures: nodes must"
-                + " answer within a second or two, see \"clusterctl status\"")
+            "\(setback)\nNo backup was made, after \(capturesCount) of at most"
+                + " \(Self.capturesMaximum) captures. \(kept ?? "The folder has no earlier one.")")
     }
 
     // MARK: States
 
+    /// Nil if a node has failed.
     private mutating func copyStates(
         from sources: [BackupSession.Source]
-    ) throws(ControlFailure) -> [BackupManifest.Group] {
+    ) throws(ControlFailure) -> [BackupManifest.Group]? {
         let (target, previous) = (self.target, self.previous)
         try target.access {
             for found in sources.map(\.capture) {
@@ -79,7 +96,7 @@ struct BackupTransfer {
         var check = CutCheck(shardsCount: configuration.shardsCount)
         var groups: [BackupManifest.Group] = []
         for source in sources {
-            let state = try readState(from: source)
+            guard let state = try readState(from: source) else { return nil }
             try target.access {
                 let group = try check.add(
                     source.capture.group, at: source.capture.index, state: state)
@@ -91,119 +108,23 @@ struct BackupTransfer {
         return groups
     }
 
+    /// Nil if the node has failed.
     private mutating func readState(
         from source: BackupSession.Source
-    ) throws(ControlFailure) -> Bytes {
+    ) throws(ControlFailure) -> Bytes? {
         var state = ByteWriter()
         while true {
-            let part = try read(.state(source.capture.group, offset: state.count), from: source)
-            state.writeRaw(part)
-            if part.count < BackupRequest.partBytes { return state.take() }
-        }
-    }
-
-    private mutating func read(
-        _ step: BackupRequest.Step, from source: BackupSession.Source
-    ) throws(ControlFailure) -> Bytes {
-        let prefix = "cannot copy \(source.capture.group) from \(source.node.id): "
-        return try session.read(step, from: source.node)
-            .mapError { $0.asControlFailure(prefix) }.get()
-    }
-
-    // MARK: Parts
-
-    /// Nodes check a part before they send it.
-    private mutating func obtain(
-        _ part: AttachmentPart, first: NodeConfiguration
-    ) throws(ControlFailure) {
-        try session.keep()
-        guard part.read(from: target) == nil else { return }
-        let (target, name) = (self.target, part.file.text)
-        for node in [first] + session.nodes.filter({ $0.id != first.id }) {
-            guard case .success(let bytes) = try session.read(.run(name, offset: 0), from: node),
-                part.matches(bytes)
-            else { continue }
-            return try target.access { try target.folder.replace(name, by: bytes) }
-        }
-        throw .bad(
-            "cannot copy \(name): no node has it intact. \"clusterctl storage scrub\" finds and"
-                + " repairs damaged files")
-    }
-
-    // MARK: Runs
-
-    /// A merge that began before the backup can replace runs, so a failure asks for a new list.
-    private mutating func copyRuns(
-        through seal: Seal, from source: BackupSession.Source
-    ) throws(ControlFailure) -> [Run] {
-        var runs = try listRuns(through: seal, from: source)
-        while let run = runs.first(where: { !present.contains($0) }) {
-            guard let reason = try obtain(run, first: source.node) else { continue }
-            runs = try listRuns(through: seal, from: source)
-            guard !runs.contains(run) else {
-                throw .bad(
-                    "cannot copy \(run.name): \(reason). \"clusterctl storage scrub\" finds and"
-                        + " repairs damaged files")
-            }
-        }
-        return runs
-    }
-
-    private mutating func listRuns(
-        through seal: Seal, from source: BackupSession.Source
-    ) throws(ControlFailure) -> [Run] {
-        let group = source.capture.group
-        let body = try read(.runs(group), from: source)
-        let runs = try target.access { try BackupStatus.decode(body) }.runs.compactMap { file in
-            FileName(file.name).flatMap(RunName.init).map { Run($0, bytes: file.bytes) }
-        }
-        guard runs.cover(through: seal), runs.allSatisfy({ $0.name.group == group }) else {
-            throw .bad("\(source.node.id) names other runs of \(group) than its state needs")
-        }
-        return runs
-    }
-
-    /// Keeps the folder's copy if it is whole, and else tries all nodes: they have the same bytes.
-    /// Returns why that failed; nil if the run is in the folder.
-    private mutating func obtain(
-        _ run: Run, first: NodeConfiguration
-    ) throws(ControlFailure) -> String? {
-        try session.keep()
-        guard target.damage(of: run, in: run.name.file) != nil else {
-            present.insert(run)
-            return nil
-        }
-        var reasons: [String] = []
-        for node in [first] + session.nodes.filter({ $0.id != first.id }) {
-            guard let reason = try copy(run, from: node) else {
-                present.insert(run)
-                copiedRuns.append(run)
+            let step = BackupRequest.Step.state(source.capture.group, offset: state.count)
+            switch try session.read(step, from: source.node) {
+            case .success(let part):
+                state.writeRaw(part)
+                if part.count < BackupRequest.partBytes { return state.take() }
+            case .failure(let failure):
+                setback =
+                    "cannot copy the state of \(source.capture.group) from \(source.node.id):"
+                    + " \(failure)"
                 return nil
             }
-            reasons.append("\(node.id): \(reason)")
-        }
-        return reasons.joined(separator: "; ")
-    }
-
-    private mutating func copy(
-        _ run: Run, from node: NodeConfiguration
-    ) throws(ControlFailure) -> String? {
-        let (target, name) = (self.target, run.name.file.text)
-        guard let unfinished = FileName(name + BackupFolder.unfinishedSuffix) else {
-            unreachable("the name \(name) is too long")
-        }
-        return try target.access {
-            let file = try OpenFile(target.folder.path(of: unfinished.text), .replace)
-            for offset in stride(from: 0, to: run.bytes, by: BackupRequest.partBytes) {
-                switch try session.read(.run(name, offset: offset), from: node) {
-                case .success(let part): try file.write(part, at: offset)
-                case .failure(let failure): return "\(failure)"
-                }
-            }
-            if let damage = target.damage(of: run, in: unfinished) { return damage }
-            try file.synchronize()
-            try target.folder.rename(unfinished.text, to: name)
-            return nil
         }
     }
 }

@@ -1,3 +1,4 @@
+import AdminWire
 import Backup
 import Base
 import Configuration
@@ -11,8 +12,10 @@ struct BackupCommand: Command {
         details: """
             The backup has all that was acknowledged before the command began. It replaces the earlier
             one in FOLDER only when it is complete, and copies only the runs that FOLDER lacks. It has
-            neither secrets nor the configuration, nor the znodes of ZooKeeper's clients.
-            JSON: {cluster, time, shards, runs, bytes, copied_runs, copied_run_bytes, captures}.
+            neither secrets nor the configuration, nor the znodes of ZooKeeper's clients. If a node
+            fails meanwhile, the backup goes on with the others. It names each file that it cannot get.
+            JSON: {cluster, time, shards, runs, bytes, copied_runs, copied_run_bytes, captures,
+            runs_only_in_folder, recorded}.
             """)
 
     private let path: String
@@ -42,6 +45,13 @@ struct BackupCommand: Command {
         var transfer = BackupTransfer(from: endpoints, to: target, after: previous)
         let manifest = try transfer.run()
         try target.complete(manifest)
+        let rescued = transfer.rescuedRuns.map(\.name.description)
+        for name in rescued {
+            console.writeError(
+                "no node offers \(name) intact, so the backup keeps the folder's copy. The cluster"
+                    + " may be unable to read these messages: see \"clusterctl problems\"")
+        }
+        let isRecorded = try Self.recordCompletion(endpoints, &console)
 
         let (count, bytes) = (transfer.copiedRuns.count, transfer.copiedRuns.map(\.bytes))
         let total = bytes.reduce(0, +)
@@ -50,8 +60,36 @@ struct BackupCommand: Command {
         summary.members = [
             ("copied_runs", .integer(Int64(count))), ("copied_run_bytes", .integer(Int64(total))),
             ("captures", .integer(Int64(transfer.capturesCount))),
+            ("runs_only_in_folder", .array(rescued.map { .text($0) })),
+            ("recorded", .bool(isRecorded)),
         ]
         summary.write(options, &console)
         return .good
+    }
+
+    /// Has the cluster remember the time. The backup is valid without that.
+    private static func recordCompletion(
+        _ endpoints: AdminEndpoints, _ console: inout some Console
+    ) throws(ControlFailure) -> Bool {
+        let call = AdminRoutes.backup(BackupRequest(.completed, of: 0))
+        var reasons: [String] = []
+        // Ask a node that hangs last.
+        let probes = try endpoints.askAll(AdminRoutes.health())
+        for probe in probes.filter(\.isReached) + probes.filter({ !$0.isReached }) {
+            guard let answer = try endpoints.ask(probe.node, call) else { continue }
+            do throws(AdminCallFailure) {
+                _ = try answer.shape(BackupStatus.self)
+                return true
+            } catch {
+                // Nodes of format 2 do not know this step, and have no use for the time.
+                if case .refused(status: 400, _) = error { continue }
+                reasons.append("\(probe.node.id): \(error)")
+            }
+        }
+        guard !reasons.isEmpty else { return false }
+        console.writeError(
+            "the backup is complete, but the cluster has not recorded its time, and may call its"
+                + " last backup too old: " + reasons.joined(separator: "; "))
+        return false
     }
 }

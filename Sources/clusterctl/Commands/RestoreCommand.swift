@@ -17,7 +17,8 @@ struct RestoreCommand: Command {
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
             "cluster" and "shards". All data directories must be empty. Start the nodes when each has
-            its directory, all from the same call. No node is asked.
+            its directory, all from the same call. No node is asked. --check needs no configuration;
+            with --config it also checks that the backup fits that one.
             JSON: {cluster, time, shards, runs, bytes, directories}.
             """)
 
@@ -26,11 +27,13 @@ struct RestoreCommand: Command {
     private let path: String
     private let into: String?
     private let onlyChecks: Bool
+    private let namesConfiguration: Bool
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         path = arguments.operands[0]
         into = arguments.options["--into"]
         onlyChecks = arguments.has("--check")
+        namesConfiguration = arguments.has("--config")
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard into == nil || !onlyChecks else {
             throw .usage("--check writes nothing: omit --into")
@@ -43,19 +46,19 @@ struct RestoreCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let configuration = try options.configuration()
-        let source = BackupFolder(path, cluster: configuration.cluster)
-        guard let manifest = try source.manifest() else {
-            throw .bad("\(path) has no complete backup: the file \(BackupManifest.file) is missing")
+        let configuration = onlyChecks && !namesConfiguration ? nil : try options.configuration()
+        let (source, manifest) = try BackupFolder.open(path)
+        var folders: SortedMap<NodeID, Folder> = SortedMap()
+        if let configuration {
+            try source.access {
+                try manifest.expect(
+                    cluster: configuration.cluster, shardsCount: configuration.shardsCount)
+            }
+            if !onlyChecks { folders = try directories(of: configuration) }
         }
-        try source.access {
-            try manifest.expect(
-                cluster: configuration.cluster, shardsCount: configuration.shardsCount)
-        }
-        let folders = onlyChecks ? SortedMap() : try directories(of: configuration)
         try expectEmpty(folders, source)
         var summary = BackupSummary(manifest: manifest, mismatches: try source.check(manifest))
-        if !onlyChecks {
+        if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
             defer { withExtendedLifetime(locks) {} }
             for folder in folders.values { locks.append(try FolderLock.take(folder)) }

@@ -1,0 +1,162 @@
+public import Base
+
+/// One thing that was deleted or erased. It has ids and a time, and no content.
+public enum Erasure: AdminShape, Comparable {
+    /// Only a message that was written until `notAfter` is meant: after a restore, a younger one
+    /// can have the same `seq`.
+    case deletedMessage(ChatID, SequenceNumber, notAfter: WallTime)
+    /// The user's messages remain.
+    case deletedAccount(UserID)
+    /// The account with its name, texts and files.
+    case erasedUser(UserID)
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        switch self {
+        case .deletedMessage(let chat, let seq, let time):
+            json.member("kind", "deleted-message")
+            json.member("chat", named: chat)
+            json.member("seq", seq.rawValue)
+            json.member("not_after", time.milliseconds)
+        case .deletedAccount(let user):
+            json.member("kind", "deleted-account")
+            json.member("user", named: user)
+        case .erasedUser(let user):
+            json.member("kind", "erased-user")
+            json.member("user", named: user)
+        }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "erasure")
+        switch try fields.text("kind") {
+        case "deleted-message":
+            let seq: UInt64 = try fields.number("seq")
+            guard seq > 0 else { throw .invalidField("seq", expected: "at least 1") }
+            self = .deletedMessage(
+                try fields.named("chat"), SequenceNumber(seq),
+                notAfter: WallTime(milliseconds: try fields.number("not_after")))
+        case "deleted-account": self = .deletedAccount(try fields.named("user"))
+        case "erased-user": self = .erasedUser(try fields.named("user"))
+        default:
+            let known = "deleted-message, deleted-account, erased-user"
+            throw .invalidField("kind", expected: "one of \(known)")
+        }
+    }
+}
+
+/// The body of `POST /admin/v1/erasures/list`.
+public struct ErasureQuery: AdminShape, AdminInput {
+    public enum Subject: String, CaseIterable, Hashable, Sendable {
+        /// The membership group lists deleted accounts, and a message group erased users.
+        case users
+        case messages
+    }
+
+    public var group: ReplicaGroupID
+    public var subject: Subject
+    /// 0, or the `next` of the page before.
+    public var position: Int
+
+    public init(_ subject: Subject, of group: ReplicaGroupID, from position: Int) {
+        (self.subject, self.group, self.position) = (subject, group, position)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("group", numbered: group)
+        json.member("subject", subject.rawValue)
+        json.member("from", Int64(position))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "query")
+        group = try fields.numbered("group")
+        subject = try fields.choice("subject")
+        position = try fields.size("from")
+    }
+}
+
+/// The response to an `ErasureQuery`.
+public struct ErasurePage: AdminShape {
+    public var erasures: [Erasure]
+    /// Nil on the last page. Others may be empty.
+    public var next: Int?
+
+    public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("erasures", erasures)
+        json.member("next", ifAny: next.map { Int64($0) })
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        erasures = try fields.list("erasures")
+        next = fields.value("next") == nil ? nil : try fields.size("next")
+    }
+}
+
+/// The body of `POST /admin/v1/erasures/apply`. It may be repeated.
+public struct ErasureOrder: AdminShape, AdminInput {
+    public var erasure: Erasure
+    /// The node only looks whether the cluster has the user or the message.
+    public var isDryRun: Bool
+
+    public init(_ erasure: Erasure, isDryRun: Bool) {
+        (self.erasure, self.isDryRun) = (erasure, isDryRun)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("erasure", shape: erasure)
+        json.member("dry_run", isDryRun)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "order")
+        erasure = try fields.shape("erasure")
+        isDryRun = try fields.flagIfAny("dry_run")
+    }
+}
+
+/// The response to an `ErasureOrder`.
+public struct ErasureResult: AdminShape {
+    public enum Outcome: String, CaseIterable, Hashable, Sendable {
+        case applied
+        /// Of a dry run: it would be applied.
+        case pending
+        /// It was deleted or erased before.
+        case unchanged
+        /// The cluster has no such user or message.
+        case absent
+        /// The message exists, and cannot be deleted.
+        case failed
+    }
+
+    public var outcome: Outcome
+    /// For people: the account's name, or why the outcome is `absent` or `failed`.
+    public var detail: String
+
+    public init(_ outcome: Outcome, _ detail: String = "") {
+        (self.outcome, self.detail) = (outcome, detail)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("outcome", outcome.rawValue)
+        json.member("detail", detail)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        outcome = try fields.choice("outcome")
+        detail = try fields.text("detail")
+    }
+}

@@ -1,0 +1,31 @@
+public import Base
+import Membership
+import Messages
+import Placement
+import Replication
+
+/// All that was ever deleted or erased in one group of a backup.
+public struct StoredErasures: Sendable {
+    public private(set) var deletedAccounts: [UserID] = []
+    public private(set) var erasedUsers: [UserID] = []
+    /// See `DeletedMessage`.
+    public private(set) var messages: [(chat: ChatID, seq: SequenceNumber, notAfter: WallTime)] = []
+
+    /// - Parameter state: the bytes of the group's `stateFile`.
+    public init(of group: BackupManifest.Group, state: Bytes) throws(BackupFailure) {
+        let image = try group.image(in: state)
+        guard group.id != GroupNumbers.membership else {
+            let accounts = try group.machine(MembershipMachine.self, in: image)
+            deletedAccounts = accounts.deletedAccounts(from: 0, limit: .max).found
+            return
+        }
+        let machine = try group.machine(MessageMachine.self, in: image)
+        erasedUsers = machine.erasedUsers
+        do throws(DecodeFailure) {
+            let found = try machine.deletedMessages(from: 0, limit: .max).found
+            messages = found.map { ($0.chat, $0.seq, $0.notAfter) }
+        } catch {
+            throw .undecodable(group.stateFile, error)
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import AdminWire
+import Base
+import Gateway
+import Membership
+import Messages
+import Placement
+import Replication
+
+/// A page of all that a group has ever deleted or erased.
+///
+/// The leader reads its own state after a linearizable read, so no other node has to know a query
+/// for this.
+struct ListErasures: AdminOperation {
+    static let route = AdminRoutes.erasures
+    private static let erasuresMaximum = 1_000
+    /// Of the accounts that one page looks at. Its JSON stays below the bound of a reader.
+    private static let accountsMaximum = 20_000
+
+    let input: ErasureQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let (group, isAccounts) = (input.group, input.group == GroupNumbers.membership)
+        guard node.tables.partitions.messageGroups.contains(group) || isAccounts else {
+            return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
+        }
+        guard node.replicas.isLeader(of: group) else { return [notLeader(node.replicas)] }
+        return [.ask(isAccounts ? .lookUp(.counts) : .groupQuery(.counts, group))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        if case .failed = response { return nil }
+        do throws(DecodeFailure) {
+            guard node.replicas.isLeader(of: input.group), let page = try page(in: node.replicas)
+            else { return [notLeader(node.replicas)] }
+            return [respond(page)]
+        } catch {
+            let message = "\"from\" must be 0 or the \"next\" of a page: \(error)"
+            return [.respond(.refusal(400, "invalid_field", message))]
+        }
+    }
+
+    private func notLeader(_ replicas: ReplicaSet) -> AdminDirective {
+        let error = AdminError(
+            code: "not_leader", message: "this node does not lead \(input.group)",
+            leader: replicas.leader(of: input.group))
+        return .respond(AdminAnswer(status: 409, body: error.encoded()))
+    }
+
+    /// Nil without a replica.
+    private func page(in replicas: ReplicaSet) throws(DecodeFailure) -> ErasurePage? {
+        guard input.group == GroupNumbers.membership else {
+            guard let replica = replicas.messages.first(where: { $0.machine.group == input.group })
+            else { return nil }
+            return try page(of: replica.machine)
+        }
+        guard input.subject == .users else { return ErasurePage([], next: nil) }
+        return replicas.readMembership { machine in
+            let page = machine.deletedAccounts(from: input.position, limit: Self.accountsMaximum)
+            return ErasurePage(page.found.map(Erasure.deletedAccount), next: page.next)
+        }
+    }
+
+    private func page(of machine: MessageMachine) throws(DecodeFailure) -> ErasurePage {
+        switch input.subject {
+        case .users:
+            let users = machine.erasedUsers
+            let rest = users[users.indices.lowerBound { users[$0].rawValue < input.position }...]
+            let next = rest.dropFirst(Self.erasuresMaximum).first
+            return ErasurePage(
+                rest.prefix(Self.erasuresMaximum).map(Erasure.erasedUser),
+                next: next.map { Int(clamping: $0.rawValue) })
+        case .messages:
+            let page = try machine.deletedMessages(
+                from: input.position, limit: Self.erasuresMaximum)
+            return ErasurePage(
+                page.found.map { .deletedMessage($0.chat, $0.seq, notAfter: $0.notAfter) },
+                next: page.next)
+        }
+    }
+}

@@ -1,0 +1,202 @@
+import AdminWire
+import Backup
+import Base
+import Configuration
+import HistoryStorage
+import LogStorage
+import SystemIO
+
+/// Brings the runs and parts that captured states need into a folder, from whoever has them intact.
+struct HistoryTransfer {
+    private let target: BackupFolder
+    /// Those of the folder's earlier backup.
+    private let earlier: [Run]
+    /// Runs that are known to be whole in the folder.
+    private var present: Set<Run> = []
+    /// A sentence for each file that the last `copy` could not get.
+    private var missing: [String] = []
+
+    private(set) var copiedRuns: [Run] = []
+    /// Of the last `copy`, the runs that only the folder had intact.
+    private(set) var rescuedRuns: [Run] = []
+
+    init(to target: BackupFolder, beside earlier: [Run]) {
+        self.target = target
+        self.earlier = earlier
+    }
+
+    /// Gives each group its runs. Returns a sentence for each file that it could not get.
+    mutating func copy(
+        for groups: inout [BackupManifest.Group], from sources: [BackupSession.Source],
+        in session: inout BackupSession
+    ) throws(ControlFailure) -> [String] {
+        (missing, rescuedRuns) = ([], [])
+        for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
+            let runs = try copyRuns(through: groups[place].seal, from: source, in: &session)
+            groups[place].runs = runs
+            for part in groups[place].parts { try obtain(part, first: source.node, in: &session) }
+        }
+        return missing
+    }
+
+    // MARK: Parts
+
+    private mutating func obtain(
+        _ part: AttachmentPart, first: NodeConfiguration, in session: inout BackupSession
+    ) throws(ControlFailure) {
+        try session.keep()
+        guard part.read(from: target) == nil else { return }
+        let (target, name) = (self.target, part.file.text)
+        var reasons: [String] = []
+        for node in session.nodes(beginningWith: first) {
+            switch try session.read(.run(name, offset: 0), from: node) {
+            case .success(let bytes) where part.matches(bytes):
+                return try target.access { try target.folder.replace(name, by: bytes) }
+            case .success: reasons.append("\(node.id): its hash is wrong")
+            case .failure(let failure): reasons.append("\(node.id): \(failure)")
+            }
+        }
+        missing.append(
+            "cannot copy \(name), without which the attachment \(part.attachment.text) cannot be"
+                + " downloaded: \(session.explanation(reasons))")
+    }
+
+    // MARK: Runs
+
+    /// Merges and repairs replace runs meanwhile, so each failure asks for new lists.
+    private mutating func copyRuns(
+        through seal: Seal, from source: BackupSession.Source, in session: inout BackupSession
+    ) throws(ControlFailure) -> [Run] {
+        let group = source.capture.group
+        var choice = RunChoice(of: group, through: seal, earlier: earlier)
+        var deadline: Instant?
+        while true {
+            try list(into: &choice, from: source, in: &session)
+            let pieces = choice.pieces
+            var (runs, gaps) = ([Run](), [ClosedRange<UInt64>]())
+            for piece in pieces {
+                switch piece {
+                case .run(let run): runs.append(run)
+                case .gap(let seals): gaps.append(seals)
+                }
+            }
+            if let (run, reason) = try obtain(runs, first: source.node, in: &session) {
+                choice.giveUp(run, because: reason)
+                continue
+            }
+            // A run that no node names may be one that they are still writing.
+            let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
+            deadline = end
+            guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
+                SystemClock.instant() < end
+            else {
+                rescuedRuns += runs.filter { choice.holder(of: $0) == .folder }
+                missing += Self.describe(gaps, of: group, choice, session)
+                return runs
+            }
+            try pause(.milliseconds(50))
+        }
+    }
+
+    private func list(
+        into choice: inout RunChoice, from source: BackupSession.Source,
+        in session: inout BackupSession
+    ) throws(ControlFailure) {
+        for node in session.nodes {
+            // A node without a list has left the session, or is of format 2 and has none yet.
+            guard
+                case .success(let body?) = try session.ask(.allRuns(source.capture.group), of: node)
+            else { continue }
+            let holder: RunChoice.Holder = node.id == source.node.id ? .source : .otherNode
+            for file in try target.access({ try BackupStatus.decode(body) }).runs {
+                guard let name = FileName(file.name).flatMap(RunName.init) else {
+                    throw .bad("\(node.id) calls \"\(Table.printable(file.name))\" a run")
+                }
+                choice.add(Run(name, bytes: file.bytes), at: file.isDamaged ? .folder : holder)
+            }
+        }
+    }
+
+    private static func describe(
+        _ gaps: [ClosedRange<UInt64>], of group: ReplicaGroupID, _ choice: RunChoice,
+        _ session: BackupSession
+    ) -> [String] {
+        let sentences = gaps.flatMap { gap -> [String] in
+            let failures = choice.failures(in: gap)
+            guard failures.isEmpty else {
+                return failures.map { run, reason in
+                    "cannot copy \(run.name), without which older messages of the chats in"
+                        + " \(group) cannot be read: \(reason)"
+                }
+            }
+            return [
+                "cannot copy the files history-\(group.digits)-… of the seals \(gap.lowerBound) to"
+                    + " \(gap.upperBound), without which older messages of the chats in \(group)"
+                    + " cannot be read: \(session.explanation(["no node lists them"]))"
+            ]
+        }
+        return Set(sentences).sorted()
+    }
+
+    /// Returns the first run that cannot be had, and why; nil if all are in the folder.
+    private mutating func obtain(
+        _ runs: [Run], first: NodeConfiguration, in session: inout BackupSession
+    ) throws(ControlFailure) -> (Run, String)? {
+        for run in runs where !present.contains(run) {
+            if let reason = try obtain(run, first: first, in: &session) { return (run, reason) }
+            present.insert(run)
+        }
+        return nil
+    }
+
+    /// Keeps the folder's copy if it is whole, and else tries all nodes: they have the same bytes.
+    /// Returns why that failed; nil if the run is in the folder.
+    private mutating func obtain(
+        _ run: Run, first: NodeConfiguration, in session: inout BackupSession
+    ) throws(ControlFailure) -> String? {
+        try session.keep()
+        guard target.damage(of: run, in: run.name.file) != nil else { return nil }
+        var reasons: [String] = []
+        for node in session.nodes(beginningWith: first) {
+            guard let reason = try copy(run, from: node, in: &session) else {
+                copiedRuns.append(run)
+                return nil
+            }
+            reasons.append("\(node.id): \(reason)")
+        }
+        return session.explanation(reasons)
+    }
+
+    private func copy(
+        _ run: Run, from node: NodeConfiguration, in session: inout BackupSession
+    ) throws(ControlFailure) -> String? {
+        let name = run.name.file.text
+        guard let unfinished = FileName(name + BackupFolder.unfinishedSuffix) else {
+            unreachable("the name \(name) is too long")
+        }
+        return try target.access {
+            let file = try OpenFile(target.folder.path(of: unfinished.text), .replace)
+            for offset in stride(from: 0, to: run.bytes, by: BackupRequest.partBytes) {
+                switch try session.read(.run(name, offset: offset), from: node) {
+                case .success(let part): try file.write(part, at: offset)
+                case .failure(let failure): return "\(failure)"
+                }
+            }
+            if let damage = target.damage(of: run, in: unfinished) { return damage }
+            try file.synchronize()
+            try target.folder.rename(unfinished.text, to: name)
+            return nil
+        }
+    }
+}
+
+extension BackupSession {
+    fileprivate func nodes(beginningWith first: NodeConfiguration) -> [NodeConfiguration] {
+        nodes.filter { $0.id == first.id } + nodes.filter { $0.id != first.id }
+    }
+
+    /// What the nodes said, and which ones could not be asked.
+    fileprivate func explanation(_ reasons: [String]) -> String {
+        (reasons + absentNodes.map { "\($0) takes no part in the backup" }).joined(separator: "; ")
+    }
+}

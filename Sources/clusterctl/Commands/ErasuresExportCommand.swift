@@ -1,0 +1,114 @@
+import AdminWire
+import Base
+
+/// `clusterctl erasures export`
+struct ErasuresExportCommand: Command {
+    static let description = CommandDescription(
+        path: ["erasures", "export"], summary: "Lists what was deleted or erased, for a restore.",
+        operands: [.init("FILE", help: "new, or with an earlier list")],
+        options: [
+            .init("--since", "FOLDER", help: "leave out what this backup has erased already"),
+            .init("--from", "FOLDER", help: "read this backup; needs no cluster or configuration"),
+        ],
+        details: """
+            Lists all deleted messages, deleted accounts and erased users by their ids, without any
+            content. Without --since the list fits every earlier backup of the cluster. It is complete
+            or the command fails, and it replaces no list that has further erasures.
+            JSON: {cluster, time, since, deleted_messages, deleted_accounts, erased_users}.
+            """)
+
+    private let path: String
+    private let since: String?
+    private let source: String?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        path = arguments.operands[0]
+        (since, source) = (arguments.options["--since"], arguments.options["--from"])
+        guard !path.isEmpty, !path.hasSuffix("/") else { throw .usage("FILE must name a file") }
+        guard since != "", source != "" else { throw .usage("FOLDER is empty") }
+        guard !arguments.has("--node") else {
+            throw .usage("--node does not fit: the list needs the leaders of all groups")
+        }
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        var base: ErasureList?
+        if let since { base = try ErasureList(inBackup: since) }
+        let list: ErasureList
+        if let source {
+            list = try ErasureList(inBackup: source)
+        } else {
+            list = try ErasureList(asking: try options.endpoints())
+        }
+        if let base { try Self.expect(base, before: list) }
+        try expectNoLoss(by: list)
+        let file = ErasureFile(
+            cluster: list.cluster, time: list.time, since: base?.time,
+            erasures: list.erasures.filter { base?.hasFinished($0) != true })
+        try file.write(to: path)
+        Self.summarize(file, options, &console)
+        return .good
+    }
+
+    private static func expect(
+        _ base: ErasureList, before list: ErasureList
+    ) throws(ControlFailure) {
+        guard base.cluster == list.cluster else {
+            throw .bad(
+                "--since: that backup is of the cluster \"\(Table.printable(base.cluster))\", not"
+                    + " of \"\(Table.printable(list.cluster))\"")
+        }
+        guard base.time <= list.time else {
+            throw .bad(
+                "--since: that backup is of \(base.time.iso8601), and the list only reaches"
+                    + " \(list.time.iso8601)")
+        }
+    }
+
+    /// A regular export goes on after a restore, and must not replace the list that is needed then.
+    private func expectNoLoss(by list: ErasureList) throws(ControlFailure) {
+        let earlier: ErasureFile?
+        do throws(ControlFailure) {
+            earlier = try ErasureFile.read(path)
+        } catch {
+            throw .bad("\(error.message)\nOnly an intact list is replaced: use another file.")
+        }
+        let count = earlier?.erasures.count { !list.lists($0) } ?? 0
+        guard count == 0 else {
+            throw .bad(
+                "\(path) has \(count) erasures that the new list lacks, as after a restore: apply"
+                    + " that file and keep it, and export into another one")
+        }
+    }
+
+    private static func summarize(
+        _ file: ErasureFile, _ options: GlobalOptions, _ console: inout some Console
+    ) {
+        var (messages, accounts, users): (Int64, Int64, Int64) = (0, 0, 0)
+        for erasure in file.erasures {
+            switch erasure {
+            case .deletedMessage: messages += 1
+            case .deletedAccount: accounts += 1
+            case .erasedUser: users += 1
+            }
+        }
+        guard options.printsJSON else {
+            let facts = [
+                ("cluster", file.cluster), ("erasures until", file.time.iso8601),
+                ("since", file.since?.iso8601 ?? "the beginning"),
+                ("deleted messages", "\(messages)"), ("deleted accounts", "\(accounts)"),
+                ("erased users", "\(users)"),
+            ]
+            return console.write(Table.facts(facts).text)
+        }
+        let summary: JSONValue = [
+            "cluster": .text(file.cluster), "time": .integer(file.time.milliseconds),
+            "since": file.since.map { .integer($0.milliseconds) } ?? .null,
+            "deleted_messages": .integer(messages), "deleted_accounts": .integer(accounts),
+            "erased_users": .integer(users),
+        ]
+        console.write(summary.encoded().line)
+    }
+}

@@ -1,0 +1,134 @@
+import AdminWire
+import Base
+import SystemIO
+
+/// A list of erasures as JSON lines: a head, a line for each erasure, and a checksum.
+///
+/// The checksum covers the values and not their spelling, so an editor may save the file with other
+/// line ends or in another encoding.
+struct ErasureFile {
+    private static let version: Int64 = 1
+    /// Some 12 million erasures.
+    private static let bytesMaximum = 1 << 30
+
+    let cluster: String
+    let time: WallTime
+    /// The time of the backup whose erasures are left out; nil if none are.
+    let since: WallTime?
+    let erasures: [Erasure]
+
+    // MARK: Writing
+
+    private var head: JSONValue {
+        [
+            "rookery_erasures": .integer(Self.version), "cluster": .text(cluster),
+            "time": .integer(time.milliseconds),
+            "since": since.map { .integer($0.milliseconds) } ?? .null,
+        ]
+    }
+
+    private var checksum: String {
+        HexDigits.encode(
+            erasures.reduce(XXH64.hash(head.encoded())) { XXH64.hash($1.encoded(), seed: $0) })
+    }
+
+    /// The earlier file stays until this one is durable.
+    func write(to path: String) throws(ControlFailure) {
+        var writer = ByteWriter()
+        func writeLine(_ json: Bytes) {
+            writer.writeRaw(json)
+            writer.write(UInt8(ascii: "\n"))
+        }
+        writeLine(head.encoded())
+        for erasure in erasures { writeLine(erasure.encoded()) }
+        writeLine(JSONValue.object(["checksum": .text(checksum)]).encoded())
+        guard writer.count <= Self.bytesMaximum else {
+            throw .bad("\(erasures.count) erasures need more than 1 GiB: use --since")
+        }
+        let name = String(path.split(separator: "/", omittingEmptySubsequences: false).last ?? "")
+        do throws(SystemCallFailure) {
+            try Folder(path).parent.replace(name, by: writer.take())
+        } catch {
+            throw .bad("\(error)")
+        }
+    }
+
+    // MARK: Reading
+
+    /// Checks the whole file. Nil if it does not exist.
+    static func read(_ path: String) throws(ControlFailure) -> ErasureFile? {
+        var bytes: Bytes?
+        do throws(SystemCallFailure) {
+            let file = try OpenFile(path, .read)
+            if try file.byteCount <= bytesMaximum { bytes = try file.readAll() }
+        } catch {
+            guard error.isMissing else { throw .usage("\(error)") }
+            return nil
+        }
+        guard let bytes else { throw .bad("\(path) is larger than 1 GiB, so it is no such list") }
+        return try decode(utf8(bytes.array), from: path)
+    }
+
+    /// Without a byte-order mark. The first character is ASCII, so a zero beside it shows UTF-16.
+    private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
+        guard bytes.count >= 2 else { return bytes }
+        let isBigEndian = bytes[0] == 0 || bytes.starts(with: [0xFE, 0xFF])
+        guard isBigEndian || bytes[1] == 0 || bytes.starts(with: [0xFF, 0xFE]) else { return bytes }
+        let units = stride(from: 0, to: bytes.count - 1, by: 2).map { offset in
+            let unit = UInt16(bytes[offset]) << 8 | UInt16(bytes[offset + 1])
+            return isBigEndian ? unit : unit.byteSwapped
+        }
+        return Array(String(decoding: units.drop { $0 == 0xFEFF }, as: UTF16.self).utf8)
+    }
+
+    private static func decode(
+        _ text: [UInt8], from path: String
+    ) throws(ControlFailure) -> ErasureFile {
+        var (head, checksum): (ErasureFile?, String?) = (nil, nil)
+        var erasures: [Erasure] = []
+        let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        for (index, line) in lines.enumerated() where line.contains(where: { $0 > 0x20 }) {
+            do {
+                guard checksum == nil else { throw ControlFailure.bad("text after the checksum") }
+                let value = try JSONValue.parse(Bytes(Array(line)))
+                if head == nil {
+                    head = try decode(head: value)
+                } else if let found = value["checksum"]?.string {
+                    checksum = found
+                } else {
+                    erasures.append(try Erasure(from: value))
+                }
+            } catch {
+                let what = (error as? ControlFailure)?.message ?? "\(error)"
+                throw .bad("\(path), line \(index + 1): \(Table.printable(what))")
+            }
+        }
+        guard let head else { throw .bad("\(path) is empty") }
+        guard let checksum else { throw .bad("\(path) is cut off: it has no line with a checksum") }
+        let file = ErasureFile(
+            cluster: head.cluster, time: head.time, since: head.since, erasures: erasures)
+        guard file.checksum == checksum else {
+            throw .bad("\(path) is damaged: lines were changed, added or removed since the export")
+        }
+        return file
+    }
+
+    private static func decode(head value: JSONValue) throws(ControlFailure) -> ErasureFile {
+        guard let found = value["rookery_erasures"]?.integer else {
+            throw .bad("this is no file of \"clusterctl erasures export\"")
+        }
+        guard found == version else {
+            throw .bad("a list of version \(found), and this clusterctl reads \(version)")
+        }
+        let (times, since) = (Int64(0)..<1 << 47, value["since"]?.integer)
+        guard let cluster = value["cluster"]?.string, let time = value["time"]?.integer,
+            times.contains(time), times.contains(since ?? 0)
+        else {
+            throw .bad("\"cluster\" must be a string, and \"time\" and \"since\" must be times")
+        }
+        return ErasureFile(
+            cluster: cluster, time: WallTime(milliseconds: time),
+            since: since.map { WallTime(milliseconds: $0) }, erasures: [])
+    }
+}

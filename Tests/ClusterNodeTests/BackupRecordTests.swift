@@ -1,0 +1,54 @@
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import HTTPWire
+import Settings
+import Testing
+
+@Suite("What a cluster keeps for its backups")
+struct BackupRecordTests {
+    private static let day: Int64 = 86_400_000
+
+    @Test("a backup is too old after 8 days, unless the setting is 0")
+    func age() {
+        let table = BackupTable(completed: WallTime(milliseconds: Self.day))
+        var settings = NodeSettings()
+        func age(onDay day: Int64) -> Duration? {
+            table.overdueAge(at: WallTime(milliseconds: day * Self.day), settings)
+        }
+        #expect([0, 9, 10].map(age) == [nil, nil, .milliseconds(9 * Self.day)])
+        settings.backupAgeMaximum = .zero
+        #expect(age(onDay: 1_000) == nil)
+    }
+
+    @Test("the znode has a time", arguments: ["x", "{}", #"{"completed":-1}"#])
+    func undecodable(text: String) {
+        #expect(throws: DecodeFailure.self) { try BackupTable(decoding: Bytes(text)) }
+    }
+
+    @Test("deleted messages are listed in pages, across seals, and only by the leader")
+    func pages() throws {
+        var cluster = try Cluster(plans: Cluster.plans(3, shards: 1) { $0.replica.sealBytes = 600 })
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        for number in 1...20 as ClosedRange<UInt64> {
+            cluster.pass(.milliseconds(2))
+            _ = try cluster.post(number, "text \(number)", to: chat, by: anna, at: 0)
+        }
+        for seq in 2...21 as ClosedRange<UInt64> { try cluster.delete(seq, in: chat, by: anna) }
+        let group = ReplicaGroupID(100)
+        let leader = try #require(cluster.leader(of: group))
+        // Each note has two bytes here.
+        for skipped in [0, 1, 10, 19, 20, 99] {
+            let call = AdminRoutes.erasures(ErasureQuery(.messages, of: group, from: 2 * skipped))
+            let page = try ErasurePage.decode(try cluster.ask(call, at: leader).body)
+            let numbers = page.erasures.map { erasure -> UInt64? in
+                if case .deletedMessage(chat, let seq, _) = erasure { seq.rawValue } else { nil }
+            }
+            #expect(numbers == Array((2...21).dropFirst(skipped)) && page.next == nil)
+        }
+        let call = AdminRoutes.erasures(ErasureQuery(.messages, of: group, from: 0))
+        #expect(try cluster.ask(call, at: (leader + 1) % 3).status == 409)
+    }
+}

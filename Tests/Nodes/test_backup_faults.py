@@ -1,0 +1,226 @@
+"""Nodes restart, hang or have damaged files while a backup runs."""
+
+import contextlib
+import http.client
+import http.server
+import json
+import shutil
+import signal
+import subprocess
+import threading
+import time
+import unittest
+
+import nodes
+import uploads
+from monitored import attempts
+from test_backup import Cluster, flip_byte, runs
+
+
+class Relay(http.server.BaseHTTPRequestHandler):
+    """Stands before one admin port, and shows each step of a backup to the test first."""
+
+    def do_GET(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.path == "/admin/v1/backup":
+            self.server.before(self.server.node, json.loads(body))
+        client = http.client.HTTPConnection(*self.server.target, timeout=30)
+        # If the node is down, the connection ends without an answer.
+        with contextlib.closing(client), contextlib.suppress(OSError, http.client.HTTPException):
+            client.request(self.command, self.path, body, dict(self.headers))
+            response = client.getresponse()
+            answer = response.read()
+            self.send_response_only(response.status)
+            self.send_header("Content-Length", str(len(answer)))
+            self.end_headers()
+            self.wfile.write(answer)
+
+    do_POST = do_GET
+
+
+def back_up_with(cluster, folder, is_due, action):
+    """Calls `action` with the node that is about to get the first step that `is_due`."""
+    once, struck, relayed = threading.Lock(), [], []
+
+    def before(node, request):
+        if is_due(request) and once.acquire(blocking=False):
+            struck.append(node)
+            action(node)
+
+    with contextlib.ExitStack() as stack:
+        for node, settings in enumerate(cluster.nodes):
+            relay = stack.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Relay))
+            vars(relay).update(node=node, target=cluster.address("admin", node), before=before)
+            threading.Thread(target=relay.serve_forever, args=[0.02]).start()
+            stack.callback(relay.shutdown)
+            relayed.append(settings | {"adminPort": relay.server_port})
+        config = cluster.folder / "relayed.json5"
+        config.write_text(json.dumps(cluster.settings | {"nodes": relayed}))
+        words = ["--config", config, "backup", folder, "--json", "--timeout", "3"]
+        result = subprocess.run(
+            [nodes.PROGRAMS / "clusterctl", *words], capture_output=True, text=True, timeout=200
+        )
+    assert struck, result.stderr
+    return result
+
+
+def step(name, prefix=""):
+    return lambda request: request["step"] == name and request.get("name", "").startswith(prefix)
+
+
+class Filled(unittest.TestCase):
+    def fill(self, size, posts):
+        """A cluster with one message group, whose history has an attachment and some runs."""
+        cluster = self.cluster = self.enterContext(Cluster(size, shards=1))
+        cluster.start()
+        self.anna = cluster.register("anna")
+        self.chat = cluster.create(self.anna)
+        uploads.Files(cluster, self.anna["token"]).upload(b"a picture" * 100)
+        for _ in range(posts):
+            cluster.post(self.anna, self.chat, 3000)
+        self.folder = cluster.folder / "backup"
+        return cluster
+
+    def restart(self, node):
+        self.cluster.kill(node)
+        self.cluster.start_node(node)
+
+    def assert_complete(self, result, folder):
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.cluster.run("clusterctl", "restore", folder, "--check").check_returncode()
+
+    def damage(self, name):
+        """Damages a file on all nodes."""
+        files = [self.cluster.folder / f"state/n{node['id']}" / name for node in self.cluster.nodes]
+        for _ in attempts(f"{name} on all nodes"):
+            if all(file.exists() for file in files):
+                break
+        for file in files:
+            flip_byte(file)
+
+
+class Interruptions(Filled):
+    STEPS = (
+        *[(name, "") for name in ["begin", "capture-messages", "capture-accounts", "state", "runs"]],
+        ("run", "history-"),
+        ("run", "attachment-"),
+    )
+
+    def test_a_node_restarts_at_each_step(self):
+        cluster = self.fill(3, 12)
+        for name, prefix in self.STEPS:
+            with self.subTest(step=name, file=prefix):
+                folder = cluster.folder / f"{name}-{prefix}"
+                result = back_up_with(cluster, folder, step(name, prefix), self.restart)
+                self.assert_complete(result, folder)
+                if name == "run":
+                    self.assertEqual(json.loads(result.stdout)["captures"], 1)
+                cluster.start()
+
+    def test_a_node_hangs(self):
+        cluster = self.fill(3, 12)
+
+        def hang(node):
+            cluster.running[node].send_signal(signal.SIGSTOP)
+
+        for name in ["capture-messages", "state", "run"]:
+            with self.subTest(step=name):
+                result = back_up_with(cluster, cluster.folder / name, step(name), hang)
+                for process in cluster.running.values():
+                    process.send_signal(signal.SIGCONT)
+                self.assert_complete(result, cluster.folder / name)
+                cluster.start()
+
+    def test_the_only_node_restarts(self):
+        cluster = self.fill(1, 12)
+        result = back_up_with(cluster, self.folder, step("run"), self.restart)
+        self.assert_complete(result, self.folder)
+        self.assertEqual(json.loads(result.stdout)["captures"], 2)
+
+    def test_a_second_backup_ends_the_first(self):
+        cluster = self.fill(1, 12)
+        begin = {"backup": "00000000000000ab", "step": "begin"}
+        result = back_up_with(
+            cluster, self.folder, step("run"), lambda _: cluster.ask("/admin/v1/backup", body=begin)
+        )
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("another backup of this cluster has begun", result.stderr)
+
+
+class Damage(Filled):
+    def test_each_lost_file_is_named_and_an_earlier_copy_completes_the_backup(self):
+        cluster = self.fill(3, 12)
+        self.assert_complete(cluster.run("clusterctl", "backup", self.folder), self.folder)
+        lost = [*sorted(runs(self.folder))[:2], next(self.folder.glob("attachment-*")).name]
+        for name in lost:
+            self.damage(name)
+        fresh = cluster.folder / "fresh"
+        result = cluster.run("clusterctl", "backup", fresh)
+        self.assertEqual(result.returncode, 1)
+        for name in lost:
+            self.assertIn(f"cannot copy {name}, without which", result.stderr)
+        self.assertIn("No backup was made", result.stderr)
+        self.assertFalse((fresh / "manifest").exists())
+        for name in lost:
+            shutil.copy(self.folder / name, fresh)
+        self.assert_complete(cluster.run("clusterctl", "backup", fresh), fresh)
+
+    def test_the_folder_has_a_lost_run_in_other_files(self):
+        cluster = self.fill(1, 0)
+        # A backup that is open keeps the node from merging, and a backup of its own ends that.
+        begin = {"backup": "00000000000000ab", "step": "begin"}
+        self.assertEqual(cluster.ask("/admin/v1/backup", body=begin)[0], 200)
+        for _ in attempts("nine runs"):
+            cluster.post(self.anna, self.chat, 3000)
+            if sum("." not in name for name in runs(cluster.folder / "state/n1")) >= 9:
+                break
+        self.assert_complete(cluster.run("clusterctl", "backup", self.folder), self.folder)
+        small = set(runs(self.folder))
+        for _ in attempts("a merged run"):
+            cluster.post(self.anna, self.chat, 3000)
+            names = [name for name in runs(cluster.folder / "state/n1") if "." not in name]
+            first = [name for name in names if name.split("-")[3] == "1"]
+            if len(first) == 1 and first[0] not in small:
+                break
+        self.damage(first[0])
+        cluster.run("clusterctl", "storage", "scrub").check_returncode()
+        for _ in cluster.until_logged(f"{first[0]} is damaged"):
+            pass
+        last = cluster.post(self.anna, self.chat)
+
+        result = cluster.run("clusterctl", "backup", self.folder, "--json")
+        self.assert_complete(result, self.folder)
+        rescued = json.loads(result.stdout)["runs_only_in_folder"]
+        self.assertEqual((len(rescued), set(rescued) - small), (8, set()))
+        self.assertIn(f"no node offers {rescued[0]} intact", result.stderr)
+        new = self.enterContext(Cluster(1, shards=1))
+        new.run("clusterctl", "restore", self.folder).check_returncode()
+        new.start()
+        self.assertEqual(len(new.entries(new.log_in("anna"), self.chat)), last)
+
+
+class Completion(Filled):
+    def test_all_nodes_remember_the_time_also_after_a_restart(self):
+        cluster, name = self.fill(3, 0), "last_backup_timestamp_seconds"
+        self.assertEqual(cluster.metrics()[name], 0)
+        start = int(time.time())
+        self.assertTrue(cluster.control("backup", self.folder)["recorded"])
+        end = time.time()
+        cluster.stop()
+        cluster.start()
+        for node in range(3):
+            self.assertTrue(start <= cluster.metrics(node)[name] <= end)
+
+    def test_a_check_needs_no_configuration(self):
+        cluster = self.fill(1, 12)
+        cluster.run("clusterctl", "backup", self.folder).check_returncode()
+        cluster.stop()
+        command = [nodes.PROGRAMS / "clusterctl", "restore", self.folder, "--check"]
+        subprocess.run(command, cwd=self.folder, check=True, capture_output=True)
+        with Cluster(1, shards=2) as other:
+            self.assertIn("shards: 2", other.run(*command).stderr)
+        name = min(runs(self.folder))
+        flip_byte(self.folder / name)
+        result = subprocess.run(command, cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(result.returncode, 1)
+        self.assertIn(f"{name} is damaged", result.stderr)
