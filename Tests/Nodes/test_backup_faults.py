@@ -85,6 +85,13 @@ class Filled(unittest.TestCase):
         self.cluster.kill(node)
         self.cluster.start_node(node)
 
+    def await_nodes(self):
+        for node in self.cluster.running:
+            for _ in attempts(f"n{node + 1} ready"):
+                with contextlib.suppress(OSError):
+                    if self.cluster.ask("/readyz", node=node)[0] == 200:
+                        break
+
     def assert_complete(self, result, folder):
         self.assertEqual(result.returncode, 0, result.stderr)
         self.cluster.run("clusterctl", "restore", folder, "--check").check_returncode()
@@ -100,22 +107,18 @@ class Filled(unittest.TestCase):
 
 
 class Interruptions(Filled):
-    STEPS = (
-        *[(name, "") for name in ["begin", "capture-messages", "capture-accounts", "state", "runs"]],
-        ("run", "history-"),
-        ("run", "attachment-"),
-    )
-
     def test_a_node_restarts_at_each_step(self):
         cluster = self.fill(3, 12)
-        for name, prefix in self.STEPS:
+        names = ["begin", "capture-messages", "capture-accounts", "state", "runs"]
+        steps = [(name, "") for name in names] + [("run", "history-"), ("run", "attachment-")]
+        for name, prefix in steps:
             with self.subTest(step=name, file=prefix):
                 folder = cluster.folder / f"{name}-{prefix}"
                 result = back_up_with(cluster, folder, step(name, prefix), self.restart)
                 self.assert_complete(result, folder)
                 if name == "run":
                     self.assertEqual(json.loads(result.stdout)["captures"], 1)
-                cluster.start()
+                self.await_nodes()
 
     def test_a_node_hangs(self):
         cluster = self.fill(3, 12)
@@ -125,11 +128,12 @@ class Interruptions(Filled):
 
         for name in ["capture-messages", "state", "run"]:
             with self.subTest(step=name):
-                result = back_up_with(cluster, cluster.folder / name, step(name), hang)
+                folder = cluster.folder / f"at-{name}"
+                result = back_up_with(cluster, folder, step(name), hang)
                 for process in cluster.running.values():
                     process.send_signal(signal.SIGCONT)
-                self.assert_complete(result, cluster.folder / name)
-                cluster.start()
+                self.assert_complete(result, folder)
+                self.await_nodes()
 
     def test_the_only_node_restarts(self):
         cluster = self.fill(1, 12)

@@ -77,7 +77,8 @@ class Erasures(unittest.TestCase):
         first = {"applied": 4, "unchanged": 1, "absent": 2}
         self.assertEqual(self.apply(new, self.file, "--accept-loss"), (0, first))
         entries = new.entries(anna, self.chat)
-        self.assertEqual(texts(new, anna, self.chat), [one for one in before if "secret" not in one])
+        kept = [text for text in before if "secret" not in text]
+        self.assertEqual(texts(new, anna, self.chat), kept)
         log_in = {"name": "dora", "password": PASSWORD}
         self.assertEqual(new.call(None, "POST", "/v1/sessions", log_in)[0], 401)
         self.assertNotEqual(new.register("cleo")["user"], self.cleo)

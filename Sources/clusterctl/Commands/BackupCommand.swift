@@ -13,7 +13,7 @@ struct BackupCommand: Command {
             The backup has all that was acknowledged before the command began. It replaces the earlier
             one in FOLDER only when it is complete, and copies only the runs that FOLDER lacks. It has
             neither secrets nor the configuration, nor the znodes of ZooKeeper's clients. If a node
-            fails meanwhile, the backup goes on with the others. It names each file that it cannot get.
+            fails meanwhile, the backup goes on with the others. It names each file it cannot get.
             JSON: {cluster, time, shards, runs, bytes, copied_runs, copied_run_bytes, captures,
             runs_only_in_folder, recorded}.
             """)

@@ -12,9 +12,9 @@ struct ErasuresApplyCommand: Command {
             .init("--except", "IDS", help: "spare these accounts and chats, such as u17,c4"),
         ],
         details: """
-            Without --accept-loss it only shows what it would do. It checks the whole file first, ends
-            with a purge, and may be repeated. Ids that the cluster lacks are listed as absent, and
-            are no error. Exits with 1 if an erasure is left undone, unless --except names it.
+            Without --accept-loss it only shows what it would do. It checks the whole file first,
+            ends with a purge, and may be repeated. Ids that the cluster lacks are listed as absent,
+            and are no error. Exits with 1 if an erasure is left undone, unless --except names it.
             JSON: a line {erasure, outcome, detail} for each erasure that was not finished before,
             then {time, since, applied, pending, unchanged, absent, failed, spared}.
             """)
@@ -116,7 +116,7 @@ struct ErasuresApplyCommand: Command {
             let since = file.since.map { "the backup of \($0.iso8601)" } ?? "the beginning"
             console.write(totals.map { "\($1) \($0)" }.joined(separator: ", ") + "\n")
             return console.write(
-                "The list has the erasures from \(since) until \(file.time.iso8601), and no others.\n"
+                "The list has the erasures from \(since) until \(file.time.iso8601), no others.\n"
             )
         }
         var object: JSONObject = [

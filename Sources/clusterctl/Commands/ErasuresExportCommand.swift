@@ -12,8 +12,8 @@ struct ErasuresExportCommand: Command {
         ],
         details: """
             Lists all deleted messages, deleted accounts and erased users by their ids, without any
-            content. Without --since the list fits every earlier backup of the cluster. It is complete
-            or the command fails, and it replaces no list that has further erasures.
+            content. Without --since the list fits every earlier backup of the cluster. It is
+            complete or the command fails, and it replaces no list that has further erasures.
             JSON: {cluster, time, since, deleted_messages, deleted_accounts, erased_users}.
             """)
 
