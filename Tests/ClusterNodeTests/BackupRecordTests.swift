@@ -39,9 +39,13 @@ struct BackupRecordTests {
         for seq in 2...21 as ClosedRange<UInt64> { try cluster.delete(seq, in: chat, by: anna) }
         let group = ReplicaGroupID(100)
         let leader = try #require(cluster.leader(of: group))
-        // Each note has two bytes here.
+        // A position counts the bytes of such notes.
+        var note = ByteWriter()
+        note.writeVarint(chat.rawValue)
+        note.writeVarint(UInt64(21))
         for skipped in [0, 1, 10, 19, 20, 99] {
-            let call = AdminRoutes.erasures(ErasureQuery(.messages, of: group, from: 2 * skipped))
+            let query = ErasureQuery(.messages, of: group, from: note.count * skipped)
+            let call = AdminRoutes.erasures(query)
             let page = try ErasurePage.decode(try cluster.ask(call, at: leader).body)
             let numbers = page.erasures.map { erasure -> UInt64? in
                 if case .deletedMessage(chat, let seq, _) = erasure { seq.rawValue } else { nil }
