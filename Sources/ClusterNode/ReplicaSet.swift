@@ -439,6 +439,10 @@ package struct ReplicaSet: Sendable {
         coordination.readFirst(body)
     }
 
+    func readMembership<Value>(_ body: (MembershipMachine) -> Value?) -> Value? {
+        membership.readFirst { body($0.machine) }
+    }
+
     /// What a read of the tree must see, if this node leads and has a lease.
     func treeLeaseIndex(at now: Instant) -> LogIndex? {
         readCoordination { $0.leaseReadIndex(at: now) }

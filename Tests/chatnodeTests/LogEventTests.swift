@@ -101,6 +101,7 @@ struct LogEventTests {
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
             .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
+            .audit(AuditedChange(.deletion(ChatID(4), SequenceNumber(7)), .done)),
             .audit(AuditedChange(.upgrade(.newest), .done)),
             .audit(AuditedChange(.setting("chats.membersMaximum", 500), .done)),
         ]
@@ -211,6 +212,7 @@ struct LogEventTests {
     private static let rows = """
         audit.requested_account_change info actor user action result
         audit.requested_backup info actor result
+        audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
         audit.requested_purge info actor result

@@ -26,6 +26,7 @@ public enum Metric: String, CaseIterable, Sendable {
     case diskFreeBytes = "rookery_disk_free_bytes"
     case diskUsedBytes = "rookery_disk_used_bytes"
     case diskFull = "rookery_disk_full"
+    case lastBackupSeconds = "rookery_last_backup_timestamp_seconds"
     case cpuSeconds = "rookery_cpu_seconds_total"
     case residentBytes = "rookery_resident_bytes"
     case longestTurnSeconds = "rookery_longest_turn_seconds"
@@ -88,6 +89,8 @@ public enum Metric: String, CaseIterable, Sendable {
         case .diskFreeBytes: (.gauge, [], "Free space of the data directory's disk.")
         case .diskUsedBytes: (.gauge, [], "Used or reserved space of the data directory's disk.")
         case .diskFull: (.gauge, [], "1 while the node rejects writes.")
+        case .lastBackupSeconds:
+            (.gauge, [], "Unix time at which the last backup was completed; 0 if none was.")
         case .cpuSeconds: (.counter, [], "Processor time of all threads.")
         case .residentBytes: (.gauge, [], "Resident memory.")
         case .longestTurnSeconds: (.gauge, [], "Longest turn of the node's thread.")

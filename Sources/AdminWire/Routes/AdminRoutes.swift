@@ -59,6 +59,11 @@ public enum AdminRoutes {
     public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
     /// Steps that read a state or a run answer with its bytes instead.
     public static let backup = AdminRoute<BackupRequest, BackupStatus>(.post, "/admin/v1/backup")
+    /// Linearizable. Only the group's leader can answer.
+    public static let erasures = AdminRoute<ErasureQuery, ErasurePage>(
+        .post, "/admin/v1/erasures/list")
+    public static let applyErasure = AdminRoute<ErasureOrder, ErasureResult>(
+        .post, "/admin/v1/erasures/apply")
 
     // MARK: Users
 

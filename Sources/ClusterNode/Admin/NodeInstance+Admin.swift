@@ -105,6 +105,9 @@ extension NodeInstance {
                     ? .lookUp(.counts) : .groupQuery(.counts, group)
                 submit(read, for: .backup(number, group), at: moment)
             case .began: note(.backup, .begun)
+            case .noteCompletion(let connection):
+                let time = agreed(moment).wall
+                carryOutOrder(.noteBackup(at: time, tables: tables, for: connection), at: moment)
             case .respond(let connection, let runs):
                 var status = BackupStatus(
                     cluster: plan.cluster, shardsCount: tables.partitions.shardsCount)

@@ -75,6 +75,7 @@ struct MetricsPage {
         case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
         case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)
         case .diskFull: return .number(readings.spaceLevel == .full ? 1 : 0)
+        case .lastBackupSeconds: return .count((readings.lastBackup?.milliseconds ?? 0) / 1_000)
         case .cpuSeconds: return .number(vitals.cpu.seconds)
         case .residentBytes: return .count(vitals.residentBytes)
         case .longestTurnSeconds: return .number(vitals.longestTurn.seconds)

@@ -48,7 +48,8 @@ extension NodeInstance {
             requestsWaiting: router.waitingCount, dropped: peers.droppedCounts,
             clockOffsetMilliseconds: peers.agreedOffset(at: moment),
             incarnation: storage.incarnation, segmentsCount: storage.segmentsCount,
-            space: storage.space, spaceLevel: storage.level, vitals: vitals)
+            space: storage.space, spaceLevel: storage.level, vitals: vitals,
+            lastBackup: tables.lastBackup)
     }
 
     mutating func report(at moment: Moment) -> StatusReport {

@@ -26,6 +26,8 @@ struct NodeReadings: Sendable {
     let space: DiskSpace?
     let spaceLevel: SpaceLevel
     let vitals: NodeVitals
+    /// When the cluster's last backup was completed; nil if none was.
+    let lastBackup: WallTime?
 
     /// Why the node takes no part, or not in all groups, until an operator acts.
     var obstacles: [String] {

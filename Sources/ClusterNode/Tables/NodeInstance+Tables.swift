@@ -132,6 +132,8 @@ extension NodeInstance {
         case .format(let format, let caller):
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
+        case .backup(let caller):
+            answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])
         case .setting(let setting, let caller):
             if let error {
                 return answerOperators([TableOrder.refuse(setting, error, for: caller)])
