@@ -10,8 +10,7 @@ public struct HTTPRequest: Hashable, Sendable {
     public var body: Bytes
     /// Whether the client expects to send further requests on this connection.
     public let keepAlive: Bool
-    /// In HTTP/1.0 a connection stays open only if the response says so (RFC 9112 public let
-    /// keepAlive: Bool9.3).
+    /// In HTTP/1.0 a connection stays open only if the response says so (RFC 9112 §9.3).
     public internal(set) var isVersion10 = false
 
     /// A client's HTTP/1.1 request to `host` (`name:port`) that keeps the connection open.

@@ -14,6 +14,7 @@ public struct HTTPRequestDecoder: Sendable {
     }
 
     private let limits: HTTPLimits
+    private let apiPrefix: String
     private var input = ByteQueue()
     private var head: HTTPHeadReader
     private var state = State.head
@@ -24,8 +25,11 @@ public struct HTTPRequestDecoder: Sendable {
     /// derived from the head is still valid.
     public private(set) var isRepeat = false
 
-    public init(limits: HTTPLimits = HTTPLimits()) {
+    /// - Parameter apiPrefix: how the paths begin whose queries the server reads. Other paths are
+    ///   pages, and their queries are dropped, because other sites add anything to links.
+    public init(limits: HTTPLimits = HTTPLimits(), apiPrefix: String = "/") {
         self.limits = limits
+        self.apiPrefix = apiPrefix
         head = HTTPHeadReader(section: .request, limits: limits)
     }
 
@@ -137,7 +141,7 @@ public struct HTTPRequestDecoder: Sendable {
     private mutating func takeHead() throws(HTTPFailure) {
         let (startLine, headers) = (head.startLine ?? Bytes(), head.headers)
         head = HTTPHeadReader(section: .request, limits: limits)
-        let line = try HTTPRequestLine(parsing: startLine)
+        let line = try HTTPRequestLine(parsing: startLine, apiPrefix: apiPrefix)
         try Self.checkHost(headers, of: line)
         guard line.isVersion11 || headers["Transfer-Encoding"] == nil else {
             throw .malformed("transfer coding in HTTP/1.0")

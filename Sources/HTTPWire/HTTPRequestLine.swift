@@ -7,7 +7,8 @@ struct HTTPRequestLine: Sendable {
     let target: HTTPTarget
     let isVersion11: Bool
 
-    init(parsing line: Bytes) throws(HTTPFailure) {
+    /// - Parameter apiPrefix: see `HTTPRequestDecoder`.
+    init(parsing line: Bytes, apiPrefix: String) throws(HTTPFailure) {
         let words = line.array.split(
             separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
         guard words.count == 3 else { throw .malformed("request line") }
@@ -22,8 +23,19 @@ struct HTTPRequestLine: Sendable {
         }
         guard let method = HTTPMethod(rawValue: nameText) else { throw .unsupported("method") }
         self.method = method
-        target = try HTTPTarget(parsing: Bytes(Array(words[1])))
+        target = try HTTPTarget(parsing: Self.usedPart(of: words[1], apiPrefix: apiPrefix))
         guard target.path != "*" || method == .options else { throw .malformed("target") }
+    }
+
+    /// The target without the query of a page. That query may have any visible characters.
+    ///
+    /// Source: WHATWG URL §1.3 — browsers leave brackets, braces and bars in a query.
+    private static func usedPart(of target: ArraySlice<UInt8>, apiPrefix: String) -> Bytes {
+        guard !target.starts(with: apiPrefix.utf8), target.first == UInt8(ascii: "/"),
+            let mark = target.firstIndex(of: UInt8(ascii: "?")),
+            target[mark...].allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+        else { return Bytes(Array(target)) }
+        return Bytes(Array(target[..<mark]))
     }
 
     /// Distinguishes other versions of HTTP from malformed ones.

@@ -23,6 +23,19 @@ public enum WebSocketHandshake {
     }
 
     /// A server's answer to a request for the WebSocket's path.
+    public static func answer(to request: HTTPRequest, subprotocols: [String]) -> Answer {
+        // Source: RFC 6455 §4.2.1 — the request is HTTP/1.1 or higher.
+        guard !request.isVersion10 else {
+            return .refused(
+                status: 400, what: "a WebSocket request must use HTTP/1.1, not HTTP/1.0",
+                fields: [])
+        }
+        return answer(method: request.method.rawValue, subprotocols: subprotocols) {
+            request.headers.values(of: $0)
+        }
+    }
+
+    /// The same for the method and the fields of an HTTP/1.1 request.
     ///
     /// - Parameters:
     ///   - subprotocols: the supported subprotocols. The first one that the client offers is
