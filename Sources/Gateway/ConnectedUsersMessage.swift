@@ -19,6 +19,10 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case probe([UserID])
     /// A device of this user has answered.
     case present(UserID)
+    /// A client's request for a polled session of the receiver. From format 3 on.
+    case poll(RequestID, PollRequest)
+    /// The status and the body of the answer to `poll`.
+    case polled(RequestID, status: UInt16, Bytes)
 }
 
 extension ConnectedUsersMessage: ByteCodable {
@@ -51,6 +55,15 @@ extension ConnectedUsersMessage: ByteCodable {
         case .present(let user):
             writer.write(UInt8(6))
             writer.write(user)
+        case .poll(let id, let request):
+            writer.write(UInt8(7))
+            writer.write(id.rawValue)
+            writer.write(request)
+        case .polled(let id, let status, let body):
+            writer.write(UInt8(8))
+            writer.write(id.rawValue)
+            writer.write(status)
+            writer.writeCounted(body)
         }
     }
 
@@ -67,6 +80,11 @@ extension ConnectedUsersMessage: ByteCodable {
         case 4: self = .socket(of: try reader.read(), isOpen: try reader.readBool())
         case 5: self = .probe(try reader.readList())
         case 6: self = .present(try reader.read())
+        case 7: self = .poll(RequestID(rawValue: try reader.read()), try reader.read())
+        case 8:
+            self = .polled(
+                RequestID(rawValue: try reader.read()), status: try reader.read(),
+                try reader.readCounted())
         case let tag: throw reader.unknown("message about connected users", tag: tag)
         }
     }

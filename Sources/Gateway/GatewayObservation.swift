@@ -6,6 +6,8 @@ public enum GatewayObservation: Hashable, Sendable {
     ///
     /// - Parameter account: nil for a name that no account can have. People type passwords there.
     case logInRejected(account: String?, from: String)
+    /// The web client cannot move to this node, whose URL has an IPv6 address.
+    case nodeNeedsName(NodeID, url: String)
 }
 
 extension GatewayObservation: Loggable {
@@ -18,6 +20,11 @@ extension GatewayObservation: Loggable {
                 "gateway.rejected_login",
                 "rejected log-in from \(host): wrong name or password for \"\(account ?? "?")\"",
                 .address(host), .account(account ?? "?"))
+        case .nodeNeedsName(let node, let url):
+            .warn(
+                "gateway.node_needs_name",
+                "the web client cannot move to \(node) at \(url), since browsers take no IPv6"
+                    + " address in a security policy: give the node a clientURL with a name")
         }
     }
 }

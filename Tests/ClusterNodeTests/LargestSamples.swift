@@ -369,6 +369,13 @@ enum LargestSamples {
         .frame(bytes(Signal.dataBytesMaximum + 1_024), to: recipients),
         .socket(of: user, isOpen: true),
         .probe([UserID](repeating: user, count: 8_192 + members.count)), .present(user),
+        // What a relay passes on at a time; an answer that ends with the largest frame.
+        .poll(
+            RequestID(.max),
+            PollRequest(
+                .post([bytes(8 << 20)]), session: ClientSessionID(.max), user: user,
+                device: DeviceID(.max), generation: .max)),
+        .polled(RequestID(.max), status: 200, bytes((1 << 20) + Limits.clientMessageBytesMaximum)),
     ]
 
     static let results: [RequestResult] = [

@@ -134,10 +134,20 @@ import Testing
 
     // MARK: - Bytes
 
+    private static func poll(_ action: PollRequest.Action) -> ConnectedUsersMessage {
+        .poll(
+            RequestID(7),
+            PollRequest(
+                action, session: ClientSessionID(1), user: UserID(2), device: DeviceID(3),
+                generation: 4))
+    }
+
     static let messages: [ConnectedUsersMessage] = [
         .everybody(change: 9, [UserID(1), UserID(.max)]), .everybody(change: .max, []),
         .changed(change: 10, UserID(4), isHere: true),
         .changed(change: 10, UserID(4), isHere: false), .acknowledged(change: .max),
+        .polled(RequestID(7), status: 200, "{}"), poll(.receive(ack: 3, waitMilliseconds: 25_000)),
+        poll(.post(["{}", "[]"])), poll(.end),
     ]
 
     @Test(arguments: messages)

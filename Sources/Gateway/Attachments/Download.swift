@@ -7,18 +7,24 @@ import Messages
 struct Download: Sendable {
     /// Browsers may show these. None can have a script; everything else is only saved.
     private static let shownTypes: Set<Bytes> = [
-        "image/png", "image/jpeg", "image/gif", "image/webp", "image/avif", "audio/mpeg",
-        "audio/mp4", "audio/aac", "audio/ogg", "audio/wav", "audio/webm", "video/mp4", "video/ogg",
-        "video/webm",
+        "image/png", "image/apng", "image/jpeg", "image/gif", "image/webp", "image/avif",
+        "image/bmp", "image/heic", "image/heif", "audio/mpeg", "audio/mp4", "audio/aac",
+        "audio/ogg", "audio/opus", "audio/flac", "audio/wav", "audio/webm", "audio/3gpp",
+        "video/mp4", "video/ogg", "video/webm", "video/quicktime", "video/3gpp",
+        // What browsers and phones call some of them.
+        "audio/mp3", "audio/m4a", "audio/x-m4a", "audio/x-aac", "audio/x-flac", "audio/x-wav",
+        "audio/wave", "audio/vnd.wave", "video/x-m4v", "video/x-matroska",
     ]
 
     let id: AttachmentID
+    private let upload: Upload
     /// It is sent with the first bytes, so that a failure to read these still gets its status.
     var head: HTTPResponse?
     var rest: Range<Int>
 
     init(_ id: AttachmentID, _ upload: Upload, range: String?) {
         self.id = id
+        self.upload = upload
         let size = Int(upload.bytesCount)
         var headers = Self.headers(of: id, upload)
         switch ByteRange(range, ofBytes: size) {
@@ -36,6 +42,20 @@ struct Download: Sendable {
         }
     }
 
+    /// Source: RFC 9110 §13.2.2 — `If-None-Match` counts first, and both before `Range`.
+    mutating func apply(_ conditions: HTTPConditions) {
+        let tag = Self.entityTag(of: id)
+        if conditions.hasCopy(of: tag) {
+            head = HTTPResponse(status: 304, headers: Self.headers(of: id, upload))
+            rest = 0..<0
+        } else if !conditions.allowsRange(of: tag) {
+            self = Download(id, upload, range: nil)
+        }
+    }
+
+    /// The bytes of a complete attachment never change.
+    private static func entityTag(of id: AttachmentID) -> String { "\"\(id.text)\"" }
+
     private static func headers(of id: AttachmentID, _ upload: Upload) -> HTTPHeaders {
         let shown = shownTypes.contains(upload.type) ? upload.type.text : nil
         // RFC 8187 §3.2: the name cannot end the field.
@@ -47,7 +67,7 @@ struct Download: Sendable {
             "Content-Disposition": "\(disposition); filename*=UTF-8''\(name.take().text ?? "")",
             "X-Content-Type-Options": "nosniff",
             "Content-Security-Policy": "default-src 'none'; sandbox", "Accept-Ranges": "bytes",
-            "ETag": "\"\(id.text)\"", "Cache-Control": "private, max-age=86400",
+            "ETag": entityTag(of: id), "Cache-Control": "private, max-age=86400",
             "Vary": "Authorization",
         ]
     }

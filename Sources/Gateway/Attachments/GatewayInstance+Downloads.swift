@@ -10,6 +10,7 @@ import Messages
 extension GatewayInstance {
     mutating func begin(_ download: Download, for context: RequestContext) {
         var download = download
+        if let conditions = exchanges[context.connection]?.conditions { download.apply(conditions) }
         if let origin = exchanges[context.connection]?.origin, var head = download.head {
             Self.allow(origin, in: &head.headers)
             download.head = head

@@ -6,11 +6,15 @@ import Settings
 // groups stream by this. A session begins when all of them know.
 extension GatewayInstance {
     /// A link to another node has opened: tell it of everybody here, before any subscription.
+    ///
+    /// - Parameter format: what both ends of the link know.
     public mutating func peerLinked(
-        _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
+        _ peer: NodeID, format: ClusterFormat = .rules, at now: Moment,
+        into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
         connected.linked(peer)
+        if format >= .third { relay.linked(peer) }
         let users = sessions.users
         tell(
             peer,
@@ -27,6 +31,7 @@ extension GatewayInstance {
         begin(at: now, &directives)
         presence.nodeLost(with: connected.users(on: peer), at: self.now)
         connected.lost(peer)
+        finish(relay.lost(peer))
         continueKnown()
         end(&directives)
     }
@@ -49,6 +54,9 @@ extension GatewayInstance {
         case .probe(let users): ping(users, for: peer)
         case .present(let user): self.directives.append(.notePresent(user))
         case .frame(let text, let users): sendIfPossible(text, to: users)
+        case .poll(let id, let request): serve(request, as: id, from: peer)
+        case .polled(let id, let status, let body):
+            if let ending = relay.answered(id, status: status, body, by: peer) { finish([ending]) }
         case .acknowledged(let change):
             connected.acknowledge(change, by: peer)
             continueKnown()

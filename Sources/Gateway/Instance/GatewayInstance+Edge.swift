@@ -12,8 +12,9 @@ extension GatewayInstance {
         counters.connections = connections.count
         // A fenced node waits for the request, which may only ask whether it is alive.
         if isDraining {
-            let failure: GatewayFailure = isFenced ? .noQuorum : .notReady
-            sendLast(status: 503, ErrorReport(failure), to: connection)
+            var report = ErrorReport(isFenced ? GatewayFailure.noQuorum : .notReady)
+            if !isFenced { report.message = "the server is stopping" }
+            sendLast(status: 503, report, to: connection)
         } else if isFull {
             counters.limited += 1
             sendLast(status: 503, ErrorReport(GatewayFailure.overloaded), to: connection)
@@ -177,6 +178,7 @@ extension GatewayInstance {
         }
         endSuspendedSessions()
         polls.wakeDue(at: now.monotonic)
+        finish(relay.takeOverdue(at: now.monotonic))
         sendDueGoaways()
         askForMissed()
         continuePresence()
@@ -199,8 +201,7 @@ extension GatewayInstance {
         }
         if let exchange = exchanges[connection] {
             guard let late = exchange.deadline(settings), late <= now.monotonic else { return }
-            guard exchange.isReceiving else { return close(connection) }
-            let report = ErrorReport(.malformed, "the request took too long")
+            guard let report = exchange.lateness(settings) else { return close(connection) }
             sendLast(status: 408, report, to: connection)
         } else {
             handleSocketDeadline(of: connection)

@@ -20,6 +20,7 @@ extension GatewayInstance {
     var refusesAll: Bool { isDraining || isFenced }
 
     private mutating func closeAllConnections() {
+        finish(relay.takeReceives())
         for connection in connections.sortedKeys {
             if sockets[connection] != nil {
                 closeSocket(connection, .restart)

@@ -1,5 +1,7 @@
 import Base
 import ChatWire
+import Credentials
+import HTTPWire
 import Settings
 
 // What one connection, one address and one user may take of this node.
@@ -22,10 +24,32 @@ extension GatewayInstance {
     /// Counts a request against the rates of its connection, its address and its session's user.
     mutating func countRequest(of connection: ConnectionID) -> RateLimit.Verdict {
         let now = now.monotonic
-        var verdict = connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
+        let verdict = connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
+        return countShared(of: connection, after: verdict)
+    }
+
+    /// The same for HTTP, where a proxy sends the requests of many clients over one connection.
+    mutating func count(_ request: HTTPRequest, on connection: ConnectionID) -> RateLimit.Verdict {
+        guard settings.proxiesCount > 0, settings.messagesPerSecond > 0 else {
+            return countRequest(of: connection)
+        }
+        let client: ProxiedRates.Client =
+            switch logIns.verify(request, at: now.wall) {
+            case .success(let token): .user(token.user)
+            case .failure: .network(clients[connection]?.network ?? "")
+            }
+        let (settings, now) = (settings, now.monotonic)
+        let verdict = exchanges.update(connection) { $0.rates.pass(client, settings, at: now) }
+        return countShared(of: connection, after: verdict ?? .passed)
+    }
+
+    private mutating func countShared(of connection: ConnectionID, after own: RateLimit.Verdict)
+        -> RateLimit.Verdict
+    {
+        var verdict = own
         let perSecond = settings.requestsPerAddressPerSecond
         if perSecond > 0, verdict == .passed, let client = clients[connection] {
-            verdict = shared.pass(client.network, perSecond: perSecond, at: now)
+            verdict = shared.pass(client.network, perSecond: perSecond, at: now.monotonic)
         }
         guard verdict == .passed else {
             counters.limited += 1
@@ -54,7 +78,9 @@ extension GatewayInstance {
     mutating func limitUnfinishedRequest(of connection: ConnectionID) {
         guard
             exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > Self.anonymousBytesMaximum,
-            let exchange = exchanges[connection], !exchange.isAuthenticated
+            let exchange = exchanges[connection],
+            // Behind a proxy, the request before may have been another client's.
+            !exchange.isAuthenticated || settings.proxiesCount > 0
         else { return }
         if let request = exchange.partialRequest {
             if case .success = logIns.verify(request, at: now.wall) { return }

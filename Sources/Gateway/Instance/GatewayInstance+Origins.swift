@@ -30,7 +30,8 @@ extension GatewayInstance {
         guard request.method == .options else { return .passes }
         var headers: HTTPHeaders = [
             "Access-Control-Allow-Methods": "GET, HEAD, POST, PUT, PATCH, DELETE",
-            "Access-Control-Allow-Headers": "Authorization, Content-Type, Idempotency-Key, Range",
+            "Access-Control-Allow-Headers":
+                "Authorization, Content-Type, Idempotency-Key, Range, If-None-Match, If-Range",
             "Access-Control-Max-Age": "86400",
         ]
         Self.allow(origin, in: &headers)
@@ -40,7 +41,7 @@ extension GatewayInstance {
     /// Lets the page read the answer.
     static func allow(_ origin: String, in headers: inout HTTPHeaders) {
         headers.append("Access-Control-Allow-Origin", origin)
-        headers.append("Access-Control-Expose-Headers", "Retry-After, Content-Range")
+        headers.append("Access-Control-Expose-Headers", "Retry-After, Content-Range, ETag")
         headers.append("Vary", "Origin")
     }
 
@@ -71,11 +72,22 @@ extension GatewayInstance {
             + " SameSite=Strict" + (url.hasPrefix("https:") ? "; Secure" : "")
     }
 
-    /// The refresh token of a page. Other sites cannot make a request that passes these checks.
+    /// Other sites cannot make a request that passes these checks.
+    private func isFromOwnPage(_ request: HTTPRequest) -> Bool {
+        guard let origin = request.headers["Origin"] else { return false }
+        return isOwn(origin, host: request.headers["Host"])
+            && request.headers["Content-Type"]?.lowercased().hasPrefix("application/json") == true
+    }
+
+    /// A form of any site can post a log-in, whose cookie would replace the user's. Browsers name
+    /// the origin of each POST, so a request without one comes from another kind of program.
+    func isFromForeignPage(_ request: HTTPRequest) -> Bool {
+        request.headers["Origin"] != nil && !isFromOwnPage(request)
+    }
+
+    /// The refresh token of a page of this cluster.
     func refreshCookie(of request: HTTPRequest) -> Bytes? {
-        guard let origin = request.headers["Origin"], isOwn(origin, host: request.headers["Host"]),
-            request.headers["Content-Type"]?.lowercased().hasPrefix("application/json") == true
-        else { return nil }
+        guard isFromOwnPage(request) else { return nil }
         for header in request.headers.values(of: "Cookie") {
             for pair in header.split(separator: ";") {
                 let parts = pair.drop { $0 == " " }.split(separator: "=", maxSplits: 1)

@@ -7,7 +7,8 @@ extension GatewayInstance {
         for file in files { pages[file.path] = file }
     }
 
-    func response(for page: StaticPage, to request: HTTPRequest) -> HTTPResponse {
+    mutating func response(for page: StaticPage, to request: HTTPRequest) -> HTTPResponse {
+        askForNames()
         var headers: HTTPHeaders = [
             "Content-Type": page.contentType, "Content-Security-Policy": contentSecurityPolicy,
             "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer",
@@ -15,7 +16,7 @@ extension GatewayInstance {
             // The files are public, and pages of other sites import the client library.
             "Access-Control-Allow-Origin": "*",
         ]
-        if request.headers.list("If-None-Match", contains: page.entityTag) {
+        if HTTPConditions(request.headers).hasCopy(of: page.entityTag) {
             return HTTPResponse(status: 304, headers: headers)
         }
         guard request.headers.list("Accept-Encoding", contains: "gzip") else {
@@ -25,10 +26,27 @@ extension GatewayInstance {
         return HTTPResponse(status: 200, headers: headers, body: page.compressedBody)
     }
 
+    /// Tells the operator, with the first page that is served, which nodes pages cannot move to.
+    private mutating func askForNames() {
+        guard !hasAskedForNames else { return }
+        hasAskedForNames = true
+        guard Set(urls.values).count > 1 else { return }
+        for (node, url) in urls where Self.hasIPv6Address(url) {
+            directives.append(.observe(.nodeNeedsName(node, url: url)))
+        }
+    }
+
+    /// Source: CSP Level 3 §2.3.1 — no source can name an IPv6 address. Only a
+    /// wildcard would match it, and let injected code send data to any host.
+    private static func hasIPv6Address(_ url: String) -> Bool {
+        url.hasPrefix("http://[") || url.hasPrefix("https://[")
+    }
+
     /// Allows scripts, styles and connections of this cluster only, so that injected code neither
     /// runs nor sends data elsewhere.
     private var contentSecurityPolicy: String {
-        let nodes = urls.values.filter { $0.hasPrefix("http") }.map { url in
+        let nodes = urls.values.filter { $0.hasPrefix("http") && !Self.hasIPv6Address($0) }.map {
+            url in
             // Without the final slash, a source with a path would match that one path only.
             let folder = url.hasSuffix("/") ? url : url + "/"
             return "\(folder) ws\(folder.dropFirst(4))"

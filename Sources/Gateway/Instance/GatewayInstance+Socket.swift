@@ -11,9 +11,7 @@ extension GatewayInstance {
     mutating func upgrade(
         _ request: HTTPRequest, for context: RequestContext
     ) -> OperationResult? {
-        let answer = WebSocketHandshake.answer(
-            method: request.method.rawValue, subprotocols: ["rookery.v1"]
-        ) { request.headers.values(of: $0) }
+        let answer = WebSocketHandshake.answer(to: request, subprotocols: ["rookery.v1"])
         guard case .exchange(let exchange) = context.form else {
             return .refused(.unexpectedAnswer)
         }
@@ -175,6 +173,7 @@ extension GatewayInstance {
     mutating func sendAllClientsAway() {
         guard !isDraining else { return }
         isDraining = true
+        finish(relay.takeReceives())
         let leaving = connections.sortedKeys
         var schedule = DrainSchedule(of: leaving.count { hasSession($0) }, settings)
         drainDuration = schedule.minimumDuration

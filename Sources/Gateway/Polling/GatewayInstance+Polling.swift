@@ -31,6 +31,41 @@ extension GatewayInstance {
     }
 
     mutating func serve(_ request: PollRequest, for context: RequestContext) -> OperationResult? {
+        let home = request.session.node
+        guard relay.reaches(home) else { return serve(request, for: .client(context)) }
+        do throws(ErrorReport) {
+            let id = try relay.add(
+                request, for: context, countMaximum: settings.connectionsMaximum,
+                at: now.monotonic, random: &random)
+            tell(home, .poll(id, request))
+            return nil
+        } catch {
+            counters.limited += 1
+            return .refused(error)
+        }
+    }
+
+    /// Serves a request that another node has passed on. It is never passed on again.
+    mutating func serve(_ request: PollRequest, as id: RequestID, from peer: NodeID) {
+        let caller = PollCaller.relay(peer, id)
+        if let result = serve(request, for: caller) { finish(caller, result) }
+    }
+
+    mutating func finish(_ endings: [PollRelay.Ending]) {
+        for (request, result) in endings { finish(request, result) }
+    }
+
+    private mutating func finish(_ caller: PollCaller, _ result: OperationResult) {
+        switch caller {
+        case .client(let context): finish(context, result)
+        case .relay(let peer, let id):
+            let (status, body) = result.document
+            tell(peer, .polled(id, status: UInt16(status), body))
+        }
+    }
+
+    private mutating func serve(_ request: PollRequest, for caller: PollCaller) -> OperationResult?
+    {
         let found = sessions.connections(of: request.identity.user).first {
             PollTable.owns($0) && connections[$0]?.identity == request.identity
                 && sessions[$0]?.id == request.session
@@ -39,14 +74,15 @@ extension GatewayInstance {
         sockets[connection]?.lastReceivedAt = now.monotonic
         pingAnswered(on: connection)
         switch request.action {
-        case .receive(let ack, let wait):
+        case .receive(let ack, let waitMilliseconds):
+            let wait = Duration.milliseconds(waitMilliseconds)
             guard polls.sessions[connection]?.acknowledge(ack) == true else {
                 return .refused(.invalidField("ack", "must be that of an earlier answer"))
             }
             if let session = polls.sessions[connection], let older = session.waiting {
                 polls.replaced.append((older, session.emptyAnswer))
             }
-            polls.sessions[connection]?.waiting = context
+            polls.sessions[connection]?.waiting = caller
             polls.sessions[connection]?.isDue = false
             polls.deadlines.set(connection, atNanoseconds: (now.monotonic + wait).nanoseconds)
             if wait == .zero { polls.wake(connection) } else { polls.woken.append(connection) }
@@ -85,6 +121,7 @@ extension GatewayInstance {
         return true
     }
 
+    /// Nodes of format 2 take no requests from others, so the client must go there itself.
     private func whereabouts(of session: ClientSessionID) -> ErrorReport {
         guard connected.isLinked(session.node), let url = urls[session.node] else {
             return ErrorReport(.notFound, "the session has ended: begin a new one")

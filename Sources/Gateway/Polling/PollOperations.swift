@@ -8,22 +8,12 @@ extension OperationTable {
     ]
 }
 
-/// What a client wants of its polled session.
-struct PollRequest: Sendable {
-    enum Action: Sendable {
-        case receive(ack: UInt64, wait: Duration)
-        case post([Bytes])
-        case end
-    }
-
-    let session: ClientSessionID
-    let identity: Identity
-    let action: Action
-
+extension PollRequest {
     fileprivate init(_ request: OperationRequest, _ action: Action) throws(ErrorReport) {
-        identity = Identity(try request.pollingToken())
-        session = try request.id()
-        self.action = action
+        let token = try request.pollingToken()
+        self.init(
+            action, session: try request.id(), user: token.user, device: token.device,
+            generation: token.generation)
     }
 }
 
@@ -48,14 +38,13 @@ struct BeginPolling: Operation {
 
 struct ReceiveFrames: Operation {
     static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never)
-    /// Proxies often end a request after 30 seconds.
-    private static let waitMillisecondsMaximum: UInt64 = 25_000
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        let wait = min(try request.query.number("wait_ms") ?? .max, Self.waitMillisecondsMaximum)
+        let wanted = try request.query.number("wait_ms") ?? .max
+        let wait = min(UInt16(clamping: wanted), PollRequest.waitMillisecondsMaximum)
         self.request = try PollRequest(
-            request, .receive(ack: try request.query.number("ack") ?? 0, wait: .milliseconds(wait)))
+            request, .receive(ack: try request.query.number("ack") ?? 0, waitMilliseconds: wait))
     }
 
     func start() -> Step { .poll(request) }

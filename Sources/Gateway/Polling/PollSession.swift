@@ -2,6 +2,13 @@ import Base
 import ChatWire
 import HTTPWire
 
+/// Who waits for the answer to a request of long polling.
+enum PollCaller: Sendable {
+    case client(RequestContext)
+    /// Another node has passed the request on.
+    case relay(NodeID, RequestID)
+}
+
 /// The client's end of a WebSocket that exists only in the gateway. It keeps the frames until
 /// requests have fetched and acknowledged them.
 ///
@@ -10,9 +17,11 @@ import HTTPWire
 struct PollSession: Sendable {
     /// A session ends after this time without a request.
     static let timeout: Duration = .seconds(60)
+    /// An answer ends with the frame that reaches this size, so that it fits a link between nodes.
+    private static let answerBytes = 1 << 20
 
     /// The request that waits: first the one with `hello`, then a `GET`.
-    var waiting: RequestContext?
+    var waiting: PollCaller?
     /// Whether it is answered without frames, too. The next request then counts as a pong.
     var isDue = false
     private var isWelcomed = false
@@ -23,7 +32,7 @@ struct PollSession: Sendable {
     private var acknowledged: UInt64 = 0
     private(set) var backlogBytes = 0
 
-    init(greetedBy request: RequestContext) { waiting = request }
+    init(greetedBy request: RequestContext) { waiting = .client(request) }
 
     mutating func append(_ bytes: Bytes) {
         decoder.append(bytes)
@@ -57,14 +66,18 @@ struct PollSession: Sendable {
     /// The waiting request with its answer, if it is time for that.
     ///
     /// - Parameter connection: nil once it is closed.
-    mutating func takeAnswer(of connection: ClientConnection?) -> (RequestContext, OperationResult)?
-    {
+    mutating func takeAnswer(of connection: ClientConnection?) -> (PollCaller, OperationResult)? {
         guard isWelcomed ? isDue || !frames.isEmpty : connection?.isOpen != false,
             let request = waiting.take()
         else { return nil }
         isDue = false
         if isWelcomed {
-            let answer = PolledFrames(ack: acknowledged + UInt64(frames.count), frames: frames)
+            var bytes = 0
+            let some = frames.prefix { frame in
+                defer { bytes += frame.count }
+                return bytes < Self.answerBytes
+            }
+            let answer = PolledFrames(ack: acknowledged + UInt64(some.count), frames: Array(some))
             return (request, .body(status: 200, answer.encoded()))
         }
         // A stopping node may have sent `goaway` before it.
@@ -94,7 +107,7 @@ struct PollTable: Sendable {
     /// Those to look at when the turn ends.
     var woken: [ConnectionID] = []
     /// Requests whose place a newer one has taken in this turn.
-    var replaced: [(RequestContext, OperationResult)] = []
+    var replaced: [(PollCaller, OperationResult)] = []
     private var lastConnection = firstConnection
 
     /// Whether no socket stands behind this id.

@@ -1,0 +1,138 @@
+import Base
+import ChatWire
+
+/// Requests for polled sessions of other nodes, which wait here while those nodes answer them.
+///
+/// A proxy gives each request to any node. The relay keeps no state of a session, so any node can
+/// pass on the next request.
+///
+/// Each request ends once: with its answer, at its deadline, with its link, or when this node turns
+/// its clients away.
+struct PollRelay: Sendable {
+    typealias Ending = (request: RequestContext, result: OperationResult)
+
+    private struct Waiting: Sendable {
+        let context: RequestContext
+        let node: NodeID
+        /// Of a `GET`.
+        let ack: UInt64?
+        let postedBytes: Int
+    }
+
+    /// How long a node may take beyond the time that the client wants to wait. The sum stays below
+    /// the 30 seconds of proxies.
+    private static let answerTimeout: Duration = .seconds(4)
+    /// Posted frames on their way to one node. A node that hangs delays no posts to others.
+    private static let postedBytesMaximum = 8 << 20
+
+    /// The linked nodes that take requests, with the posted bytes that each has not answered.
+    private var postedBytes: SortedMap<NodeID, Int> = SortedMap()
+    private var waiting = HashTable<RequestID, Waiting>()
+    private var deadlines = DeadlineQueue<RequestID>()
+
+    var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
+
+    func reaches(_ node: NodeID) -> Bool { postedBytes[node] != nil }
+
+    mutating func linked(_ node: NodeID) {
+        if !reaches(node) { postedBytes[node] = 0 }
+    }
+
+    /// Returns the id under which to send the request to its session's node.
+    ///
+    /// - Parameter countMaximum: of waiting requests, which outlast their clients' connections.
+    mutating func add(
+        _ request: PollRequest, for context: RequestContext, countMaximum: Int, at now: Instant,
+        random: inout SeededRandom
+    ) throws(ErrorReport) -> RequestID {
+        let node = request.session.node
+        var (ack, bytes, deadline) = (UInt64?.none, 0, now + Self.answerTimeout)
+        switch request.action {
+        case .receive(let given, let wait):
+            (ack, deadline) = (given, deadline + .milliseconds(wait))
+        case .post(let frames): bytes = frames.reduce(0) { $0 + $1.count }
+        case .end: break
+        }
+        guard waiting.count < countMaximum else {
+            throw Self.overloaded(
+                "\(countMaximum) polls wait for other nodes, the node's gateway.connectionsMaximum")
+        }
+        guard postedBytes[node, default: 0] + bytes <= Self.postedBytesMaximum else {
+            throw Self.overloaded(
+                "a node passes on \(Self.postedBytesMaximum) bytes of frames to another at a time")
+        }
+        // A count would begin anew with the process, and an answer for the previous one would
+        // bring a client the frames of another.
+        var id = RequestID(random.next())
+        while waiting[id] != nil { id = RequestID(random.next()) }
+        waiting[id] = Waiting(context: context, node: node, ack: ack, postedBytes: bytes)
+        postedBytes.update(node) { $0 += bytes }
+        deadlines.set(id, atNanoseconds: deadline.nanoseconds)
+        return id
+    }
+
+    /// Nil if the request has ended before.
+    mutating func answered(_ id: RequestID, status: UInt16, _ body: Bytes, by node: NodeID)
+        -> Ending?
+    {
+        guard waiting[id]?.node == node, let request = remove(id) else { return nil }
+        if (200..<300).contains(status) {
+            return (request.context, .body(status: Int(status), body))
+        }
+        do throws(FrameFailure) {
+            return (request.context, .refused(try ErrorReport(decoding: body)))
+        } catch {
+            return (request.context, .refused(.unexpectedAnswer))
+        }
+    }
+
+    mutating func takeOverdue(at now: Instant) -> [Ending] {
+        var endings: [Ending] = []
+        while let id = deadlines.popDue(atNanoseconds: now.nanoseconds), let request = remove(id) {
+            endings.append((request.context, Self.unanswered(by: request.node)))
+        }
+        return endings
+    }
+
+    /// The link to a node broke.
+    mutating func lost(_ node: NodeID) -> [Ending] {
+        postedBytes.removeValue(forKey: node)
+        return end(waiting.sortedKeys().filter { waiting[$0]?.node == node })
+    }
+
+    /// Ends each `GET`, so that its client asks another node before this one stops.
+    mutating func takeReceives() -> [Ending] {
+        end(waiting.sortedKeys().filter { waiting[$0]?.ack != nil })
+    }
+
+    /// A `GET` ends without frames. That loses none: the session keeps them until their `ack`.
+    private mutating func end(_ ids: [RequestID]) -> [Ending] {
+        ids.compactMap { remove($0) }.map { request in
+            guard let ack = request.ack else {
+                return (request.context, Self.unanswered(by: request.node))
+            }
+            return (
+                request.context, .body(status: 200, PolledFrames(ack: ack, frames: []).encoded())
+            )
+        }
+    }
+
+    private mutating func remove(_ id: RequestID) -> Waiting? {
+        guard let request = waiting.removeValue(forKey: id) else { return nil }
+        deadlines.cancel(id)
+        postedBytes.update(request.node) { $0 -= request.postedBytes }
+        return request
+    }
+
+    private static func unanswered(by node: NodeID) -> OperationResult {
+        var report = ErrorReport(GatewayFailure.timeout)
+        report.message = "the session's node \(node) has not answered, the outcome is unknown"
+        return .refused(report)
+    }
+
+    private static func overloaded(_ message: String) -> ErrorReport {
+        var report = ErrorReport(GatewayFailure.overloaded)
+        report.message = message
+        return report
+    }
+}
