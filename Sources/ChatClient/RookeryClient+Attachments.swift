@@ -1,9 +1,7 @@
 import ClientCore
 
-// Files travel in chunks, so a lost node costs one chunk.
+// Files travel in chunks, so a lost node costs one chunk. They get smaller after a failure.
 extension RookeryClient {
-    private static let chunkBytes = Limits.clientMessageBytesMaximum
-
     /// Stores a file, and returns its id for `send`.
     ///
     /// - Parameter type: a media type such as `image/png`.
@@ -14,12 +12,18 @@ extension RookeryClient {
         let id = try await perform(.createAttachment, body: request.encoded())
             .value(UploadAnswer.self).attachment
         let (bytes, count) = (Bytes(content), content.count)
-        var offset = 0
+        var (offset, size) = (0, ChunkSize())
         while offset < count {
-            let chunk = bytes.slice(offset..<min(offset + Self.chunkBytes, count))
-            let stored = try await perform(.putChunk(of: id, at: offset), body: chunk) {
-                $0.contentType = UploadRequest.unknownType
-            }.value(ChunkAnswer.self).offset
+            let chunk = bytes.slice(offset..<min(offset + size.bytes, count))
+            let stored: UInt64
+            do {
+                stored = try await perform(.putChunk(of: id, at: offset), body: chunk) {
+                    $0.contentType = UploadRequest.unknownType
+                }.value(ChunkAnswer.self).offset
+            } catch {
+                guard error.mayBeSlowLink, size.shrink(below: chunk.count) else { throw error }
+                continue
+            }
             guard stored > offset, stored <= count else {
                 throw .unreachable("\(id) has \(stored) bytes after the chunk at \(offset)")
             }
@@ -34,12 +38,14 @@ extension RookeryClient {
             throw .invalid("\(attachment.debugDescription) is no id of an upload")
         }
         var content: [UInt8] = []
+        var size = ChunkSize()
         while true {
-            let range = content.count..<content.count + Self.chunkBytes
+            let range = content.count..<content.count + size.bytes
             do {
                 content += try await perform(.attachment(attachment)) { $0.range = range }
                     .body.array
             } catch {
+                if error.mayBeSlowLink, size.shrink(below: range.count) { continue }
                 // The file ends where the range begins.
                 guard case .refused(let report) = error, report.field == "Range" else {
                     throw error
@@ -47,5 +53,11 @@ extension RookeryClient {
             }
             if content.count != range.upperBound { return content }
         }
+    }
+}
+
+extension ChatClientFailure {
+    fileprivate var mayBeSlowLink: Bool {
+        if case .unreachable = self { true } else { code == .timeout }
     }
 }

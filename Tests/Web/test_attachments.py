@@ -123,7 +123,9 @@ class Attachments(Check):
         self.choose(anna, file("tides.bin", "application/octet-stream", content))
         anna.press("Enter")
         expect(anna.messages).to_have_count(1)
-        self.assertEqual(requests, [(0, True), (1, True), *[(1, False)] * 3, (1, True), (2, True)])
+        # The chunk that has failed comes again in quarters.
+        failed = [(1, True), *[(1, False)] * 3]
+        self.assertEqual(requests, [(0, True), *failed, *[(1, True)] * 4, (2, True)])
         self.assertIn("/v1/sessions/refresh", proxy.paths)
         mara = self.log_in(self.mara, self.chat)
         proxy.cuts_answer_after = CHUNK_BYTES

@@ -1,7 +1,9 @@
 import { RookeryError } from "./errors.js";
 import { pause } from "./timing.js";
 
-const CHUNK_BYTES = 2 << 20;
+const CHUNK_BYTES_MAXIMUM = 2 << 20;
+/** The cluster takes no smaller chunk, except the last one of a file. */
+const CHUNK_BYTES_MINIMUM = 64 << 10;
 const TRANSFER_MILLISECONDS = 180_000;
 /** Failures without progress. Those without a session do not count. */
 const FAILURES_MAXIMUM = 8;
@@ -29,7 +31,7 @@ export class Attachments {
     const { server } = this.#context;
     signal?.throwIfAborted();
     const { attachment: id } = await server.call("POST", "/v1/attachments", { name, type, size });
-    let offset = 0;
+    let [offset, chunkBytes] = [0, CHUNK_BYTES_MAXIMUM];
     const put = async (body) => {
       const response = await this.#fetch(`${id}?offset=${offset}`, { method: "PUT", body, signal });
       ({ offset } = await response.json());
@@ -37,7 +39,14 @@ export class Attachments {
     };
     await this.#repeat(signal, () => offset, async (isRepeat) => {
       if (isRepeat) await put();
-      while (offset < size) await put(await readChunk(file, offset));
+      while (offset < size) {
+        const chunk = await readChunk(file, offset, chunkBytes);
+        await put(chunk).catch((failure) => {
+          // A slow link may never carry a large chunk within the time limits on its way.
+          chunkBytes = Math.max(CHUNK_BYTES_MINIMUM, chunk.byteLength >> 2);
+          throw failure;
+        });
+      }
     });
     return { id, name, type, size };
   }
@@ -95,6 +104,8 @@ export class Attachments {
       signal: AbortSignal.any([...ends, AbortSignal.timeout(TRANSFER_MILLISECONDS)]),
     });
     if (response.ok) return response;
+    // Older nodes advise against repeating a request that was too slow.
+    if (response.status === 408) throw RookeryError.offline("the request took too long");
     // The error pages of proxies are not JSON, and count as a lost connection.
     const error = new RookeryError(await response.json());
     if (response.status !== 401 || !mayRefresh) throw error;
@@ -104,8 +115,8 @@ export class Attachments {
 }
 
 /** `fetch` would report a file that has changed as a lost connection. */
-function readChunk(file, offset) {
-  return file.slice(offset, offset + CHUNK_BYTES).arrayBuffer().catch(({ message }) => {
+function readChunk(file, offset, bytes) {
+  return file.slice(offset, offset + bytes).arrayBuffer().catch(({ message }) => {
     throw new RookeryError({ code: "unreadable", retry: "no", message });
   });
 }
