@@ -62,6 +62,7 @@ struct LogEventTests {
         .coordination(.wrongPassword(CoordinationSessionID(1))), .coordination(.readOnlyBegan),
         .coordination(.readOnlyEnded),
         .gateway(.logInRejected(account: "anna", from: "203.0.113.7")),
+        .gateway(.nodeNeedsName(NodeID(2), url: "http://[::1]:8081")),
     ]
 
     private static func node() throws -> [Observation] {
@@ -240,6 +241,7 @@ struct LogEventTests {
         coordination.rejected_connection warn address reason
         coordination.rejected_session warn
         coordination.rejected_write warn reason
+        gateway.node_needs_name warn
         gateway.rejected_login warn address account
         history.detected_damage error file reason
         history.failed_read error group chat

@@ -8,7 +8,8 @@ import HTTPWire
 /// that are ready. A connection has one request at a time, so its answers keep their order.
 struct AdminServer: Sendable {
     private struct Connection: Sendable {
-        var decoder = HTTPRequestDecoder(limits: HTTPLimits(bodyBytesMaximum: 2 << 20))
+        var decoder = HTTPRequestDecoder(
+            limits: HTTPLimits(bodyBytesMaximum: 2 << 20), apiPrefix: "/admin/")
         /// The request that has no answer yet.
         var current: (method: HTTPMethod, keepsAlive: Bool)?
         /// No more bytes are expected.
