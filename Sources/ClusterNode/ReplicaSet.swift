@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Coordination
 import LogStorage
 import Membership
@@ -194,6 +195,18 @@ package struct ReplicaSet: Sendable {
 
     package func isLeader(of group: ReplicaGroupID) -> Bool { pulses[group]?.isLeader ?? false }
 
+    /// Whether this node leads the group and has applied an entry of its own term. Before that, as
+    /// after a crash, its state may be as old as its last snapshot.
+    func isCaughtUpLeader(of group: ReplicaGroupID) -> Bool {
+        guard isLeader(of: group) else { return false }
+        return switch slots[group] {
+        case .coordination: coordination.span[0].hasAppliedOwnTerm
+        case .membership: membership.span[0].hasAppliedOwnTerm
+        case .messages(let index): messages.span[index].hasAppliedOwnTerm
+        case nil: false
+        }
+    }
+
     func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
 
     func runSources(of group: ReplicaGroupID) -> [RaftMember] {
@@ -227,6 +240,13 @@ package struct ReplicaSet: Sendable {
         case .messages(let index): messages.span[index].stateBytes
         case nil: 0
         }
+    }
+
+    /// Of the last snapshots of all replicas.
+    var snapshotBytes: Int {
+        let accounts = membership.readFirst { $0.snapshotBytes } ?? 0
+        let tree = coordination.readFirst { $0.snapshotBytes } ?? 0
+        return messages.indices.reduce(accounts + tree) { $0 + messages.span[$1].snapshotBytes }
     }
 
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
@@ -302,6 +322,11 @@ package struct ReplicaSet: Sendable {
         _ body: (borrowing MembershipMachine) -> Result
     ) -> Result? {
         membership.readFirst { body($0.machine) }
+    }
+
+    /// The chat's next change in the outbox, as this node's replica has it.
+    func nextChange(of chat: ChatID) -> MembershipChange? {
+        membership.readFirst { $0.machine.nextChange(of: chat) }
     }
 
     /// Returns false without a replica of the membership group.

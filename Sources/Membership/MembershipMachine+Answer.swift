@@ -77,11 +77,7 @@ extension MembershipMachine {
     }
 
     private func outbox(after last: ChatID, limit: Int) -> MembershipAnswer {
-        let start = pendingChats.indices.lowerBound { pendingChats[$0] <= last }
-        return .outbox(
-            pendingChats[start...].prefix(limit).compactMap { chat in
-                index(of: chat).flatMap { chats[$0].announced }
-            })
+        .outbox(pendingChats.chats(after: last, limit: limit).compactMap(nextChange(of:)))
     }
 
     /// A thousand long texts would not fit one frame between nodes.

@@ -1,7 +1,15 @@
-internal import Base
-internal import ChatTypes
+public import Base
+public import ChatTypes
 
 extension MembershipMachine {
+    /// The chats that have changes in the outbox, ascending.
+    public var chatsInOutbox: [ChatID] { pendingChats.chats(after: ChatID(0), limit: .max) }
+
+    /// The change that the chat's message group must apply next; nil if the outbox has none.
+    public func nextChange(of chat: ChatID) -> MembershipChange? {
+        index(of: chat).flatMap { chats[$0].announced }
+    }
+
     /// Adds a change to the chat's outbox, and announces it if no other is waiting there. Returns
     /// its version.
     mutating func decide(
@@ -12,8 +20,7 @@ extension MembershipMachine {
         let version = chats[index].decide(action, by: actor)
         outboxCount += 1
         if isFirst {
-            let chat = chats[index].chat
-            pendingChats.insert(chat, at: pendingChats.lowerBound(of: chat))
+            pendingChats.insert(chats[index].chat)
             announce(index, into: &effects)
         }
         return version
@@ -39,10 +46,7 @@ extension MembershipMachine {
         }
         outboxCount -= 1
         if chats[index].pending.isEmpty {
-            let offset = pendingChats.lowerBound(of: chat)
-            if offset < pendingChats.count, pendingChats[offset] == chat {
-                pendingChats.remove(at: offset)
-            }
+            pendingChats.remove(chat)
         } else {
             announce(index, into: &effects)
         }

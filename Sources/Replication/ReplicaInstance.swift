@@ -93,9 +93,13 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var leader: NodeID? { isStopped ? nil : raft.leader }
     /// Of the last snapshot and the commands since.
     public var stateBytes: Int { snapshots.lastBytes + snapshots.bytesSince }
+    /// Of the last snapshot.
+    public var snapshotBytes: Int { snapshots.lastBytes }
     public var term: Term { raft.term }
     /// The term of the last entry applied; nil before the first.
     public var appliedTerm: Term? { raft.term(at: applied) }
+    /// Whether the state has all that earlier terms have committed.
+    public var hasAppliedOwnTerm: Bool { appliedTerm == term }
 
     /// What the node wants to know of every replica in every turn. Does not change the replica, but
     /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.

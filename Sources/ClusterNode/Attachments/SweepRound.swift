@@ -28,7 +28,7 @@ struct SweepRound: Sendable {
         to now: Moment, _ replicas: ReplicaSet, _ partitions: PartitionMap,
         _ settings: HistorySettings
     ) -> [Directive] {
-        let led = partitions.messageGroups.filter { replicas.isLeader(of: $0) }
+        let led = partitions.messageGroups.filter { replicas.isCaughtUpLeader(of: $0) }
         let purges: [Directive] = led.compactMap { group in
             guard let since = replicas.withMachine(of: group, { $0.unpurgedSince }) ?? nil,
                 since <= now.wall.earlier(by: settings.purgeDelay)
@@ -62,7 +62,7 @@ struct SweepRound: Sendable {
     {
         let end = madeBefore
         while let group = groups.first {
-            guard let start = cursor, replicas.isLeader(of: group),
+            guard let start = cursor, replicas.isCaughtUpLeader(of: group),
                 let found = replicas.withMachine(
                     of: group, { $0.claims(madeBefore: end, from: start) })
             else {

@@ -73,15 +73,16 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     // MARK: On the leader
 
+    /// - Parameter present: where a subscriber without a cursor begins.
     mutating func subscribe(
-        _ node: NodeID, _ request: DeliverySubscribe, applied: LogIndex, at now: Instant
+        _ node: NodeID, _ request: DeliverySubscribe, present: LogIndex, at now: Instant
     ) {
         // What was sent on the way arrives, as long as the connection lasts.
         guard subscribers[node]?.stream != request.stream else {
             return subscribers.update(node) { $0.nextProgress = now } ?? ()
         }
         subscribers[node] = Subscriber(
-            cursor: request.cursor ?? applied, sentThrough: request.cursor,
+            cursor: request.cursor ?? present, sentThrough: request.cursor,
             stream: request.stream, nextProgress: now)
     }
 
@@ -127,8 +128,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             // them.
             subscriber.cursor = applied
             subscriber.sentThrough = nil
-            isDue = true
         }
+        // The first batch tells the subscriber where its stream begins.
+        if subscriber.sentThrough == nil { isDue = true }
         guard subscriber.cursor <= applied, subscriber.cursor < applied || isDue else { return nil }
         return Cut(cursor: subscriber.cursor, isDue: isDue)
     }

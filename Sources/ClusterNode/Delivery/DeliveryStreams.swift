@@ -157,11 +157,14 @@ package struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, at now: Instant
     ) {
         guard replicas.isLeader(of: group) else { return }
-        let applied = replicas.applied(of: group)
+        // The entries that a leader applies again after a crash are no news.
+        let present =
+            replicas.isCaughtUpLeader(of: group)
+            ? replicas.applied(of: group) : replicas.lastIndex(of: group)
         if group == accountsGroup {
-            accounts?.subscribe(node, request, applied: applied, at: now)
+            accounts?.subscribe(node, request, present: present, at: now)
         }
-        publishers.update(group) { $0.subscribe(node, request, applied: applied, at: now) }
+        publishers.update(group) { $0.subscribe(node, request, present: present, at: now) }
     }
 
     package mutating func receive(

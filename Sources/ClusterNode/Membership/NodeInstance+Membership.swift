@@ -15,6 +15,14 @@ import ZooKeeperWire
 extension NodeInstance {
     // MARK: The outbox
 
+    mutating func beginOutboxIfCaughtUp() {
+        guard outbox.isCatchingUp,
+            replicas.isCaughtUpLeader(of: GroupNumbers.membership) || isPlanted(.outboxSentInReplay)
+        else { return }
+        let chats = replicas.withMembership { $0.chatsInOutbox } ?? []
+        outbox.caughtUp(outbox: chats, partitions: tables.partitions)
+    }
+
     mutating func carryOutOutbox(at moment: Moment) {
         let membership = GroupNumbers.membership
         let taken = outbox.takeDirectives()
@@ -27,7 +35,8 @@ extension NodeInstance {
             case .remove(let chat, let version, let seq):
                 let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
                 if !backup.holds(change) { removeFromOutbox(change, at: moment) }
-            case .read(let last): outbox.read(replicas.outbox(after: last))
+            case .read(let chat):
+                outbox.read(replicas.nextChange(of: chat), of: chat)
             case .reply(let result, let requester):
                 router.reply(result, to: requester, in: membership, at: moment.monotonic)
             case .awaitRevocation(let index, let result, let requester):

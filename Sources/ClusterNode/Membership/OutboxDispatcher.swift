@@ -3,21 +3,25 @@ import ChatTypes
 import Gateway
 import Membership
 import Messages
+import Placement
 import Replication
 import Settings
 
 /// Sends decided membership changes to the message groups of their chats. It works on the leader of
 /// the membership group.
 ///
-///     decided ──applied by the message group──▶ applied ──out of the outbox──▶ forgotten
-///       │ ▲                                       │ ▲
-///       └─┘ no result: again                      └─┘ no result: again
+///     waiting ──its turn──▶ sent ──applied by the message group──▶ applied ──removed──▶ forgotten
+///        ▲                   │                                       │ ▲
+///        └─────no result─────┘                                       └─┘ no result: again
 ///
 /// - A change is in force when its chat's message group has applied it. Only then does the caller
-///   of
-///   the decision get a reply.
+///   of the decision get a reply.
 /// - The outbox belongs to the replicated state. A new leader continues from there, and the version
 ///   of a change prevents repeats.
+/// - It sends nothing before the leader has applied an entry of its own term. Until then the state
+///   has changes that later entries of the log settle.
+/// - Each message group has two `OutboxLane`s, each with a bounded number of changes in flight. So
+///   neither a stuck group nor a long backlog delays the callers of other changes.
 package struct OutboxDispatcher: Sendable {
     /// What the dispatcher wants done, in array order.
     package enum Directive: Sendable {
@@ -26,9 +30,8 @@ package struct OutboxDispatcher: Sendable {
         /// The message group has the change at `seq`: take it out of the outbox, and report to
         /// `recordRemoved`.
         case remove(ChatID, version: UInt64, seq: SequenceNumber)
-        /// Read the next page of the outbox, with the changes of the chats after this one, and
-        /// report to `read`.
-        case read(after: ChatID)
+        /// Read the chat's next change from the outbox, and report to `read`.
+        case read(ChatID)
         case reply(RequestResult, to: Requester)
         /// The decision revoked tokens at this log index. Reply when all nodes know it.
         case awaitRevocation(LogIndex, RequestResult, for: Requester)
@@ -37,39 +40,43 @@ package struct OutboxDispatcher: Sendable {
         case reportRefusal(ChatID, version: UInt64, reply: String)
     }
 
-    private struct PendingChange: Sendable {
-        var record: MembershipChange
-        /// Where the message group put it, once it has.
-        var seq: SequenceNumber?
+    private enum Phase: Sendable {
+        case following
+        /// This node leads, and still applies the entries of earlier terms.
+        case catchingUp
+        /// The map only chooses lanes, so it does no harm if it is outdated.
+        case sending(PartitionMap)
     }
 
-    private struct ChangeID: Hashable, Comparable {
-        var chat: ChatID
-        var version: UInt64
-
-        static func < (left: ChangeID, right: ChangeID) -> Bool {
-            (left.chat, left.version) < (right.chat, right.version)
-        }
+    private struct PendingChange: Sendable {
+        /// Nil while it is read.
+        var record: MembershipChange?
+        /// Where it counts as in flight.
+        var lane: OutboxLane.ID?
+        /// Where the message group put it, once it has.
+        var seq: SequenceNumber?
     }
 
     /// The caller of a decision.
     private struct Caller: Sendable {
         var requester: Requester
+        var version: UInt64
         var isNew: Bool
     }
 
     private static let retryDelay: Duration = .milliseconds(250)
-    /// Changes in one page of the outbox. A page with fewer is the last one.
-    package static let pageChanges: UInt16 = 256
+    /// Changes in flight to one message group that were just decided or have callers.
+    package static let liveChangesMaximum = 1_024
+    /// Other changes in flight to one message group.
+    package static let backlogChangesMaximum = 256
 
-    private var isLeading = false
+    private var phase = Phase.following
     /// Decisions that this node proposed and whose replies may have to wait.
     private var decisions: Set<Requester> = []
-    /// The newest change of each chat.
-    private var changes: SortedMap<ChatID, PendingChange> = SortedMap()
-    /// The last chat whose change was read from the outbox; nil if no more pages are needed.
-    private var lastRead: ChatID?
-    private var callers: SortedMap<ChangeID, [Caller]> = SortedMap()
+    /// Those that have had their turn, one of each chat. A waiting one is only a chat in a lane.
+    private var changes: [ChatID: PendingChange] = [:]
+    private var lanes: [OutboxLane.ID: OutboxLane] = [:]
+    private var callers: [ChatID: [Caller]] = [:]
     private var retries = DeadlineQueue<ChatID>()
     private var directives = DirectiveQueue<Directive>()
 
@@ -99,17 +106,20 @@ package struct OutboxDispatcher: Sendable {
         guard case .pending(let chat, let version, let isNew) = decision else {
             return directives.append(.reply(result, to: requester))
         }
-        let caller = Caller(requester: requester, isNew: isNew)
+        let caller = Caller(requester: requester, version: version, isNew: isNew)
         if isPlanted(.removalAnsweredBeforeShard), !isNew, version > 1 {
-            return reply(to: caller, chat, version, seq: SequenceNumber(version))
+            return reply(to: caller, chat, seq: SequenceNumber(version))
         }
-        if !isLeading {
+        if case .following = phase {
             // The new leader delivers the change, and answers a repeated request.
             directives.append(.reply(.unknown, to: requester))
         } else if let seq = change(of: chat, version: version)?.seq {
-            reply(to: caller, chat, version, seq: seq)
+            reply(to: caller, chat, seq: seq)
         } else {
-            callers[ChangeID(chat: chat, version: version), default: []].append(caller)
+            let isFirst = callers[chat] == nil
+            callers[chat, default: []].append(caller)
+            // The chat may be far back in the backlog.
+            if isFirst, changes[chat] == nil { enqueue(chat) }
         }
     }
 
@@ -121,62 +131,127 @@ package struct OutboxDispatcher: Sendable {
         }
     }
 
-    private mutating func reply(
-        to caller: Caller, _ chat: ChatID, _ version: UInt64, seq: SequenceNumber
-    ) {
+    private mutating func reply(to caller: Caller, _ chat: ChatID, seq: SequenceNumber) {
         let settled = MembershipReply.settled(
-            chat: chat, version: version, seq: seq, isNew: caller.isNew)
+            chat: chat, version: caller.version, seq: seq, isNew: caller.isNew)
         directives.append(.reply(.done(settled.encoded()), to: caller.requester))
+    }
+
+    private mutating func takeCallers(of chat: ChatID, through version: UInt64) -> [Caller] {
+        guard let all = callers.removeValue(forKey: chat) else { return [] }
+        guard all.contains(where: { $0.version > version }) else { return all }
+        callers[chat] = all.filter { $0.version > version }
+        return all.filter { $0.version <= version }
+    }
+
+    /// Another leader delivers these changes, or has done so. It answers a repeated request.
+    private mutating func dismissCallers(of chat: ChatID, through version: UInt64) {
+        for caller in takeCallers(of: chat, through: version) {
+            directives.append(.reply(.unknown, to: caller.requester))
+        }
     }
 
     // MARK: Leadership
 
-    /// This node leads the membership group now, so it delivers whatever is in the outbox.
+    /// This node leads the membership group now. The dispatcher waits for `caughtUp`.
+    package mutating func leadershipBegan() { phase = .catchingUp }
+
+    package var isCatchingUp: Bool { if case .catchingUp = phase { true } else { false } }
+
+    /// The leader has applied an entry of its own term, so it delivers whatever is in the outbox.
     ///
-    /// - Parameter outbox: its first page.
-    package mutating func leadershipBegan(outbox: [MembershipChange]) {
-        isLeading = true
+    /// - Parameter outbox: the chats that have changes there.
+    package mutating func caughtUp(outbox: [ChatID], partitions: PartitionMap) {
+        phase = .sending(partitions)
         if isPlanted(.outboxRecordDroppedOnLeaderChange) { return }
-        read(outbox)
-    }
-
-    /// Delivers a page of the outbox.
-    package mutating func read(_ page: [MembershipChange]) {
-        guard isLeading else { return }
-        for record in page { deliver(record) }
-        lastRead = page.count == Int(Self.pageChanges) ? page.last?.chat : nil
-    }
-
-    /// Reads the next page once little of the last one is left.
-    private mutating func readOn() {
-        guard let last = lastRead, changes.count < Int(Self.pageChanges) else { return }
-        lastRead = nil
-        directives.append(.read(after: last))
+        for chat in callers.keys.sorted() { enqueue(chat) }
+        for chat in outbox where callers[chat] == nil { enqueue(chat) }
     }
 
     /// The next leader delivers the outbox. Callers do not learn here what became of their changes.
     package mutating func leadershipEnded() {
-        isLeading = false
-        for caller in callers.values.joined() {
-            directives.append(.reply(.unknown, to: caller.requester))
-        }
-        callers = SortedMap()
-        changes = SortedMap()
-        lastRead = nil
+        phase = .following
+        for chat in callers.keys.sorted() { dismissCallers(of: chat, through: .max) }
+        changes = [:]
+        lanes = [:]
         retries = DeadlineQueue()
+    }
+
+    // MARK: Lanes
+
+    /// Nil unless the dispatcher sends.
+    private func lane(_ kind: OutboxLane.ID.Kind, of chat: ChatID) -> OutboxLane.ID? {
+        guard case .sending(let partitions) = phase else { return nil }
+        return OutboxLane.ID(group: partitions.group(of: chat), kind: kind)
+    }
+
+    private func hasRoom(in lane: OutboxLane.ID) -> Bool {
+        let maximum = lane.kind == .live ? Self.liveChangesMaximum : Self.backlogChangesMaximum
+        return lanes[lane]?.inFlightCount ?? 0 < maximum
+    }
+
+    /// Lets the chat wait for its turn. It may wait in both lanes: a needless turn finds no change.
+    private mutating func enqueue(_ chat: ChatID) {
+        guard let lane = lane(callers[chat] == nil ? .backlog : .live, of: chat) else { return }
+        lanes[lane, default: OutboxLane()].append(chat)
+        fill(lane)
+    }
+
+    private mutating func fill(_ lane: OutboxLane.ID) {
+        while hasRoom(in: lane), let chat = lanes[lane]?.popFirst() {
+            guard changes[chat] == nil else { continue }
+            admit(chat, to: lane)
+            directives.append(.read(chat))
+        }
+    }
+
+    private mutating func admit(_ chat: ChatID, to lane: OutboxLane.ID) {
+        changes[chat] = PendingChange(lane: lane)
+        lanes[lane, default: OutboxLane()].inFlightCount += 1
+    }
+
+    /// Gives the place of the chat's change to the next one.
+    private mutating func leaveLane(_ chat: ChatID) {
+        guard let lane = changes[chat]?.lane else { return }
+        changes[chat]?.lane = nil
+        lanes[lane]?.inFlightCount -= 1
+        fill(lane)
+    }
+
+    private mutating func forget(_ chat: ChatID) {
+        leaveLane(chat)
+        changes[chat] = nil
+        _ = retries.cancel(chat)
     }
 
     // MARK: Changes
 
-    /// The membership group's state machine has put a change into the outbox.
+    /// The membership group's state machine has announced a change in the outbox.
     package mutating func recordAdded(_ record: MembershipChange) {
-        guard isLeading else { return }
-        deliver(record)
+        let chat = record.chat
+        guard let live = lane(.live, of: chat) else { return }
+        if let present = changes[chat]?.record {
+            guard present.version < record.version else { return }
+            forget(chat)
+        }
+        if changes[chat] == nil {
+            guard hasRoom(in: live) else { return enqueue(chat) }
+            admit(chat, to: live)
+        }
+        send(record)
     }
 
-    private mutating func deliver(_ record: MembershipChange) {
-        if let present = changes[record.chat], present.record.version >= record.version { return }
-        changes[record.chat] = PendingChange(record: record)
+    /// The chat's next change; nil if the outbox has none.
+    package mutating func read(_ record: MembershipChange?, of chat: ChatID) {
+        guard let change = changes[chat], change.record == nil else { return }
+        if let record { return send(record) }
+        dismissCallers(of: chat, through: .max)
+        forget(chat)
+    }
+
+    private mutating func send(_ record: MembershipChange) {
+        dismissCallers(of: record.chat, through: record.version - 1)
+        changes[record.chat]?.record = record
         directives.append(.apply(record))
     }
 
@@ -184,16 +259,19 @@ package struct OutboxDispatcher: Sendable {
     package mutating func changeApplied(
         _ response: ClusterResponse, to chat: ChatID, version: UInt64, at now: Instant
     ) {
-        guard change(of: chat, version: version) != nil else { return }
+        guard let change = change(of: chat, version: version) else { return }
         guard case .message(let reply) = response else { return retry(chat, at: now) }
         guard case .changed(let seq, _) = reply else {
             directives.append(.reportRefusal(chat, version: version, reply: "\(reply)"))
             return retry(chat, at: now)
         }
-        _ = changes.update(chat) { $0.seq = seq }
+        changes[chat]?.seq = seq
         directives.append(.remove(chat, version: version, seq: seq))
-        let waiting = callers.removeValue(forKey: ChangeID(chat: chat, version: version)) ?? []
-        for caller in waiting { self.reply(to: caller, chat, version, seq: seq) }
+        for caller in takeCallers(of: chat, through: version) {
+            self.reply(to: caller, chat, seq: seq)
+        }
+        // A backup holds removals back. The backlog waits for it, but callers must not.
+        if change.lane?.kind == .live { leaveLane(chat) }
     }
 
     /// Whether the membership group took a change out of the outbox.
@@ -201,20 +279,16 @@ package struct OutboxDispatcher: Sendable {
         _ response: ClusterResponse, of chat: ChatID, version: UInt64, at now: Instant
     ) {
         guard change(of: chat, version: version) != nil else { return }
-        if case .membership = response {
-            changes.removeValue(forKey: chat)
-            readOn()
-        } else {
-            retry(chat, at: now)
-        }
+        if case .membership = response { forget(chat) } else { retry(chat, at: now) }
     }
 
     private func change(of chat: ChatID, version: UInt64) -> PendingChange? {
-        changes[chat].flatMap { $0.record.version == version ? $0 : nil }
+        changes[chat].flatMap { $0.record?.version == version ? $0 : nil }
     }
 
     // MARK: Time
 
+    /// The change keeps its place in the lane meanwhile, which limits the rate of failures.
     private mutating func retry(_ chat: ChatID, at now: Instant) {
         retries.set(chat, atNanoseconds: (now + Self.retryDelay).nanoseconds)
     }
@@ -225,24 +299,14 @@ package struct OutboxDispatcher: Sendable {
 
     package mutating func timeDidAdvance(to now: Instant) {
         while let chat = retries.popDue(atNanoseconds: now.nanoseconds) {
-            guard let change = changes[chat] else { continue }
+            guard let change = changes[chat], let record = change.record else { continue }
             if let seq = change.seq {
-                directives.append(.remove(chat, version: change.record.version, seq: seq))
+                directives.append(.remove(chat, version: record.version, seq: seq))
             } else {
-                directives.append(.apply(change.record))
+                // Back to the end of the lane, so that stuck chats cannot occupy it.
+                forget(chat)
+                enqueue(chat)
             }
-        }
-    }
-}
-
-extension ReplicaSet {
-    /// A page of the changes that the membership group has decided and the message groups may lack,
-    /// as this node's replica has them.
-    func outbox(after chat: ChatID) -> [MembershipChange] {
-        switch answer(.outbox(after: chat, limit: OutboxDispatcher.pageChanges)) {
-        case .outbox(let records): records
-        case nil: []
-        case let other?: unreachable("this node's own outbox is \(other)")
         }
     }
 }

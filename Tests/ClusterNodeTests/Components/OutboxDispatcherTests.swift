@@ -4,6 +4,7 @@ import ClusterNode
 import Gateway
 import Membership
 import Messages
+import Placement
 import Replication
 import Testing
 
@@ -25,10 +26,25 @@ struct OutboxDispatcherTests {
         .message(.changed(seq: SequenceNumber(seq), membersVersion: 1))
     }
 
+    private static let partitions = PartitionMap.balanced(shardsCount: 2)
+
+    private static func leading(outbox chats: [ChatID]) -> OutboxDispatcher {
+        var outbox = OutboxDispatcher()
+        outbox.leadershipBegan()
+        outbox.caughtUp(outbox: chats, partitions: partitions)
+        return outbox
+    }
+
+    /// Chats of one message group, or of the other.
+    private static func chats(_ count: Int, beside: Bool = true) -> [ChatID] {
+        let all = (UInt64(100)...).lazy.map { ChatID($0) }
+        let group = partitions.group(of: chat)
+        return Array(all.filter { (partitions.group(of: $0) == group) == beside }.prefix(count))
+    }
+
     /// A dispatcher on the leader, with one decision whose caller waits.
     private static func waiting() -> OutboxDispatcher {
-        var outbox = OutboxDispatcher()
-        outbox.leadershipBegan(outbox: [])
+        var outbox = leading(outbox: [])
         outbox.proposed(by: caller)
         outbox.decided(decision(3), for: caller)
         outbox.recordAdded(record(3))
@@ -38,7 +54,8 @@ struct OutboxDispatcherTests {
     @Test("a caller gets the reply when the message group has applied the change, not before")
     func replyWaits() {
         var outbox = Self.waiting()
-        #expect(outbox.lines() == ["apply v3"])
+        #expect(outbox.lines() == ["read 7", "apply v3"])
+        outbox.read(Self.record(3), of: Self.chat)
         outbox.changeApplied(Self.applied(at: 9), to: Self.chat, version: 3, at: Self.start)
         #expect(outbox.lines() == ["remove v3 at 9", "settled at 9 to n2"])
         outbox.recordRemoved(.membership(.recorded), of: Self.chat, version: 3, at: Self.start)
@@ -54,6 +71,8 @@ struct OutboxDispatcherTests {
         #expect(outbox.lines() == [])
         let deadline = try #require(outbox.nextDeadline)
         outbox.timeDidAdvance(to: deadline)
+        #expect(outbox.lines() == ["read 7"])
+        outbox.read(Self.record(3), of: Self.chat)
         #expect(outbox.lines() == ["apply v3"])
         outbox.changeApplied(Self.applied(at: 4), to: Self.chat, version: 3, at: deadline)
         _ = outbox.lines()
@@ -85,47 +104,117 @@ struct OutboxDispatcherTests {
         #expect(outbox.lines() == ["unknown to n2"])
     }
 
-    @Test("a new leader delivers what is in the outbox, each version once")
+    @Test("a new leader sends nothing before it has caught up, and then each version once")
     func takesOver() {
         var outbox = OutboxDispatcher()
         outbox.recordAdded(Self.record(1))
+        outbox.leadershipBegan()
+        outbox.recordAdded(Self.record(2))
         #expect(outbox.lines() == [])
-        outbox.leadershipBegan(outbox: [Self.record(1)])
-        outbox.recordAdded(Self.record(1))
-        #expect(outbox.lines() == ["apply v1"])
+        outbox.caughtUp(outbox: [Self.chat], partitions: Self.partitions)
+        outbox.read(Self.record(3), of: Self.chat)
+        outbox.recordAdded(Self.record(3))
+        #expect(outbox.lines() == ["read 7", "apply v3"])
     }
 
-    @Test("a new leader reads a long outbox page by page, as its changes leave it")
-    func pages() {
-        let page = (1...UInt64(OutboxDispatcher.pageChanges)).map { chat in
-            MembershipChange(
-                chat: ChatID(chat), version: 1, actor: UserID(1), action: .leave(UserID(5)))
+    @Test("a caller does not wait for a change that another leader has delivered")
+    func deliveredElsewhere() {
+        var outbox = Self.leading(outbox: [])
+        outbox.decided(Self.decision(3), for: Self.caller)
+        outbox.read(nil, of: Self.chat)
+        #expect(outbox.lines() == ["read 7", "unknown to n2"])
+    }
+
+    @Test("a long outbox is sent whole, with a bounded number in flight", arguments: [true, false])
+    func bounded(isInherited: Bool) {
+        let chats = Self.chats(5_000)
+        var outbox = Self.leading(outbox: isInherited ? chats : [])
+        if !isInherited { for chat in chats { outbox.recordAdded(.first(of: chat)) } }
+        var sent = outbox.takeSent()
+        let live = isInherited ? 0 : OutboxDispatcher.liveChangesMaximum
+        #expect(sent.count == live + OutboxDispatcher.backlogChangesMaximum)
+        var done: [ChatID] = []
+        while !sent.isEmpty {
+            for chat in sent { outbox.settle(chat) }
+            done += sent
+            sent = outbox.takeSent()
+            #expect(sent.count <= OutboxDispatcher.backlogChangesMaximum)
         }
-        var outbox = OutboxDispatcher()
-        outbox.leadershipBegan(outbox: page)
-        #expect(outbox.lines().count == page.count)
-        outbox.changeApplied(Self.applied(at: 1), to: ChatID(3), version: 1, at: Self.start)
-        _ = outbox.lines()
-        outbox.recordRemoved(.membership(.recorded), of: ChatID(3), version: 1, at: Self.start)
-        #expect(outbox.lines() == ["read after \(page.count)"])
-        // A page that is not full is the last one.
-        outbox.read([Self.record(9)])
-        #expect(outbox.lines() == ["apply v9"])
-        outbox.changeApplied(Self.applied(at: 1), to: ChatID(4), version: 1, at: Self.start)
-        _ = outbox.lines()
-        outbox.recordRemoved(.membership(.recorded), of: ChatID(4), version: 1, at: Self.start)
-        #expect(outbox.lines() == [])
+        #expect(done == chats)
+    }
+
+    @Test("a stuck group does not hold up another one")
+    func stuckGroup() {
+        let other = Self.chats(1, beside: false)
+        var outbox = Self.leading(outbox: Self.chats(2_000) + other)
+        #expect(outbox.takeSent().contains(other[0]))
+    }
+
+    @Test("stuck chats give their places to the chats behind them")
+    func stuckChats() throws {
+        let chats = Self.chats(OutboxDispatcher.backlogChangesMaximum + 1)
+        var outbox = Self.leading(outbox: chats)
+        for chat in outbox.takeSent() {
+            outbox.changeApplied(
+                .message(.refused(.notFound)), to: chat, version: 1, at: Self.start)
+        }
+        #expect(outbox.takeSent() == [])
+        outbox.timeDidAdvance(to: try #require(outbox.nextDeadline))
+        #expect(outbox.takeSent().first == chats.last)
+    }
+
+    @Test("a change with a caller passes the backlog")
+    func callerFirst() {
+        var outbox = Self.leading(outbox: Self.chats(2_000) + [Self.chat])
+        #expect(!outbox.takeSent().contains(Self.chat))
+        outbox.decided(Self.decision(2), for: Self.caller)
+        #expect(outbox.takeSent() == [Self.chat])
+    }
+
+    @Test("new changes go on while a backup holds their removal")
+    func heldRemovals() {
+        var outbox = Self.leading(outbox: [])
+        for chat in Self.chats(2_000) {
+            outbox.recordAdded(.first(of: chat))
+            #expect(outbox.takeSent() == [chat])
+            outbox.changeApplied(Self.applied(at: 1), to: chat, version: 1, at: Self.start)
+        }
+    }
+}
+
+extension MembershipChange {
+    fileprivate static func first(of chat: ChatID) -> MembershipChange {
+        MembershipChange(chat: chat, version: 1, actor: UserID(1), action: .leave(UserID(5)))
     }
 }
 
 extension OutboxDispatcher {
+    /// Answers its reads, and returns the chats whose changes it sends.
+    fileprivate mutating func takeSent() -> [ChatID] {
+        var sent: [ChatID] = []
+        while hasDirectives {
+            for directive in takeDirectives() {
+                if case .read(let chat) = directive { read(.first(of: chat), of: chat) }
+                if case .apply(let record) = directive { sent.append(record.chat) }
+            }
+        }
+        return sent
+    }
+
+    fileprivate mutating func settle(_ chat: ChatID) {
+        let (now, seq) = (Instant(nanoseconds: 0), SequenceNumber(1))
+        changeApplied(
+            .message(.changed(seq: seq, membersVersion: 1)), to: chat, version: 1, at: now)
+        recordRemoved(.membership(.recorded), of: chat, version: 1, at: now)
+    }
+
     /// What the dispatcher wants, short enough to compare.
     fileprivate mutating func lines() -> [String] {
         takeDirectives().map { directive in
             switch directive {
             case .apply(let record): "apply v\(record.version)"
             case .remove(_, let version, let seq): "remove v\(version) at \(seq.rawValue)"
-            case .read(let chat): "read after \(chat.rawValue)"
+            case .read(let chat): "read \(chat.rawValue)"
             case .reply(.done(let bytes), let requester):
                 "\(Self.settled(bytes)) to \(requester.node)"
             case .reply(let result, let requester): "\(result) to \(requester.node)"
