@@ -72,3 +72,19 @@ public enum DescriptorLimit {
         return Int(clamping: limit.rlim_cur)
     }
 }
+
+/// The open file descriptors of this process.
+public enum OpenDescriptors {
+    private static let path = "/proc/self/fd"
+
+    /// Their number, without a look at each. Nil before Linux 6.2, which does not tell it.
+    public static func quickCount() -> Int? {
+        var status = stat()
+        return stat(path, &status) == 0 && status.st_size > 0 ? Int(status.st_size) : nil
+    }
+
+    /// Their number, from a list of all. The descriptor that reads the list does not count.
+    public static func listedCount() throws(SystemCallFailure) -> Int {
+        try Folder(path).names().count - 1
+    }
+}

@@ -61,4 +61,20 @@ extension NodeShell {
             printer.print(ShellObservation.usageUnreadable(error))
         }
     }
+
+    /// For ZooKeeper's four-letter words. Where only a list tells the number of open descriptors,
+    /// it is read every tenth second.
+    func readFileVitals(in second: Int64) {
+        vitals.dataDirectory = settings.dataDirectory.path
+        vitals.descriptorsMaximum = settings.descriptors.limit
+        if let count = OpenDescriptors.quickCount() {
+            vitals.openDescriptorsCount = count
+        } else if second % 10 == 0 || vitals.openDescriptorsCount == nil {
+            do throws(SystemCallFailure) {
+                vitals.openDescriptorsCount = try OpenDescriptors.listedCount()
+            } catch {
+                printer.print(ShellObservation.usageUnreadable(error))
+            }
+        }
+    }
 }

@@ -336,6 +336,11 @@ struct Ensemble {
         var vitals = CoordinationVitals()
         vitals.mode = index == leader ? .leader : .follower
         vitals.clientPort = 2181
+        // Only the second node knows its files.
+        if index == 1 {
+            (vitals.openDescriptorsCount, vitals.descriptorsMaximum) = (23, 1_024)
+            (vitals.dataDirectory, vitals.dataBytes, vitals.logBytes) = ("/data", 500, 4_096)
+        }
         vitals.environment = [("host.name", "here")]
         vitals.membership = ["server.1=here:2888:3888:participant;0.0.0.0:2181"]
         on(index) { node, directives in

@@ -127,6 +127,16 @@ struct FourLetterWordTests {
         #expect(refused == ["cons", "crst", "dump", "srst", "wchc", "wchp"])
     }
 
+    @Test("mntr, dirs and conf show descriptors, sizes and the directory")
+    func files() {
+        var ensemble = Ensemble(nodes: 2)
+        #expect(ensemble.ask("dirs", node: 1) == "datadir_size: 500\nlogdir_size: 4096\n")
+        let descriptors = "zk_open_file_descriptor_count\t23\nzk_max_file_descriptor_count\t1024\n"
+        #expect(ensemble.ask("mntr", node: 1).contains(descriptors))
+        let folders = "dataDir=/data\ndataDirSize=500\ndataLogDir=/data\ndataLogSize=4096\n"
+        #expect(ensemble.ask("conf", node: 1).contains(folders))
+    }
+
     @Test("lines without a true value are left out")
     func unknownValues() {
         var ensemble = Ensemble()

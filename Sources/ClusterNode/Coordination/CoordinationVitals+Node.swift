@@ -1,6 +1,9 @@
 import Base
 import Coordination
 import CoordinationService
+import HistoryStorage
+import LogStorage
+import Messages
 import Peering
 import Raft
 import Replication
@@ -31,6 +34,21 @@ extension CoordinationVitals {
             clientPort = own.coordinationAddress.flatMap(ServerList.port)
             quorumPort = ServerList.port(of: own.peerAddress)
             if !own.host.isEmpty { environment = [("host.name", own.host)] }
+        }
+    }
+
+    /// Adds what concerns files. The sizes come from what the node knows of its files, since anyone
+    /// may ask, and a walk through the directory would take long.
+    mutating func addFiles(
+        _ process: NodeVitals, log: WriteAheadLog, history: HistoryStore, replicas: ReplicaSet
+    ) {
+        openDescriptorsCount = process.openDescriptorsCount
+        descriptorsMaximum = process.descriptorsMaximum
+        dataDirectory = process.dataDirectory
+        logBytes = log.fileBytes
+        dataBytes = replicas.groups.reduce(replicas.snapshotBytes) { sum, group in
+            let attachments = replicas.withMachine(of: group) { Int($0.attachmentBytes) } ?? 0
+            return history.runs(of: group).reduce(sum + attachments) { $0 + Int($1.bytes) }
         }
     }
 }

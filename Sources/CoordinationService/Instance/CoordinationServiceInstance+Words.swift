@@ -47,8 +47,11 @@ extension CoordinationServiceInstance {
         case .crst:
             for slot in table.indices where table[slot].isLive { table[slot].counters.reset() }
             return "Connection stats reset.\n"
-        // The tree has no files of its own: all groups of a node share one log.
-        case .dirs: return ""
+        case .dirs:
+            return Self.known([
+                ("datadir_size", vitals.dataBytes), ("logdir_size", vitals.logBytes),
+            ])
+            .map { "\($0.0): \($0.1)\n" }.joined()
         case .dump: return dumpText(machine)
         // Do not compute a digest of the tree: that takes long, and anyone may ask for it.
         case .hash: return "\(machine.zxid)\n"
@@ -118,6 +121,10 @@ extension CoordinationServiceInstance {
             ("global_sessions", "\(counts.sessions)"), ("local_sessions", "\(local)"),
             ("uptime", "\(vitals.uptime.nanoseconds / 1_000_000)"),
         ]
+        lines += Self.known([
+            ("open_file_descriptor_count", vitals.openDescriptorsCount),
+            ("max_file_descriptor_count", vitals.descriptorsMaximum),
+        ])
         if vitals.mode == .leader {
             lines += [
                 ("learners", "\(vitals.learnersCount)"),
@@ -127,6 +134,11 @@ extension CoordinationServiceInstance {
             ]
         }
         return lines.map { "zk_\($0.0)\t\($0.1)\n" }.joined()
+    }
+
+    /// Leaves out the lines without a value.
+    private static func known(_ lines: [(String, Int?)]) -> [(String, String)] {
+        lines.compactMap { key, value in value.map { (key, "\($0)") } }
     }
 
     private func peerState(_ vitals: CoordinationVitals) -> String {
@@ -148,6 +160,10 @@ extension CoordinationServiceInstance {
         let tick = settings.tick.nanoseconds / 1_000_000
         var text = ""
         if let port = vitals.clientPort { text += "clientPort=\(port)\n" }
+        if let folder = vitals.dataDirectory { text += "dataDir=\(folder)\n" }
+        if let bytes = vitals.dataBytes { text += "dataDirSize=\(bytes)\n" }
+        if let folder = vitals.dataDirectory { text += "dataLogDir=\(folder)\n" }
+        if let bytes = vitals.logBytes { text += "dataLogSize=\(bytes)\n" }
         text += "tickTime=\(tick)\nmaxClientCnxns=\(settings.connectionsPerHostMaximum)\n"
         text += "minSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMinimum))\n"
         text += "maxSessionTimeout=\(Self.milliseconds(settings.sessionTimeoutMaximum))\n"

@@ -27,6 +27,15 @@ public struct CoordinationVitals: Sendable {
     public var membershipVersion = "0"
     /// `host.name`, `os.name` and the other lines of `envi`.
     public var environment: [(key: String, value: String)] = []
+    /// File descriptors of the process, and their limit.
+    public var openDescriptorsCount: Int?
+    public var descriptorsMaximum: Int?
+    /// It holds the log as well.
+    public var dataDirectory: String?
+    /// Of the snapshots, runs and attachments of all groups of the node.
+    public var dataBytes: Int?
+    /// Of the write-ahead log, which all groups share.
+    public var logBytes: Int?
 
     public init() {}
 }
