@@ -135,8 +135,8 @@ extension GroupRequest {
         _ = try fields.require("members", fields.optional("members"))
         let members = try fields.identifiers("members", UserID.self)
         guard members.count <= Self.membersMaximum else {
-            throw ErrorReport(
-                .limitReached, "members: \(members.count), \(Self.membersMaximum) at most")
+            let limit = ReachedLimit(of: .request, Self.membersMaximum, "members")
+            throw ErrorReport(.limitReached, "members: \(limit)")
         }
         self.init(title: try fields.optionalText("title"), members: Self.set(of: members))
         history = try fields.optionalChoice("history") ?? .all

@@ -111,9 +111,12 @@ struct Fields {
         }
         var texts: [String] = []
         for element in elements {
-            guard case .string(let bytes) = element, bytes.count <= bytesMaximum,
-                let text = bytes.text
-            else { throw .invalidField("\(name)", "must be a list of short strings") }
+            guard case .string(let bytes) = element, let text = bytes.text else {
+                throw .invalidField("\(name)", "must be a list of strings")
+            }
+            guard bytes.count <= bytesMaximum else {
+                throw .invalidField("\(name)", "must have strings of \(bytesMaximum) bytes at most")
+            }
             texts.append(text)
         }
         return texts
@@ -205,7 +208,7 @@ struct Fields {
     /// A list of positions; empty if it is absent.
     func sequences(_ name: StaticString) throws(ErrorReport) -> [SequenceNumber] {
         guard let value = optional(name) else { return [] }
-        let failure = ErrorReport.invalidField("\(name)", "must be a list of positions")
+        let failure = ErrorReport.invalidField("\(name)", "must be a list of integers from 0 on")
         guard case .array(let elements) = value else { throw failure }
         var positions: [SequenceNumber] = []
         for element in elements {

@@ -12,7 +12,8 @@ struct Admission: Sendable {
 
     init(_ settings: GatewaySettings) {
         limit = RateLimit(
-            perSecond: settings.admissionsPerSecondMaximum, burst: settings.admissionsBurst)
+            of: .admissions, perSecond: settings.admissionsPerSecondMaximum,
+            burst: settings.admissionsBurst)
         retries = Pace(perSecond: settings.admissionsPerSecondMaximum)
     }
 

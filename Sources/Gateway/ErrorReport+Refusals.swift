@@ -6,13 +6,17 @@ import Messages
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
-    init(_ refusal: MessageRefusal) {
+    /// - Parameter limits: those in force. Only refusals of a text need them.
+    init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
         case .silenced(let end): self.init(.notAllowed, "the user is silenced until \(end)")
         case .adminsOnly: self.init(.notAllowed, "only admins may post in this group")
         case .tooSoon(let wait):
-            self.init(.rateLimited, "the group is in slow mode", afterMilliseconds: Int(wait))
+            let limit = ReachedLimit(of: .chat, 1, "message of a member in slow_s seconds")
+            self.init(
+                .rateLimited, "\(limit); the next one may follow in \(wait) ms",
+                afterMilliseconds: Int(wait))
         case .notAllowed: self.init(.notAllowed, "permission denied")
         case .clientIDEarly(let time):
             self.init(.clientIDEarly, "client_id: its time is more than 60 seconds ahead")
@@ -23,9 +27,12 @@ extension ErrorReport {
         case .clientIDConflict:
             self.init(.clientIDConflict, "client_id: was used for another message")
         case .tooLong:
-            self.init(.tooLong, "text: too long")
+            let limit = ReachedLimit(
+                of: .cluster, limits.textScalarsMaximum, "Unicode scalars in a text",
+                setting: "chats.textScalarsMaximum")
+            self.init(.tooLong, "text: \(limit)")
             field = "text"
-        case .invalidField(let name): self = .invalidField(name, "is not valid")
+        case .invalidField(let name): self = .invalidField(name, Self.messageRule(of: name))
         // The node has asked the right group already, if it knows that.
         case .notHere: self.init(GatewayFailure.notReady)
         case .unreadable:
@@ -35,14 +42,17 @@ extension ErrorReport {
             self.init(.outOfOrder, "the message that this one follows is not in the chat yet")
         case .targetMissing: self = .invalidField("seq", "must be a message that is not deleted")
         case .tooManyReactions:
-            self.init(.limitReached, "emoji: \(Amendment.reactionsMaximum) on a message at most")
+            let limit = ReachedLimit(of: .caller, Amendment.reactionsMaximum, "emojis on a message")
+            self.init(.limitReached, "emoji: \(limit)")
         case .tooManyPins:
-            self.init(.limitReached, "a chat has \(Amendment.pinsMaximum) pins at most")
+            self.init(.limitReached, "\(ReachedLimit(of: .chat, Amendment.pinsMaximum, "pins"))")
         case .attachmentMissing: self.init(.notFound, "attachment not found")
-        case .quotaExceeded: self.init(.limitReached, "size: the user's quota is used up")
+        // `ExplainedOperation` knows the quota, and reports it.
+        case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            let count = AttachmentClaim.countMaximum
-            self.init(.limitReached, "an attachment can be in \(count) places: upload it again")
+            let limit = ReachedLimit(
+                of: .attachment, AttachmentClaim.countMaximum, "chats and pictures that use it")
+            self.init(.limitReached, "\(limit); upload it again")
         case .chunkTooLong: self = .invalidField("body", "ends after the size of the attachment")
         case .chunkTooShort: self = .invalidField("body", "must have 64 KiB, or end the attachment")
         case .outOfOrder, .undecodable:
@@ -50,17 +60,44 @@ extension ErrorReport {
         }
     }
 
-    init(_ refusal: MembershipRefusal) {
+    private static func messageRule(of field: String) -> String {
+        switch field {
+        case "client_id": "must be a UUID of version 7"
+        case "reply_to": "must be the seq of an entry that the sender can read"
+        case "q":
+            "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most"
+        case "time": "must lie between that of the chat's newest entry and now"
+        case "from": "must be a member of the chat"
+        case "kind": "must not be an edit or a deletion"
+        case "on": "changes nothing"
+        default: FieldRules.unknown
+        }
+    }
+
+    static func quota(bytes: UInt64) -> ErrorReport {
+        let limit = ReachedLimit(
+            of: .caller, Int(clamping: bytes), "bytes of all attachments",
+            setting: "gateway.attachmentQuotaBytes")
+        return ErrorReport(.limitReached, "size: \(limit)")
+    }
+
+    /// - Parameter command: nil for the refusal of a query.
+    init(_ refusal: MembershipRefusal, of command: RefusedCommand? = nil) {
         switch refusal {
         case .nameTaken: self.init(.nameTaken, "name: already in use")
-        case .invalidField(let name): self = .invalidField(name, "is not valid")
+        case .invalidField(let name):
+            self = .invalidField(name, command?.rule(of: name) ?? FieldRules.rule(of: name))
         case .notFound: self.init(.notFound, "user or chat not found")
-        case .notAllowed: self.init(.notAllowed, "permission denied")
+        case .notAllowed:
+            let rule = command?.permission.map { ": \($0)" } ?? ""
+            self.init(.notAllowed, "permission denied" + rule)
         case .alreadyMember: self.init(.alreadyMember, "the user is already a member")
         case .notMember: self.init(.notMember, "the user is not a member")
         case .banned: self.init(.notAllowed, "the user is banned from this group")
         case .silenced: self.init(.notAllowed, "the user is silenced in this group")
-        case .limitReached: self.init(.limitReached, "limit reached")
+        case .limitReached:
+            let limits = command?.reachedLimits(knowing: nil) ?? [RefusedCommand.sizeLimit]
+            self.init(.limitReached, limits.message)
         case .disabled: self.init(.notAllowed, "the account is disabled")
         case .wrongPassword:
             self.init(.wrongCredentials, "the password was changed in the meantime")
@@ -72,7 +109,7 @@ extension ErrorReport {
         case .versionConflict(let version):
             self.init(.versionConflict, "another version is stored")
             self.version = version
-        case .tooLarge: self.init(.tooLarge, "the value has more than 16 KiB")
+        case .tooLarge: self.init(.tooLarge, RefusedCommand.valueLimit.description)
         case .undecodable:
             self = .unexpectedAnswer
         }

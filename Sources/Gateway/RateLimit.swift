@@ -1,41 +1,59 @@
 import Base
+import ChatTypes
 import ChatWire
 
-/// The rate limit of one connection, with bursts.
+/// A limit of requests in a second, with bursts.
 ///
 /// Its state is one instant: when the bucket is full again (the generic cell rate algorithm).
 struct RateLimit: Sendable {
+    /// What is counted.
+    enum Subject: Hashable, Sendable {
+        case connection, address, user, signals, admissions
+    }
+
+    /// The limit as a refusal names it.
+    struct Terms: Hashable, Sendable {
+        fileprivate let perSecond: Int32
+        fileprivate let burst: Int32
+        fileprivate let subject: Subject
+    }
+
     private let interval: Duration
-    private let burst: Int
     private var fullAt = Instant(nanoseconds: .min / 4)
     /// Requests refused since the last one that passed.
     private var refusedInARow = 0
+    private let terms: Terms
 
     /// - Parameter perSecond: 0 for no limit.
-    init(perSecond: Int, burst: Int) {
+    init(of subject: Subject = .connection, perSecond: Int, burst: Int) {
         interval = perSecond == 0 ? .zero : .nanoseconds(1_000_000_000 / Int64(perSecond))
-        self.burst = burst
+        terms = Terms(
+            perSecond: Int32(clamping: perSecond), burst: Int32(clamping: burst), subject: subject)
     }
 
     enum Verdict: Hashable, Sendable {
         case passed
         /// The client can try again after this time.
-        case refused(after: Duration)
+        case refused(Terms, after: Duration)
         /// As many requests as a burst were refused in a row, so the client ignores the errors.
-        case exhausted
+        case exhausted(Terms)
 
-        /// The error for the client, unless the request passed.
+        /// The error for the client. A request that passed has none.
         var report: ErrorReport {
-            var report = ErrorReport(.rateLimited, "too many requests")
-            if case .refused(let after) = self {
-                report.afterMilliseconds = Int(max(1, after.nanoseconds / 1_000_000))
+            switch self {
+            case .passed: .unexpectedAnswer
+            case .exhausted(let terms): ErrorReport(.rateLimited, terms.reached.description)
+            case .refused(let terms, let after):
+                ErrorReport(
+                    .rateLimited, terms.reached.description,
+                    afterMilliseconds: Int(max(1, after.nanoseconds / 1_000_000)))
             }
-            return report
         }
     }
 
     mutating func pass(at now: Instant) -> Verdict {
         if interval == .zero { return .passed }
+        let burst = Int(terms.burst)
         let wait = (fullAt - now) - interval * (burst - 1)
         guard wait > .zero else {
             fullAt = max(fullAt, now) + interval
@@ -43,6 +61,25 @@ struct RateLimit: Sendable {
             return .passed
         }
         refusedInARow += 1
-        return refusedInARow > burst ? .exhausted : .refused(after: wait)
+        return refusedInARow > burst ? .exhausted(terms) : .refused(terms, after: wait)
+    }
+}
+
+extension RateLimit.Terms {
+    var reached: ReachedLimit {
+        switch subject {
+        case .connection: limit(of: .connection, "requests", "gateway.messagesPerSecond")
+        case .address: limit(of: .address, "requests", "gateway.requestsPerAddressPerSecond")
+        case .user: limit(of: .caller, "requests", "gateway.requestsPerUserPerSecond")
+        case .signals: limit(of: .connection, "signals", nil)
+        case .admissions: limit(of: .node, "new sessions", "gateway.admissionsPerSecondMaximum")
+        }
+    }
+
+    private func limit(of holder: ReachedLimit.Holder, _ unit: String, _ setting: String?)
+        -> ReachedLimit
+    {
+        ReachedLimit(
+            of: holder, Int(perSecond), "\(unit) a second, \(burst) at once", setting: setting)
     }
 }

@@ -34,13 +34,22 @@ struct SharedLimits: Sendable {
     }
 
     /// Counts a request. The verdict is never `exhausted`, since others may have caused it.
-    ///
-    /// - Parameter subject: names a network or a user.
-    mutating func pass(_ subject: String, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
+    mutating func pass(_ network: String, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
+        pass(network, as: .address, perSecond: perSecond, at: now)
+    }
+
+    mutating func pass(_ user: UserID, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
+        pass("\(user)", as: .user, perSecond: perSecond, at: now)
+    }
+
+    private mutating func pass(
+        _ name: String, as subject: RateLimit.Subject, perSecond: Int, at now: Instant
+    ) -> RateLimit.Verdict {
         // A changed limit starts a new count.
-        let key = key(subject) &+ UInt64(perSecond)
+        let key = key(name) &+ UInt64(perSecond)
         var rate =
-            rates[key] ?? RateLimit(perSecond: perSecond, burst: perSecond * Self.burstSeconds)
+            rates[key]
+            ?? RateLimit(of: subject, perSecond: perSecond, burst: perSecond * Self.burstSeconds)
         let verdict = rate.pass(at: now)
         if verdict == .passed {
             rates.keep(rate, for: key, until: now + .seconds(Self.burstSeconds), at: now)

@@ -45,7 +45,7 @@ struct SocketSession: Sendable {
     /// The user's home node when this node last looked.
     var home: NodeID
     var requests = RequestQueue()
-    var signals = RateLimit(perSecond: 10, burst: 10)
+    var signals = RateLimit(of: .signals, perSecond: 10, burst: 10)
     /// When the last message of the client arrived.
     var lastReceivedAt: Instant
     /// When the server closes the connection after a `goaway`.

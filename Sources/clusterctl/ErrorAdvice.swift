@@ -39,7 +39,10 @@ enum ErrorAdvice {
         case .notMember: ("The user is not in the chat.", "Read the members again.")
         case .alreadyFriends: ("The users are friends already.", "Treat it as done.")
         case .limitReached:
-            ("A count is at its limit.", "Remove something, or see `clusterctl settings`.")
+            (
+                "A count is at its limit. `message` names the limit, its value and whose it is.",
+                "Remove something, or raise the setting that `message` names."
+            )
         case .outOfOrder:
             ("The message that `follows` names is not in the chat yet.", "Send that one first.")
         case .versionConflict:
@@ -55,7 +58,7 @@ enum ErrorAdvice {
         case .tooLarge: ("The request has too many bytes.", "Send less at once.")
         case .wrongNode: ("Another node serves this request.", "Repeat it at `url`.")
         case .rateLimited:
-            ("The client is over a limit in `gateway`.", "Repeat it after `after_ms`.")
+            ("The client is over the limit that `message` names.", "Repeat it after `after_ms`.")
         case .noQuorum: ("A group has no leader, or the node is fenced.", later)
         case .notReady: ("The node or the group cannot serve this yet.", later)
         case .overloaded: ("Too many requests wait, or a disk is full.", later)

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import Gateway
 import HTTPWire
 import Membership
@@ -39,9 +40,11 @@ package struct AdminAnswer: Error, Sendable {
         case .membership(.refused(.notFound)): (404, "not_found", "no such user or device")
         case .membership(.refused(.nameTaken)): (409, "name_taken", "the name is taken")
         case .membership(.refused(.invalidField(let field))):
-            (400, "invalid_field", "invalid value for \(field)")
+            (400, "invalid_field", "\(field): \(FieldRules.rule(of: field))")
         case .membership(.refused(.disabled)): (403, "not_allowed", "the account is disabled")
-        case .membership(.refused(.limitReached)): (409, "limit_reached", "limit reached")
+        // Only `CreateKey` can meet other limits, and it names them itself.
+        case .membership(.refused(.limitReached)):
+            (409, "limit_reached", RefusedCommand.sizeLimit.description)
         case .membership(let reply): (500, "internal", "unexpected: \(reply)")
         case .found(let found): (500, "internal", "unexpected: \(found)")
         case .message, .page, .list, .treeIndex: (500, "internal", "unexpected type of answer")

@@ -28,6 +28,10 @@ struct ListKeys: AdminOperation {
 struct CreateKey: AdminOperation {
     static let route = AdminRoutes.createKey
     let input: KeyCreation
+    /// While the membership group is asked whose limit refused the key.
+    private var refused: RefusedCommand?
+
+    init(input: KeyCreation) { self.input = input }
 
     var change: AuditedChange.Request? {
         let rights = input.rights.map(\.jsonName).joined(separator: ",")
@@ -35,12 +39,27 @@ struct CreateKey: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.ask(.decide(.app(.createKey(name: input.name, hash: input.hash, rights: input.rights))))]
+        [.ask(.decide(command))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        if let refused {
+            let keys: MembershipAnswer? = if case .found(let keys) = response { keys } else { nil }
+            let message = refused.reachedLimits(knowing: keys).message
+            return [.refuse(409, AdminError(code: "limit_reached", message: message))]
+        }
+        if response == .membership(.refused(.limitReached)) {
+            refused = RefusedCommand(command, under: node.limits)
+            return refused?.limitQuery.map { [.ask(.lookUp($0))] }
+        }
         guard case .membership(.app(.key(let key))) = response else { return nil }
         return [.audit, respond(KeyStatus(key), status: 201)]
+    }
+
+    private var command: MembershipCommand {
+        .app(.createKey(name: input.name, hash: input.hash, rights: input.rights))
     }
 }
 

@@ -17,10 +17,15 @@ extension GatewayInstance {
     func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
-        let operation: any RunningOperation =
+        var request = request
+        request.limits = limits
+        let plain: any RunningOperation =
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)
             }
+        // A message is on the busy path, where `posted` reports its refusals.
+        let operation: any RunningOperation =
+            type is PostMessage.Type ? plain : ExplainedOperation(plain, under: limits)
         guard let entry = AuditEntry(type.endpoint, request, at: now.wall) else { return operation }
         return AuditedOperation(operation, entry)
     }
@@ -169,8 +174,6 @@ struct CreateReport: Operation {
             return report(entry.from, ReportedMessage(chat: chat, seq: seq, entry: copy))
         case (.membership(.app(.reported(let report, let isNew))), _):
             return .end(.body(status: isNew ? 201 : 200, ReportAnswer(report: report).encoded()))
-        case (.membership(.refused(.limitReached)), _):
-            return .end(.refused(ErrorReport(.limitReached, "too many reports in 24 hours")))
         default: return nil
         }
     }

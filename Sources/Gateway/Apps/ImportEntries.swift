@@ -12,6 +12,7 @@ struct ImportEntries: Operation {
     /// Up to the first one that ends the import.
     private let items: [ImportRequest.Item]
     private let batch: EntryImport
+    private let limits: MachineLimits
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.require(.import)
@@ -31,10 +32,11 @@ struct ImportEntries: Operation {
                     extras: entry.extras))
         }
         self.items = items
+        limits = request.limits
         batch = EntryImport(chat: try request.id(), isDryRun: body.isDryRun, entries: entries)
         guard batch.encoded().count <= Self.batchBytesMaximum else {
-            throw ErrorReport(
-                .tooLarge, "entries: more than \(Self.batchBytesMaximum >> 10) KiB; send fewer")
+            let limit = ReachedLimit(of: .request, Self.batchBytesMaximum, "bytes of entries")
+            throw ErrorReport(.tooLarge, "entries: \(limit); send fewer")
         }
     }
 
@@ -48,7 +50,7 @@ struct ImportEntries: Operation {
             let seq: Result<SequenceNumber, ErrorReport> = item.entry.flatMap { _ in
                 switch results.popFirst() {
                 case .stored(let seq)?: .success(seq)
-                case .refused(let refusal)?: .failure(Self.report(refusal))
+                case .refused(let refusal)?: .failure(report(refusal))
                 case nil: .failure(.unexpectedAnswer)
                 }
             }
@@ -58,14 +60,8 @@ struct ImportEntries: Operation {
         return .end(.body(status: 200, answer.encoded()))
     }
 
-    private static func report(_ refusal: MessageRefusal) -> ErrorReport {
-        switch refusal {
-        case .invalidField("time"):
-            .invalidField("time", "must lie between that of the chat's newest entry and now")
-        case .invalidField("from"): .invalidField("from", "must be a member of the chat")
-        case .invalidField("on"): .invalidField("on", "changes nothing")
-        case .targetMissing: .invalidField("target", "must be a message that is not deleted")
-        default: ErrorReport(refusal)
-        }
+    private func report(_ refusal: MessageRefusal) -> ErrorReport {
+        guard refusal == .targetMissing else { return ErrorReport(refusal, under: limits) }
+        return .invalidField("target", "must be a message that is not deleted")
     }
 }

@@ -38,7 +38,7 @@ extension GatewayInstance {
             counters.limited += 1
             if dropped == request {
                 pending.removeValue(forKey: request)
-                return .refused(ErrorReport(GatewayFailure.overloaded))
+                return .refused(GatewayLimit.passwordJobs.report(settings))
             }
         }
         startPasswords()
@@ -53,8 +53,8 @@ extension GatewayInstance {
     /// Answers those whose jobs had to make room. Their next requests may do the same to others.
     mutating func refuseDroppedJobs() {
         while let request = logIns.takeDroppedJob() {
-            if let operation = pending.removeValue(forKey: request) {
-                resume(operation, with: .failed)
+            if case .operation(_, let context)? = pending.removeValue(forKey: request) {
+                finish(context, .refused(GatewayLimit.passwordJobs.report(settings)))
             }
         }
     }

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Membership
 
 /// Makes clients wait who guess passwords, and nobody else.
@@ -65,6 +66,11 @@ struct LogInDelays: Sendable {
     /// For a network's guesses at any account. Many people can share an address.
     private static let networkCurve = Curve(
         freeCount: 30, forgiveness: .seconds(10), doublingsMaximum: 3)
+
+    /// It names both counts, so that it does not tell what others have guessed at an account.
+    static let limit = ReachedLimit(
+        of: .address, accountCurve.freeCount,
+        "wrong passwords for an account, or \(networkCurve.freeCount) for all accounts")
 
     static let guessesMaximum = 50_000
     static let ownersMaximum = 50_000

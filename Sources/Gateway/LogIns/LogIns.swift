@@ -35,7 +35,7 @@ struct LogIns: Sendable {
     ) -> ErrorReport? {
         let attempt = delays.attempt(at: AccountName(name), from: client)
         guard let wait = delays.begin(attempt, at: now) else { return nil }
-        var report = ErrorReport(.rateLimited, "too many wrong passwords")
+        var report = ErrorReport(.rateLimited, "\(LogInDelays.limit)")
         // Clients that wait for the same moment should not return together.
         report.afterMilliseconds =
             Int(wait.nanoseconds / 1_000_000) + 1 + random.below(Self.spreadMilliseconds)

@@ -56,14 +56,9 @@ struct CreateInvite: Operation {
     }
 
     func next(_ answer: ClusterResponse) -> Step? {
-        switch answer {
-        case .membership(.invited(let secret)):
-            let code = InviteCode(chat: chat, secret: secret).text
-            return .end(.body(status: 201, InviteAnswer(code: code).encoded()))
-        case .membership(.refused(.invalidField("expires"))):
-            return .end(.refused(.invalidField("expires", "must be in the future")))
-        default: return nil
-        }
+        guard case .membership(.invited(let secret)) = answer else { return nil }
+        let code = InviteCode(chat: chat, secret: secret).text
+        return .end(.body(status: 201, InviteAnswer(code: code).encoded()))
     }
 }
 

@@ -1,0 +1,77 @@
+import Base
+import ChatTypes
+import ChatWire
+import HTTPWire
+import Settings
+
+/// A limit that the gateway checks itself. `RateLimit` has those of rates.
+enum GatewayLimit: Sendable {
+    case connections
+    case connectionsPerAddress
+    case sessionsPerUser
+    case polledSessions(maximum: Int)
+    case admissions
+    case waitingRequests
+    case passwordJobs
+    case anonymousBytes(maximum: Int)
+    case helloTime
+
+    /// The error for a client that has reached the limit.
+    func report(_ settings: GatewaySettings) -> ErrorReport {
+        let message = reached(settings).description
+        switch self {
+        case .connectionsPerAddress, .sessionsPerUser: return ErrorReport(.rateLimited, message)
+        case .helloTime: return ErrorReport(.unauthenticated, message)
+        case .connections, .polledSessions, .admissions, .waitingRequests, .passwordJobs,
+            .anonymousBytes:
+            var report = ErrorReport(GatewayFailure.overloaded)
+            report.message = message
+            return report
+        }
+    }
+
+    static func attachmentSize(_ settings: AttachmentSettings) -> ErrorReport {
+        let limit = ReachedLimit(
+            of: .attachment, settings.bytesMaximum, "bytes",
+            setting: "gateway.attachmentBytesMaximum")
+        return ErrorReport(.tooLarge, "size: \(limit)")
+    }
+
+    private func reached(_ settings: GatewaySettings) -> ReachedLimit {
+        switch self {
+        case .connections:
+            ReachedLimit(
+                of: .node, settings.connectionsMaximum, "connections",
+                setting: "gateway.connectionsMaximum")
+        case .connectionsPerAddress:
+            ReachedLimit(
+                of: .address, settings.connectionsPerAddressMaximum, "connections",
+                setting: "gateway.connectionsPerAddressMaximum")
+        case .sessionsPerUser:
+            ReachedLimit(
+                of: .caller, settings.sessionsPerUserMaximum, "sessions on this node",
+                setting: "gateway.sessionsPerUserMaximum")
+        case .polledSessions(let maximum):
+            ReachedLimit(of: .caller, maximum, "polled sessions on this node")
+        case .admissions:
+            ReachedLimit(
+                of: .node, settings.admissionsPerSecondMaximum,
+                "new sessions a second, \(settings.admissionsBurst) at once",
+                setting: "gateway.admissionsPerSecondMaximum")
+        case .waitingRequests:
+            ReachedLimit(
+                of: .connection, settings.waitingMaximum, "waiting requests",
+                setting: "gateway.waitingMaximum")
+        case .passwordJobs:
+            ReachedLimit(
+                of: .node, settings.passwordJobsMaximum, "passwords that wait to be hashed",
+                setting: "gateway.passwordJobsMaximum")
+        case .anonymousBytes(let maximum):
+            ReachedLimit(of: .request, maximum, "bytes without a token while the node is busy")
+        case .helloTime:
+            ReachedLimit(
+                of: .connection, Int(settings.helloTimeout.nanoseconds / 1_000_000),
+                "ms until hello", setting: "gateway.helloTimeoutMilliseconds")
+        }
+    }
+}

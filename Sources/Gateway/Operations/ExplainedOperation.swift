@@ -1,0 +1,69 @@
+import Base
+import ChatTypes
+import ChatWire
+import Credentials
+import Membership
+import Messages
+
+/// Runs another operation, and reports the refusals that it does not handle. It remembers the last
+/// request, because only that tells which limit or rule a refusal means.
+struct ExplainedOperation: RunningOperation {
+    private var operation: any RunningOperation
+    private let limits: MachineLimits
+    private var asked: ClusterRequest?
+    /// While the membership group is asked whose limit refused it.
+    private var refused: RefusedCommand?
+
+    init(_ operation: any RunningOperation, under limits: MachineLimits) {
+        self.operation = operation
+        self.limits = limits
+    }
+
+    mutating func start() -> Step { noting(operation.start()) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if let refused {
+            let found: MembershipAnswer? = if case .found(let found) = answer { found } else { nil }
+            return Self.end(refused.reachedLimits(knowing: found))
+        }
+        guard let step = operation.next(answer) else { return explain(answer) }
+        return noting(step)
+    }
+
+    mutating func next(_ result: GatewayWorkResult) -> Step? {
+        operation.next(result).map { noting($0) }
+    }
+
+    mutating func next(_ secret: InviteSecret) -> Step? {
+        operation.next(secret).map { noting($0) }
+    }
+    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map { noting($0) } }
+
+    private mutating func noting(_ step: Step) -> Step {
+        if case .ask(let request) = step { asked = request }
+        return step
+    }
+
+    /// Nil if the request adds nothing to the answer.
+    private mutating func explain(_ answer: ClusterResponse) -> Step? {
+        switch (asked, answer) {
+        case (.decide(let command)?, .membership(.refused(let refusal))),
+            (.record(let command)?, .membership(.refused(let refusal))):
+            let command = RefusedCommand(command, under: limits)
+            guard refusal == .limitReached, let query = command.limitQuery else {
+                return .end(.refused(ErrorReport(refusal, of: command)))
+            }
+            refused = command
+            return .ask(.lookUp(query))
+        case (
+            .command(.attachment(.create(_, _, let quota)), _)?, .message(.refused(.quotaExceeded))
+        ):
+            return .end(.refused(.quota(bytes: quota)))
+        default: return nil
+        }
+    }
+
+    private static func end(_ limits: [ReachedLimit]) -> Step {
+        .end(.refused(ErrorReport(.limitReached, limits.message)))
+    }
+}

@@ -1,0 +1,179 @@
+public import Base
+public import ChatTypes
+
+/// A command that `apply` has refused, and the words for its refusal.
+///
+/// A refusal carries no text, because nodes of every release must read it. The node that asked
+/// derives the words from its own command and from the limits in force.
+public struct RefusedCommand: Sendable {
+    private typealias Bounds = MembershipBounds
+
+    private let command: MembershipCommand
+    private let limits: MachineLimits
+
+    public init(_ command: MembershipCommand, under limits: MachineLimits) {
+        // Apps create chats under the same rules as users.
+        self.command =
+            switch command {
+            case .app(.createGroup(let group, _, _)): .createGroup(group)
+            case .app(.createDirect(let actor, let other, _, _)):
+                .createDirect(actor: actor, other: other)
+            case .app, .register, .openDevice, .createDirect, .createGroup, .setMember,
+                .removeMember, .group, .delivered, .account, .seen:
+                command
+            }
+        self.limits = limits
+    }
+
+    // MARK: Limits
+
+    /// The limit of every command. The node checks it before the command is proposed.
+    public static let sizeLimit = ReachedLimit(of: .request, Limits.commandBytesMaximum, "bytes")
+    /// The limit behind `tooLarge`.
+    public static let valueLimit = ReachedLimit(
+        of: .request, MembershipBounds.valueBytesMaximum, "bytes of a value")
+
+    /// After `limitReached`: the query that tells whose limit it was. Nil if the command tells.
+    public var limitQuery: MembershipQuery? { suspects.query }
+
+    /// The limit behind `limitReached`, or all that may be.
+    ///
+    /// - Parameter answer: to `limitQuery`; nil if there is none.
+    public func reachedLimits(knowing answer: MembershipAnswer?) -> [ReachedLimit] {
+        let suspects = suspects
+        guard let isFull = answer.flatMap(Self.isFull), let first = suspects.limits.first else {
+            return suspects.limits
+        }
+        return isFull ? [first] : Array(suspects.limits.dropFirst())
+    }
+
+    /// The limits that the command can meet, and a query that counts for the first of several.
+    private typealias Suspects = (limits: [ReachedLimit], query: MembershipQuery?)
+
+    private var suspects: Suspects {
+        guard command.encoded().count <= Limits.commandBytesMaximum else {
+            return ([Self.sizeLimit], nil)
+        }
+        switch command {
+        case .createDirect(let actor, let other):
+            return ([Self.chats(of: .caller), Self.chats(of: .user(other))], Self.list(of: actor))
+        case .createGroup(let group): return suspects(of: group)
+        case .setMember(_, _, let user, _):
+            return ([Self.chats(of: .user(user)), members], Self.list(of: user))
+        case .group(let command): return suspects(of: command)
+        case .account(let command): return Self.suspects(of: command)
+        case .app(.createKey):
+            let all = ReachedLimit(of: .cluster, AppBounds.keysMaximum, "server keys")
+            let own = ReachedLimit(of: .bot, AppBounds.botKeysMaximum, "server keys")
+            return ([all, own], .app(.keys))
+        case .app(.report):
+            let count = AppBounds.userReportsMaximum
+            return ([ReachedLimit(of: .caller, count, "reports in 24 hours")], nil)
+        case .app, .register, .openDevice, .removeMember, .delivered, .seen:
+            return ([Self.sizeLimit], nil)
+        }
+    }
+
+    private func suspects(of group: CreateGroup) -> Suspects {
+        let others = Set(group.members).subtracting([group.actor]).sorted()
+        guard others.count < limits.chatMembersMaximum else { return ([members], nil) }
+        var found = [Self.chats(of: .caller)]
+        if let first = others.first {
+            found.append(Self.chats(of: others.count == 1 ? .user(first) : .anotherUser))
+        }
+        if !group.key.isEmpty { found.append(Self.keys(of: .caller)) }
+        return (found, found.count > 1 ? Self.list(of: group.actor) : nil)
+    }
+
+    private func suspects(of command: GroupCommand) -> Suspects {
+        switch command.change {
+        case .join: return ([Self.chats(of: .caller), members], Self.list(of: command.actor))
+        case .silence:
+            return ([ReachedLimit(of: .chat, GroupExtras.silencesMaximum, "silenced users")], nil)
+        case .ban: return ([ReachedLimit(of: .chat, GroupExtras.bansMaximum, "banned users")], nil)
+        case .createInvite(_, let key):
+            let invites = ReachedLimit(of: .chat, GroupExtras.invitesMaximum, "invites")
+            guard !key.isEmpty else { return ([invites], nil) }
+            let query = InviteQuery(
+                chat: command.chat, user: command.actor, secret: nil,
+                time: WallTime(milliseconds: 0))
+            return ([invites, Self.keys(of: .chat)], .invites(query))
+        case .edit, .revokeInvite: return ([Self.sizeLimit], nil)
+        }
+    }
+
+    private static func suspects(of command: AccountCommand) -> Suspects {
+        if case .requestFriend(let other) = command.change {
+            let both = [.caller, .user(other)].map { (holder: ReachedLimit.Holder) in
+                ReachedLimit(of: holder, Bounds.friendsMaximum, "friends and open requests")
+            }
+            return (both, .friends(of: command.user))
+        }
+        if case .block = command.change {
+            return ([ReachedLimit(of: .caller, Bounds.blockedMaximum, "blocked users")], nil)
+        }
+        guard case .setData = command.change else { return ([sizeLimit], nil) }
+        return ([ReachedLimit(of: .caller, Bounds.valuesMaximum, "values of own data")], nil)
+    }
+
+    /// Nil for an answer that counts nothing.
+    private static func isFull(_ answer: MembershipAnswer) -> Bool? {
+        if case .chatList(let list) = answer { return list.count >= Bounds.chatsMaximum }
+        if case .friends(let users, _, _) = answer { return users.count >= Bounds.friendsMaximum }
+        if case .invites(let all) = answer { return all.count >= GroupExtras.invitesMaximum }
+        if case .app(.keys(let keys)) = answer { return keys.count >= AppBounds.keysMaximum }
+        return nil
+    }
+
+    private var members: ReachedLimit {
+        ReachedLimit(
+            of: .chat, limits.chatMembersMaximum, "members", setting: "chats.membersMaximum")
+    }
+
+    private static func chats(of holder: ReachedLimit.Holder) -> ReachedLimit {
+        ReachedLimit(of: holder, Bounds.chatsMaximum, "chats")
+    }
+
+    private static func keys(of holder: ReachedLimit.Holder) -> ReachedLimit {
+        ReachedLimit(of: holder, Bounds.idempotencyKeysMaximum, "idempotency keys in 24 hours")
+    }
+
+    /// Without the updates, which nobody needs here.
+    private static func list(of user: UserID) -> MembershipQuery {
+        .chatList(user: user, since: LogIndex(.max))
+    }
+
+    // MARK: Fields and roles
+
+    /// The rule behind `invalidField`.
+    public func rule(of field: String) -> String {
+        if case .group(let group) = command, case .edit(let edit) = group.change,
+            let invalid = edit.invalidField
+        {
+            return invalid.reason
+        }
+        return FieldRules.rule(of: field)
+    }
+
+    /// The rule behind `notAllowed`. Nil where a block may be the cause, which the caller must not
+    /// learn.
+    public var permission: String? {
+        switch command {
+        case .removeMember:
+            return "in a group, the owner may remove anybody, and admins may remove members"
+        case .group(let command):
+            switch command.change {
+            case .silence: return "admins may silence members, and the owner may change roles"
+            case .ban: return "the owner may ban any other user, and admins may ban members"
+            case .edit, .createInvite, .revokeInvite: return "only admins of a group may do this"
+            case .join: return nil
+            }
+        case .account(let command):
+            guard case .declineFriend = command.change else { return nil }
+            return "only an open request of the other user can be declined"
+        case .createDirect, .createGroup, .setMember, .app, .register, .openDevice, .delivered,
+            .seen:
+            return nil
+        }
+    }
+}
