@@ -49,11 +49,13 @@ extension ReplicaInstance {
                 entry.index == applied.next, "\(group) applies \(entry.index) after \(applied)")
             if entry.kind == .rules, !adoptRules(of: entry, into: &directives) { return }
             let lastSeal = machine.lastSeal.number
+            let effectsCount = effects.count
             let reply = apply(entry)
             applied = entry.index
             if machine.lastSeal.number != lastSeal { noteSeal(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
-            snapshots.entriesSince += 1
+            // A short entry can be much work after a crash: a new chat changes each member.
+            snapshots.entriesSince += max(1, effects.count - effectsCount)
             while let waiting = pending.removeFirst(decidedAt: entry.index, entry.term) {
                 let isOurs = waiting.index == entry.index && waiting.term == entry.term
                 if isOurs, !waiting.needsReply { continue }

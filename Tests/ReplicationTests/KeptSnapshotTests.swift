@@ -51,6 +51,17 @@ struct KeptSnapshotTests {
         #expect(made == [3, 7, 11])
     }
 
+    @Test func isMadeSoonerAfterEntriesWithSeveralEffects() throws {
+        var cluster = try ReplicaCluster(1) { $0.snapshotLogEntries = 9 }
+        cluster.elect(0)
+        var made: [Int] = []
+        for count in 1...9 {
+            cluster.carryOut(["thrice"], at: 0)
+            if !words(&cluster).isEmpty { made.append(count) }
+        }
+        #expect(made == [3, 6, 9])
+    }
+
     @Test func isMadeWhenTheLogWantsOneAndThereIsSomethingNew() throws {
         var cluster = try ReplicaCluster(1)
         cluster.tell(0, .snapshotWanted)

@@ -23,6 +23,7 @@ struct Ledger: ReplicatedMachine {
                 index: position.index, time: position.time, text: text,
                 textScalarsMaximum: position.rules.limits.textScalarsMaximum))
         if text != "quiet" { effects.append(text) }
+        if text == "thrice" { effects += [text, text] }
         return Bytes("\(lines.count) \(text)")
     }
 
