@@ -7,6 +7,9 @@ public struct NodeVitals: Sendable {
     /// The processor time of all threads since the start.
     public var cpu: Duration = .zero
     public var residentBytes: UInt64 = 0
+    public var openDescriptorsCount: Int?
+    public var descriptorsMaximum: Int?
+    public var dataDirectory: String?
     public var longestTurn: Duration = .zero
     /// Of the batches of the write-ahead log.
     public var syncs = Histogram()

@@ -35,7 +35,7 @@ extension MembershipMachine {
             let isNew = reserve(DirectPair(chat))
             try reader.expect(isNew, "second direct chat \(id)")
         }
-        if !chat.pending.isEmpty { pendingChats.append(id) }
+        if !chat.pending.isEmpty { pendingChats.insert(id) }
         outboxCount += chat.pending.count
         chats.append(chat)
     }

@@ -128,6 +128,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case removalAnsweredBeforeShard
     /// A new leader of the membership group ignores the outbox.
     case outboxRecordDroppedOnLeaderChange
+    /// A new leader of the membership group sends changes while it still applies old entries.
+    case outboxSentInReplay
     /// Snapshots that the recovered log does not name are removed before that log is durable.
     case leftoversRemovedTooEarly
     /// Request numbers start at 1 in each incarnation.

@@ -22,6 +22,7 @@ extension NodeShell {
             readMemoryLimit()
         }
         sampledSecond = second
+        readFileVitals(in: second)
         passVitals()
         node.sample(logged: printer.takePrinted(), at: now)
     }

@@ -143,7 +143,8 @@ struct AdminServer: Sendable {
         switch arrival {
         case .end: directives.append(.closeClient(connection))
         case .refused(let failure):
-            respond(.refusal(failure.status, "malformed", "\(failure)"), to: connection)
+            let message = failure.message(under: HTTPLimits(bodyBytesMaximum: 2 << 20))
+            respond(.refusal(failure.status, "malformed", message), to: connection)
         case .request(let request):
             do throws(AdminAnswer) {
                 return (connection, try operation(for: request, pages: pages, at: now.wall))

@@ -187,10 +187,10 @@ extension NodeInstance {
                     wanted, nodes: nodes, replicas: replicas, peers: peers)
                 carryOut(next, at: moment)
             case .word(let connection, let word):
-                let vitals = CoordinationVitals(
+                var known = CoordinationVitals(
                     plan: plan, replicas: replicas, peers: peers, uptime: now - vitals.startedAt)
-                coordination?.answer(
-                    word, on: connection, vitals: vitals, machine: replicas.tree)
+                known.addFiles(vitals, log: storage.log, history: history, replicas: replicas)
+                coordination?.answer(word, on: connection, vitals: known, machine: replicas.tree)
             case .observe(let observation): directives.append(.observe(.coordination(observation)))
             }
         }

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import Peering
 import Replication
 import Settings
@@ -20,6 +21,7 @@ struct Gatherings: Sendable {
     }
 
     private static let countMaximum = 64
+    static let limit = ReachedLimit(of: .node, countMaximum, "requests that wait for other nodes")
 
     /// The first one has the earliest deadline.
     private var waiting = SortedMap<RequestID, Gathering>()

@@ -104,7 +104,7 @@ extension NodeInstance {
             case .answer(let gathering):
                 admin.respond(answer(to: gathering, at: moment), to: gathering.connection)
             case .refuse(let connection):
-                admin.respond(AdminAnswer(failing: .failed(.overloaded)), to: connection)
+                admin.respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), to: connection)
             case .observe(let observation): observations.append(observation)
             }
         }

@@ -23,8 +23,7 @@ struct CreateAttachment: Operation {
             throw ErrorReport(.notAllowed, "this cluster takes no uploads")
         }
         guard body.size <= limits.bytesMaximum else {
-            var report = ErrorReport(
-                .tooLarge, "size: \(body.size) bytes, \(limits.bytesMaximum) at most")
+            var report = GatewayLimit.attachmentSize(limits)
             report.field = "size"
             throw report
         }

@@ -16,10 +16,10 @@ extension GatewayInstance {
             sendLast(status: 503, ErrorReport(failure), to: connection)
         } else if isFull {
             counters.limited += 1
-            sendLast(status: 503, ErrorReport(GatewayFailure.overloaded), to: connection)
+            sendLast(status: 503, GatewayLimit.connections.report(settings), to: connection)
         } else if !admitsAddress(of: connection) {
             counters.limited += 1
-            let report = ErrorReport(.rateLimited, "too many connections from this address")
+            let report = GatewayLimit.connectionsPerAddress.report(settings)
             sendLast(status: 429, report, to: connection)
         }
         reschedule(connection)

@@ -40,7 +40,7 @@ extension GatewayInstance {
     mutating func countRequest(by user: UserID) -> RateLimit.Verdict {
         let perSecond = settings.requestsPerUserPerSecond
         guard perSecond > 0 else { return .passed }
-        let verdict = shared.pass("\(user)", perSecond: perSecond, at: now.monotonic)
+        let verdict = shared.pass(user, perSecond: perSecond, at: now.monotonic)
         if verdict != .passed { counters.limited += 1 }
         return verdict
     }
@@ -67,6 +67,7 @@ extension GatewayInstance {
             return largeAnonymous.append(connection)
         }
         counters.limited += 1
-        sendLast(status: 503, ErrorReport(GatewayFailure.overloaded), to: connection)
+        let limit = GatewayLimit.anonymousBytes(maximum: Self.anonymousBytesMaximum)
+        sendLast(status: 503, limit.report(settings), to: connection)
     }
 }

@@ -46,7 +46,7 @@ extension GatewayInstance {
     mutating func admitSession() -> ErrorReport? {
         guard let after = admission.pass(at: now.monotonic, &random) else { return nil }
         counters.limited += 1
-        var report = ErrorReport(GatewayFailure.overloaded)
+        var report = GatewayLimit.admissions.report(settings)
         report.afterMilliseconds = after
         return report
     }
@@ -155,7 +155,7 @@ extension GatewayInstance {
         switch socket.stage {
         case .greeting(let until):
             guard until <= now else { return }
-            let report = ErrorReport(.unauthenticated, "no hello came in time")
+            let report = GatewayLimit.helloTime.report(settings)
             return closeSocket(connection, .noHello, after: report)
         case .joining(let joining):
             if joining.since + settings.announcementTimeout <= now {

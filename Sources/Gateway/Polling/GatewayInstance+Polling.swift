@@ -16,7 +16,10 @@ extension GatewayInstance {
         guard own < Self.polledSessionsMaximum, connections.count < settings.connectionsMaximum
         else {
             counters.limited += 1
-            return .refused(ErrorReport(GatewayFailure.overloaded))
+            let maximum = Self.polledSessionsMaximum
+            let limit: GatewayLimit =
+                own < maximum ? .connections : .polledSessions(maximum: maximum)
+            return .refused(limit.report(settings))
         }
         if let report = admitSession() { return .refused(report) }
         let connection = polls.add(greetedBy: context)
