@@ -3,13 +3,19 @@ import Glibc
 /// Ends all connections of this process when it crashes.
 ///
 /// Writing the crash report takes a second and more, in which clients and peers would wait on
-/// sockets that look alive.
+/// sockets that look alive. Before a full pipe it never ends, so a timer kills the process after
+/// a minute.
 public enum CrashSockets {
     /// Call it once, on the first thread.
     ///
     /// - Parameter descriptorsLimit: of this process; sockets above a million are left alone.
     public static func endAtOnce(descriptorsLimit: Int) throws(SystemCallFailure) {
         descriptorsEnd = Int32(min(descriptorsLimit, 1 << 20))
+        var event = sigevent()
+        (event.sigev_notify, event.sigev_signo) = (Int32(SIGEV_SIGNAL), SIGKILL)
+        guard timer_create(CLOCK_MONOTONIC, &event, &killTimer) == 0 else {
+            throw .last("timer_create")
+        }
         // By signal number.
         let actions = UnsafeMutablePointer<sigaction>.allocate(capacity: 32)
         actions.initialize(repeating: sigaction(), count: 32)
@@ -28,6 +34,7 @@ public enum CrashSockets {
 
 // A signal handler may not allocate or take locks, so it reads plain globals that were set before.
 nonisolated(unsafe) private var descriptorsEnd: Int32 = 0
+nonisolated(unsafe) private var killTimer: timer_t?
 nonisolated(unsafe) private var actionsBefore: UnsafeMutablePointer<sigaction>?
 
 /// `shutdown`, not `close`: other threads still run, and must not write into a descriptor that has
@@ -36,6 +43,8 @@ private func crashed(
     _ signal: Int32, _ information: UnsafeMutablePointer<siginfo_t>?,
     _ context: UnsafeMutableRawPointer?
 ) {
+    var delay = itimerspec(it_interval: timespec(), it_value: timespec(tv_sec: 60, tv_nsec: 0))
+    _ = timer_settime(killTimer, 0, &delay, nil)
     var descriptor: Int32 = 3
     while descriptor < descriptorsEnd {
         _ = shutdown(descriptor, Int32(SHUT_RDWR))

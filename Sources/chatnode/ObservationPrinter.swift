@@ -2,6 +2,9 @@ import Base
 import SystemIO
 
 /// Prints observations on standard error, one line each: for people, or as JSON.
+///
+/// It never waits for the program that collects them. Lines that find no room are dropped, and a
+/// later line says how many.
 struct ObservationPrinter {
     /// What the command line says about the log.
     struct Format: Sendable {
@@ -15,6 +18,10 @@ struct ObservationPrinter {
     private var repeats = RepeatedLogLines()
     private var lines: [LogLine] = []
     private var printed: [(time: WallTime, line: LogLine)] = []
+    /// Since the start.
+    private(set) var droppedLinesCount = 0
+    /// Dropped lines that no line has counted yet, and when to try that again.
+    private var gap: (count: Int, retryAt: Instant)?
 
     init(node: NodeID, format: Format) {
         self.node = node
@@ -26,30 +33,45 @@ struct ObservationPrinter {
         guard line.level >= format.lowestLevel else { return }
         let now = SystemClock.now()
         repeats.add(line, at: now.monotonic, into: &lines)
-        write(at: now.wall)
+        write(at: now)
     }
 
-    /// When repeats that were left out are due.
-    var nextDeadline: Instant? { repeats.nextDeadline }
+    /// When the number of repeats or of dropped lines is due.
+    var nextDeadline: Instant? { Instant.earliest(repeats.nextDeadline, gap?.retryAt) }
 
     mutating func timeDidAdvance(to now: Moment) {
         repeats.timeDidAdvance(to: now.monotonic, into: &lines)
-        write(at: now.wall)
+        write(at: now)
     }
 
-    /// The lines since the last call.
+    /// The lines since the last call, also those that were dropped.
     mutating func takePrinted() -> [(time: WallTime, line: LogLine)] {
         defer { printed = [] }
         return printed
     }
 
-    private mutating func write(at time: WallTime) {
+    private mutating func write(at now: Moment) {
+        var missing = gap?.count ?? 0
+        if missing > 0 {
+            let notice = HangObservation.linesDropped(count: missing).logLine
+            if offer(notice, at: now.wall) {
+                printed.append((now.wall, notice))
+                missing = 0
+            }
+        }
         for line in lines {
-            let text =
-                format.isJSON ? line.json(from: node, at: time) : line.plain(from: node, at: time)
-            StandardError.write(text + "\n")
-            printed.append((time, line))
+            printed.append((now.wall, line))
+            if missing == 0, offer(line, at: now.wall) { continue }
+            missing += 1
+            droppedLinesCount += 1
         }
         lines.removeAll(keepingCapacity: true)
+        gap = missing > 0 ? (missing, now.monotonic + .seconds(1)) : nil
+    }
+
+    private func offer(_ line: LogLine, at time: WallTime) -> Bool {
+        let text =
+            format.isJSON ? line.json(from: node, at: time) : line.plain(from: node, at: time)
+        return StandardError.offer(text + "\n")
     }
 }

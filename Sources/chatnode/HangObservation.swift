@@ -1,0 +1,29 @@
+public import Base
+
+/// Something in the process has stood still.
+public enum HangObservation: Loggable {
+    /// Of the node's own thread.
+    case began(seconds: Int)
+    case ended(seconds: Int)
+    /// Standard error took nothing for so long that lines found no room.
+    case linesDropped(count: Int)
+
+    public var logLine: LogLine {
+        switch self {
+        case .began(let seconds):
+            .error(
+                "node.detected_hang",
+                "the node's thread has hung for \(seconds) s and serves nothing: check the disk",
+                .milliseconds(Int64(seconds) * 1_000))
+        case .ended(let seconds):
+            .info(
+                "node.ended_hang", "the node's thread goes on after \(seconds) s",
+                .milliseconds(Int64(seconds) * 1_000))
+        case .linesDropped(let count):
+            .error(
+                "node.dropped_log_lines",
+                "dropped \(count) lines of this log: check the program or the disk that takes it",
+                .count(count))
+        }
+    }
+}

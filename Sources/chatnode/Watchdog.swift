@@ -1,0 +1,68 @@
+import Base
+import Glibc
+import SystemIO
+
+/// A thread that notices when the node's own thread stands still: in an inline sync, over a file
+/// that it reads again, or with the message of a crash before a full pipe.
+///
+/// Other nodes take over by themselves, because the heartbeats end. So it only tells the operator,
+/// and ends a process that should end but cannot.
+final class Watchdog: ThreadBody {
+    enum Sign: Sendable {
+        /// Comes about once a second.
+        case running
+        case stopping
+    }
+
+    private static let reportSeconds = 5
+    private static let endSeconds = 15
+
+    let signs: Mailbox<Sign>
+    private let node: NodeID
+    private let format: ObservationPrinter.Format
+
+    init(node: NodeID, format: ObservationPrinter.Format) throws(SystemCallFailure) {
+        signs = try Mailbox()
+        self.node = node
+        self.format = format
+    }
+
+    func run() {
+        var received = ContiguousArray<Sign>()
+        var isStopping = false
+        // Waits are counted, so a pause of the whole process adds only one.
+        var seconds = 0
+        while true {
+            if signs.wakeUp.wait(timeout: .seconds(1)) {
+                signs.drain(into: &received)
+                if received.contains(.stopping) { isStopping = true }
+                if seconds >= Self.reportSeconds { print(HangObservation.ended(seconds: seconds)) }
+                seconds = 0
+                continue
+            }
+            seconds += 1
+            if seconds == Self.reportSeconds { print(HangObservation.began(seconds: seconds)) }
+            guard seconds >= Self.endSeconds else { continue }
+            if isStopping || Self.isStopPending || StandardError.isBlocked { end(after: seconds) }
+        }
+    }
+
+    /// Only the node's thread takes these signals.
+    private static var isStopPending: Bool {
+        var pending = sigset_t()
+        return sigpending(&pending) == 0
+            && [SIGTERM, SIGINT].contains { sigismember(&pending, $0) == 1 }
+    }
+
+    private func end(after seconds: Int) -> Never {
+        print(ShellObservation.halted(reason: "the node's thread has hung for \(seconds) s"))
+        StandardError.flush()
+        // `exit` could wait for a lock that the node's thread holds.
+        _exit(70)
+    }
+
+    private func print(_ observation: some Loggable) {
+        var printer = ObservationPrinter(node: node, format: format)
+        printer.print(observation)
+    }
+}
