@@ -32,6 +32,8 @@ public enum NodeEvent: Sendable {
     case storageOutOfSpace(StorageToken)
     /// Measured once a second.
     case diskMeasured(DiskSpace)
+    /// Work that reports none within `DiskWork.timeoutSeconds` counts as stalled.
+    case diskProgressed(DiskProgress)
     /// Nobody knows what is durable from now on, so the node stops.
     case storageFailed(String)
     case workCompleted(WorkID, WorkResult)

@@ -1,7 +1,10 @@
 import Base
+import Gateway
 import HistoryStorage
+import Messages
 import Raft
 import Replication
+import Settings
 
 /// What this node's workers are busy with, and what the results are for.
 struct PendingWork: Sendable {
@@ -12,15 +15,29 @@ struct PendingWork: Sendable {
         case release
         case reading(ReplicaGroupID, for: Requester)
         /// A part of an attachment for this node's gateway.
-        case download(RequestID, ReplicaGroupID)
-        case lookup(ReplicaGroupID, ReplicaID, RequestID)
+        case download(RequestID, ReplicaGroupID, MessageQuery)
+        case lookup(ReplicaGroupID, ReplicaID, RequestID, any HistoryReading)
         case history(HistoryJob)
         case backup(BackupWork)
         case hook(RequestID)
     }
 
+    /// What no longer waits for a disk whose reads hang. Queries are not among it: their routers
+    /// send them to the next leader, or end them.
+    enum LateReading: Sendable {
+        /// Ask the group's leader instead. The reading's result will find no purpose.
+        case download(RequestID, ClusterRequest)
+        /// End it with this refusal, so that it no longer holds the commands of its chat.
+        case lookup(WorkID, refusal: Bytes)
+    }
+
+    /// By then another voter has taken over, if one can. It gets the held commands.
+    private static let lookupTimeoutSeconds = 8
+
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
     private var last: UInt64 = 0
+    /// `last` in each of the past seconds, the oldest first.
+    private var earlierLasts = [UInt64](repeating: 0, count: lookupTimeoutSeconds)
 
     /// Whether further readings are refused. Each holds entries, and counts twice here.
     var isCrowded: Bool { purposes.count >= 4_096 }
@@ -33,4 +50,24 @@ struct PendingWork: Sendable {
     }
 
     mutating func end(_ work: WorkID) -> Purpose? { purposes.removeValue(forKey: work) }
+
+    /// Call it once a second.
+    mutating func takeLateReadings(_ disk: DiskWatch) -> [LateReading] {
+        let lastLate = earlierLasts.removeFirst()
+        earlierLasts.append(last)
+        guard disk.isStalled(.reading), !isPlanted(.readingWaitsForStalledDisk) else { return [] }
+        var late: [LateReading] = []
+        for (work, purpose) in purposes {
+            if case .download(let request, let group, let query) = purpose {
+                purposes[work] = nil
+                late.append(.download(request, .groupQuery(query, group)))
+            } else if case .lookup(_, _, _, let reading) = purpose, work.rawValue <= lastLate {
+                late.append(.lookup(work, refusal: reading.refusal))
+            }
+        }
+        return late
+    }
+
+    /// Whether so many readings hang that lookups and peers get none either.
+    func isChoked(_ disk: DiskWatch) -> Bool { isCrowded && disk.isStalled(.reading) }
 }

@@ -97,11 +97,20 @@ public struct Folder: Hashable, Sendable {
         try synchronize()
     }
 
-    /// The space of its disk: what this process can still use, and all of it.
-    public func space() throws(SystemCallFailure) -> (freeBytes: Int, totalBytes: Int) {
+    /// The space of its disk: what this process can still use, and all of it. A file system without
+    /// a limit on files has 0 inodes in all.
+    public func space() throws(SystemCallFailure) -> (
+        freeBytes: Int, totalBytes: Int, freeInodes: Int, totalInodes: Int
+    ) {
         var status = statvfs()
         guard statvfs(path, &status) == 0 else { throw .last("statvfs", path) }
-        let block = Int(status.f_frsize)
-        return (Int(status.f_bavail) * block, Int(status.f_blocks) * block)
+        // Network file systems report the largest number for what they do not know.
+        let block = max(1, Int(clamping: status.f_frsize))
+        let blocksMaximum = Int.max / 2 / block
+        return (
+            min(Int(clamping: status.f_bavail), blocksMaximum) * block,
+            min(Int(clamping: status.f_blocks), blocksMaximum) * block,
+            Int(clamping: status.f_favail), Int(clamping: status.f_files)
+        )
     }
 }

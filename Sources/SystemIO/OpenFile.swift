@@ -42,17 +42,20 @@ public struct OpenFile: ~Copyable {
     }
 
     /// Reads up to `buffer.count` bytes at `offset`, and fewer only at the end of the file.
+    ///
+    /// - Parameter afterPiece: called after each MiB, and after the rest.
     public func read(
-        into buffer: UnsafeMutableRawBufferPointer, at offset: Int
+        into buffer: UnsafeMutableRawBufferPointer, at offset: Int, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) -> Int {
         var done = 0
         while done < buffer.count {
             let count = retrying {
                 pread(
-                    descriptor, buffer.baseAddress?.advanced(by: done), buffer.count - done,
-                    off_t(offset + done))
+                    descriptor, buffer.baseAddress?.advanced(by: done),
+                    min(buffer.count - done, Self.pieceBytes), off_t(offset + done))
             }
             guard count >= 0 else { throw .last("pread", path) }
+            afterPiece()
             if count == 0 { break }
             done += count
         }
@@ -63,11 +66,15 @@ public struct OpenFile: ~Copyable {
     public func readAll() throws(SystemCallFailure) -> Bytes { try read(0..<(try byteCount)) }
 
     /// Reads the bytes at `range`, and fewer only at the end of the file.
-    public func read(_ range: Range<Int>) throws(SystemCallFailure) -> Bytes {
+    public func read(
+        _ range: Range<Int>, afterPiece: () -> Void = {}
+    ) throws(SystemCallFailure) -> Bytes {
         var failure: SystemCallFailure?
         let array = [UInt8](unsafeUninitializedCapacity: range.count) { buffer, count in
             do throws(SystemCallFailure) {
-                count = try read(into: UnsafeMutableRawBufferPointer(buffer), at: range.lowerBound)
+                count = try read(
+                    into: UnsafeMutableRawBufferPointer(buffer), at: range.lowerBound,
+                    afterPiece: afterPiece)
             } catch {
                 failure = error
             }
@@ -86,12 +93,15 @@ public struct OpenFile: ~Copyable {
 
     /// Writes all of `bytes` at `offset` and syncs after each piece, so that the disk is never busy
     /// for long and other syncs need not wait.
-    public func writeInPieces(_ bytes: Bytes, at offset: Int) throws(SystemCallFailure) {
+    public func writeInPieces(
+        _ bytes: Bytes, at offset: Int, afterPiece: () -> Void = {}
+    ) throws(SystemCallFailure) {
         var start = 0
         while start < bytes.count {
             let end = min(start + Self.pieceBytes, bytes.count)
             try write(bytes.slice(start..<end), at: offset + start)
             try synchronizeData()
+            afterPiece()
             start = end
         }
     }
@@ -100,7 +110,7 @@ public struct OpenFile: ~Copyable {
     private static let pieceBytes = 1 << 20
 
     /// Writes `count` zeros from the start of the file, also in synced pieces.
-    public func writeZeros(_ count: Int) throws(SystemCallFailure) {
+    public func writeZeros(_ count: Int, afterPiece: () -> Void = {}) throws(SystemCallFailure) {
         let zeros = [UInt8](repeating: 0, count: min(count, Self.pieceBytes))
         var offset = 0
         while offset < count {
@@ -110,6 +120,7 @@ public struct OpenFile: ~Copyable {
             }
             guard code == 0 else { throw SystemCallFailure("pwrite", code: code, subject: path) }
             try synchronizeData()
+            afterPiece()
             offset += piece
         }
     }

@@ -13,18 +13,29 @@ import SystemIO
 struct DiskScheduler: ~Copyable {
     private let log: DiskWorker<ShellMessage>
     private let bulk: DiskWorker<ShellMessage>
+    private let meter: DiskMeter
+    private let folder: Folder
     private var inlineLane: DiskLane
     private var policy = InlineSyncPolicy()
     /// What this thread writes at the end of the turn.
     private var waiting: [StorageDirective] = []
     /// Results of what this thread wrote, for the next turn.
     private(set) var reports: [DiskReport] = []
+    private var isMeasuring = false
+    /// While any work hangs on the disk, this thread does not risk a sync of its own.
+    var isStalled = false
 
     init(
         in folder: Folder, reporting messages: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
-        let log = try DiskWorker(folder: folder, reports: messages)
-        let bulk = try DiskWorker(folder: folder, onFullDisk: .skip, reports: messages)
+        let log = try DiskWorker(
+            folder: folder, reports: messages, progress: .diskProgressed(.lane(.log)))
+        let bulk = try DiskWorker(
+            folder: folder, onFullDisk: .skip, reports: messages,
+            progress: .diskProgressed(.lane(.bulk)))
+        let meter = try DiskMeter(results: messages)
+        self.meter = meter
+        self.folder = folder
         self.log = log
         self.bulk = bulk
         inlineLane = DiskLane(folder: folder)
@@ -35,12 +46,23 @@ struct DiskScheduler: ~Copyable {
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
         _ = try WorkerThread.start(name: "bulk", urgency: .patient, bulk)
+        _ = try WorkerThread.start(name: "measuring", meter)
     }
+
+    /// `diskMeasured` follows. Returns false if the last measurement has not ended.
+    mutating func beginMeasurement() -> Bool {
+        guard !isMeasuring else { return false }
+        isMeasuring = true
+        meter.requests.post(folder)
+        return true
+    }
+
+    mutating func measurementEnded() { isMeasuring = false }
 
     mutating func schedule(_ directives: [StorageDirective], on lane: StorageLane) {
         switch lane {
         case .log:
-            if policy.allowsInlineSync, directives.allSatisfy(\.isQuick) {
+            if policy.allowsInlineSync, !isStalled, directives.allSatisfy(\.isQuick) {
                 waiting += directives
             } else {
                 // Earlier directives go first.

@@ -44,15 +44,19 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     private let fullDisk: FullDisk
     private let inbox: Mailbox<Work>
     private let reports: Mailbox<Message>
+    private let progress: Message?
 
     /// - Parameter folder: the data directory; must exist.
     /// - Parameter reports: where tokens and failures go.
+    /// - Parameter progress: goes there too, at most twice a second, while the disk answers.
     public init(
-        folder: Folder, onFullDisk fullDisk: FullDisk = .fail, reports: Mailbox<Message>
+        folder: Folder, onFullDisk fullDisk: FullDisk = .fail, reports: Mailbox<Message>,
+        progress: Message? = nil
     ) throws(SystemCallFailure) {
         self.folder = folder
         self.fullDisk = fullDisk
         self.reports = reports
+        self.progress = progress
         inbox = try Mailbox()
     }
 
@@ -68,21 +72,24 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     public func run() {
         var lane = DiskLane(folder: folder)
         var works = ContiguousArray<Work>()
+        var pace = DiskProgressPace()
         while true {
             inbox.receive(into: &works)
             for work in works {
-                guard case .perform(let directives) = work, perform(directives, in: &lane) else {
-                    return
-                }
+                guard case .perform(let directives) = work, perform(directives, in: &lane, &pace)
+                else { return }
             }
         }
     }
 
     /// - Returns: whether the lane may go on.
-    private func perform(_ directives: [StorageDirective], in lane: inout DiskLane) -> Bool {
+    private func perform(
+        _ directives: [StorageDirective], in lane: inout DiskLane, _ pace: inout DiskProgressPace
+    ) -> Bool {
         for directive in directives {
             do throws(SystemCallFailure) {
-                let token = try lane.perform(directive)
+                let token = try lane.perform(directive) { reportProgress(&pace) }
+                reportProgress(&pace)
                 if let token { reports.post(Message(.completed(token))) }
             } catch  where error.isOutOfSpace && fullDisk == .skip {
                 if case .complete(let token)? = directives.last {
@@ -95,6 +102,10 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
             }
         }
         return true
+    }
+
+    private func reportProgress(_ pace: inout DiskProgressPace) {
+        if let progress, pace.isDue() { reports.post(progress) }
     }
 }
 
@@ -116,22 +127,23 @@ public struct DiskLane: ~Copyable {
 
     /// Carries out one directive, and returns the token of a `complete`.
     ///
+    /// - Parameter afterPiece: called after each piece of a large write.
     /// - Throws: the failed system call. Nothing may be carried out afterwards.
     public mutating func perform(
-        _ directive: StorageDirective
+        _ directive: StorageDirective, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) -> StorageToken? {
         switch directive {
         case .create(let name, let zeroFilledBytes):
             closeFile()
             let created = try OpenFile(folder.path(of: name.text), .replace)
-            try created.writeZeros(zeroFilledBytes)
+            try created.writeZeros(zeroFilledBytes, afterPiece: afterPiece)
             try created.synchronize()
             keep(created, as: name)
         case .write(let name, let offset, let bytes):
             try open(name)
             // A batch of the log is one write, and its sync follows at once.
             if bytes.count > Self.batchBytesMaximum {
-                try file?.writeInPieces(bytes, at: offset)
+                try file?.writeInPieces(bytes, at: offset, afterPiece: afterPiece)
             } else {
                 try file?.write(bytes, at: offset)
             }

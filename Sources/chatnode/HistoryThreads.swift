@@ -54,7 +54,7 @@ struct HistoryThreads {
 private final class HistoryThread: ThreadBody {
     let tasks: Mailbox<(WorkID, HistoryWork)>
     private let results: Mailbox<ShellMessage>
-    private let files: FolderFiles
+    private let folder: Folder
     private let firstWorker: HistoryWorker
 
     init(
@@ -62,16 +62,18 @@ private final class HistoryThread: ThreadBody {
     ) throws(SystemCallFailure) {
         tasks = try Mailbox()
         self.results = results
-        files = FolderFiles(folder: folder)
+        self.folder = folder
         firstWorker = worker
     }
 
     func run() {
         var worker = firstWorker
+        let files = FolderFiles(folder: folder, results: results)
         var batch = ContiguousArray<(WorkID, HistoryWork)>()
         while true {
             tasks.receive(into: &batch)
             for (work, step) in batch {
+                files.work = work
                 results.post(.workCompleted(work, .history(worker.run(step, on: files))))
             }
             batch.removeAll(keepingCapacity: true)
@@ -80,8 +82,17 @@ private final class HistoryThread: ThreadBody {
 }
 
 /// Opens a file for each read. So no descriptor keeps a removed run on the disk.
-private struct FolderFiles: RunFiles, Sendable {
-    let folder: Folder
+private final class FolderFiles: RunFiles {
+    /// What the reads are for. They are its progress.
+    var work: WorkID?
+    private let folder: Folder
+    private let results: Mailbox<ShellMessage>
+    private var pace = DiskProgressPace()
+
+    init(folder: Folder, results: Mailbox<ShellMessage>) {
+        self.folder = folder
+        self.results = results
+    }
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
         do throws(SystemCallFailure) {
@@ -90,7 +101,9 @@ private struct FolderFiles: RunFiles, Sendable {
             let end =
                 range.count > 1 << 20
                 ? min(range.upperBound, try opened.byteCount) : range.upperBound
-            return try opened.read(range.lowerBound..<max(end, range.lowerBound))
+            return try opened.read(range.lowerBound..<max(end, range.lowerBound)) {
+                if let work, pace.isDue() { results.post(.diskProgressed(.work(work))) }
+            }
         } catch {
             throw UnreadableFile("\(error)")
         }

@@ -19,6 +19,8 @@ struct GroupFacts: Sendable {
         let isStopping: Bool
         let isFenced: Bool
         let space: SpaceLevel
+        /// Whether any work hangs on its disk.
+        let isStalled: Bool
         /// The format that the log writes.
         let format: ClusterFormat
         /// After this moment the oldest unfinished write has taken longer than a leader's should.
@@ -35,6 +37,7 @@ struct GroupFacts: Sendable {
             self.isStopping = isStopping
             self.isFenced = isFenced
             space = storage.level
+            isStalled = storage.watch.hasStall
             format = storage.format
             let slowWrite = plan.settings.replica.raft.diskStallTimeout / 4
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }

@@ -2,11 +2,13 @@ import Base
 import Peering
 import Raft
 import Replication
+import Settings
 
 /// Decides which node leads which group.
 ///
 /// The preferred leader asks for its groups. A node that stops, or whose clock is off, transfers
-/// its own. A group rests after each move.
+/// its own. A node whose disk is low or hangs offers its own, and keeps those that no voter with a
+/// sound disk asks for. A group rests after each move.
 package struct LeaderBalancer: Sendable {
     /// Between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
@@ -45,11 +47,17 @@ package struct LeaderBalancer: Sendable {
     static func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
         let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 } ?? false
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow,
+            !group.node.isStalled || isPlanted(.stalledNodeTakesLeadership),
             let raft = group.raft, raft.role == .follower, raft.leader != nil,
             raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
             raft.commitIndex == group.applied, let leader = group.leader
         else { return [] }
         return [GroupMessage(.claim, of: group.id, to: leader)]
+    }
+
+    /// Whether this node campaigns when a leader transfers its group here.
+    static func mayTakeOver(_ disk: DiskWatch) -> Bool {
+        !disk.hasStall || isPlanted(.stalledNodeTakesLeadership)
     }
 
     /// An operator chose another leader than the preferred one.
@@ -64,11 +72,32 @@ package struct LeaderBalancer: Sendable {
 
     // MARK: Giving a group away
 
+    /// Call it once a second. A node whose disk is low or hangs offers the group to its voters.
+    ///
+    /// A stalled node also campaigns last. It still may win, since it serves more than no leader.
+    func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
+        var directives: [GroupDirective] = []
+        if group.node.isStalled || group.leader != nil {
+            directives.append(.setPriority(group.id, group.node.isStalled ? 0 : .max))
+        }
+        guard Self.offersGroups(group.node), group.node.format >= .rules, group.isLeader,
+            canTransfer(group.id, at: now), let raft = group.raft
+        else { return directives }
+        return directives
+            + raft.followers.filter(\.isVoter).map {
+                .send(GroupMessage(.offer, of: group.id, to: $0.node))
+            }
+    }
+
+    private static func offersGroups(_ node: GroupFacts.Node) -> Bool {
+        node.space > .ample || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
+    }
+
     /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was
-    /// offered it because this node's disk is low.
+    /// offered it.
     func grants(_ group: GroupFacts, to node: NodeID, at now: Instant) -> Bool {
         guard !group.node.isStopping, group.isLeader,
-            group.preferredLeader == node || group.node.space > .ample,
+            group.preferredLeader == node || Self.offersGroups(group.node),
             canTransfer(group.id, at: now), let raft = group.raft,
             let follower = raft.followers.first(where: { $0.node == node && $0.isVoter })
         else { return false }

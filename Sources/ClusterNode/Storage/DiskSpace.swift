@@ -3,18 +3,42 @@ public struct DiskSpace: Hashable, Sendable {
     /// What this process can use.
     public var freeBytes: Int
     public var totalBytes: Int
+    /// Each file takes one. Nil if the file system has no such limit.
+    public let freeInodes: Int?
+    private let totalInodes: Int
 
-    public init(freeBytes: Int, totalBytes: Int) {
+    /// - Parameter totalInodes: 0 if there is no limit.
+    public init(freeBytes: Int, totalBytes: Int, freeInodes: Int = 0, totalInodes: Int = 0) {
         self.freeBytes = freeBytes
         self.totalBytes = totalBytes
+        self.freeInodes = totalInodes > 0 ? freeInodes : nil
+        self.totalInodes = totalInodes
     }
 
     var usedBytes: Int { max(0, totalBytes - freeBytes) }
 
-    /// An operator should make room below this: a twentieth of the disk, at most 1 GiB, and at
+    /// With fewer inodes the disk counts as full: others may be gone before the next measurement.
+    private static var inodesMinimum: Int { 32 }
+
+    /// What new files can take.
+    var usableBytes: Int { freeInodes ?? .max < Self.inodesMinimum ? 0 : freeBytes }
+
+    /// Whether an operator should make room: below a twentieth of the disk, at most 1 GiB, and at
     /// least some segments of the log.
-    func lowLimit(segmentBytes: Int) -> Int {
-        max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
+    func lacksBytes(segmentBytes: Int, after level: SpaceLevel) -> Bool {
+        let limit = max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
+        return Self.isBelow(freeBytes, limit, after: level)
+    }
+
+    /// The same for inodes: below a twentieth of them, at most 10,000, and at least 64.
+    func lacksInodes(after level: SpaceLevel) -> Bool {
+        let limit = max(min(totalInodes / 20, 10_000), 2 * Self.inodesMinimum)
+        return Self.isBelow(freeInodes ?? .max, limit, after: level)
+    }
+
+    /// It must become better by a quarter, so that the node does not go back and forth.
+    private static func isBelow(_ free: Int, _ limit: Int, after level: SpaceLevel) -> Bool {
+        free < (level == .ample ? limit : limit + limit / 4)
     }
 }
 
@@ -23,7 +47,8 @@ public enum SpaceLevel: String, Hashable, Comparable, Sendable {
     case ample
     /// The node gives its leaderships away and takes no new replicas.
     case low
-    /// The log's reserve is in use: the node takes no more commands.
+    /// The node refuses commands for lack of space: the log's reserve is in use, or the seals of a
+    /// group cannot be written.
     case full
 
     private var order: Int {

@@ -123,13 +123,25 @@ extension NodeInstance {
         advanceTime(to: moment)
     }
 
-    // MARK: Full disks
+    // MARK: Full and hanging disks
+
+    mutating func watchDisk(at moment: Moment) {
+        guard let changes = storage.watch.check(at: moment.monotonic) else { return }
+        observations += changes.map(Observation.disk)
+        for late in work.takeLateReadings(storage.watch) {
+            switch late {
+            case .download(let id, let query): submit(query, for: .gateway(id), at: moment)
+            case .lookup(let id, let bytes):
+                readingEnded(id, with: bytes, isRefusal: true, at: moment)
+            }
+        }
+    }
 
     /// Why a leader here takes no commands; nil if it does. Seals that wait for the disk hold
     /// memory, so they stop their group.
     func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
         guard storage.takesCommands(in: group) else { return .diskFull }
-        guard replicas.isBackedUp(group) else { return nil }
+        guard replicas.isBackedUp(group) || storage.isBackedUp else { return nil }
         return history.isOutOfSpace ? .diskFull : .overloaded
     }
 
@@ -147,6 +159,7 @@ extension NodeInstance {
     mutating func fitting(
         _ message: RaftMessage, from leader: NodeID, in group: ReplicaGroupID
     ) -> RaftMessage? {
+        if case .timeoutNow = message, !LeaderBalancer.mayTakeOver(storage.watch) { return nil }
         guard case .append(let request) = message, let refusal = refusalOfCommands(in: group),
             let shortened = storage.withoutCommands(request)
         else { return message }
@@ -156,17 +169,9 @@ extension NodeInstance {
         return shortened.entries.isEmpty ? nil : .append(shortened)
     }
 
-    /// Asks the voters of the groups that this node leads to take over. Those with space do.
     mutating func offerLeaderships(at moment: Moment) {
-        guard storage.level > .ample, storage.format >= .rules else { return }
-        for group in replicas.groups where replicas.isLeader(of: group) {
-            guard reconciler.leaders.canTransfer(group, at: moment.monotonic),
-                let raft = replicas.raft(of: group)
-            else { continue }
-            for follower in raft.followers where follower.isVoter {
-                sendSection(.offer, Bytes(), of: group, to: follower.node)
-            }
-        }
+        let (leaders, now) = (reconciler.leaders, moment.monotonic)
+        reconcile(replicas.groups, by: { leaders.stepBack(in: $0, at: now) }, at: moment)
     }
 
     private mutating func sendSection(

@@ -10,14 +10,20 @@ import Raft
 /// groups, can lead them and serves reads. The coordination group keeps the nodes registered, so it
 /// goes on until the reserve is nearly used up.
 extension NodeStorage {
+    /// Whether commands would only pile up in memory: the log's writes hang, or no snapshot can be
+    /// written and the log has grown to twice its usual limit.
+    package var isBackedUp: Bool {
+        watch.isStalled(.log) || watch.isStalled(.writing) && segmentsCount / 2 >= segmentsMaximum
+    }
+
     func takesCommands(in group: ReplicaGroupID) -> Bool {
-        level < .full || group == GroupNumbers.coordination && !isReserveSpent
+        !isLogFull || group == GroupNumbers.coordination && !isReserveSpent
     }
 
     /// Whether the command of a client of the coordination service may go into the log. A node's
     /// own session only registers it and writes the cluster's tables.
     func takesCommand(of stream: CoordinationStream) -> Bool {
-        guard level == .full else { return true }
+        guard isLogFull else { return true }
         guard !isReserveSpent else { return false }
         return switch stream {
         case .housekeeping: true

@@ -14,13 +14,15 @@ extension NodeStorage {
 
     /// The shell measured the disk.
     package mutating func measured(_ space: DiskSpace, at now: Instant) {
+        watch.measured()
+        self.space = space
+        let before: SpaceLevel = isLow ? .low : .ample
+        let lacksInodes = space.lacksInodes(after: before) && !isPlanted(.inodesIgnored)
+        scarceInodes = lacksInodes ? space.freeInodes : nil
         if let fullUntil, now < fullUntil { return }
         fullUntil = nil
-        self.space = space
-        log.freeBytes = space.freeBytes
-        let limit = space.lowLimit(segmentBytes: segmentBytes)
-        // It must become better by a quarter, so that the node does not go back and forth.
-        isLow = space.freeBytes < (isLow ? limit + limit / 4 : limit)
+        log.freeBytes = lacksInodes ? space.usableBytes : space.freeBytes
+        isLow = lacksInodes || space.lacksBytes(segmentBytes: segmentBytes, after: before)
         for (group, snapshot) in postponed where hasRoom(for: snapshot.bytes) {
             postponed[group] = nil
             directives.append(.snapshotPossible(group, snapshot.replica))
@@ -29,14 +31,18 @@ extension NodeStorage {
 
     package var level: SpaceLevel {
         if isPlanted(.fullDiskIgnored) { return .ample }
+        if areSealsRefused, !isPlanted(.refusedSealsNotReported) { return .full }
         return log.isReserveInUse ? .full : isLow ? .low : .ample
     }
 
-    /// The level, if it has changed since the last call.
-    mutating func takeNewLevel() -> SpaceLevel? {
+    /// Whether the log has only its reserve, which stops the commands of all groups.
+    var isLogFull: Bool { log.isReserveInUse && !isPlanted(.fullDiskIgnored) }
+
+    /// Nil unless the level has changed since the last call.
+    mutating func takeNewLevel() -> Observation? {
         guard level != reportedLevel else { return nil }
         reportedLevel = level
-        return level
+        return .spaceChanged(level, freeBytes: space?.freeBytes ?? 0, scarceInodes: scarceInodes)
     }
 
     /// Nothing may be written any more that can be refused, not even for the coordination group.
@@ -50,6 +56,7 @@ extension NodeStorage {
     /// The disk had no space for the directives before `token`, which is not the log's. What they
     /// took is given back.
     package mutating func ranOutOfSpace(_ token: StorageToken, at now: Instant) {
+        watch.ended(token)
         fullUntil = now + Self.refusalDelay
         log.freeBytes = 0
         isLow = true
@@ -59,7 +66,7 @@ extension NodeStorage {
         case .history: break
         case .upkeep: log.didRunOutOfSpace(token, into: &steps)
         case .snapshot where token == savingMarks:
-            savingMarks = nil
+            (savingMarks, waitingMarks) = (nil, nil)
             directives.append(.marksPostponed)
         case .snapshot:
             guard let (material, replica) = saving.removeValue(forKey: token) else { return }

@@ -56,7 +56,7 @@ package struct NodeStorage: Sendable {
     var log: WriteAheadLog
     private let cluster: UInt64
     let segmentBytes: Int
-    private let segmentsMaximum: Int
+    let segmentsMaximum: Int
     /// The batch of the newest record.
     private var lastRecord: StorageToken
     /// The batch that makes the recovered log durable again.
@@ -75,18 +75,25 @@ package struct NodeStorage: Sendable {
     /// Files of an earlier log, kept until this node has replicas of everything again.
     private var leftFiles: [FileName] = []
     var savingMarks: StorageToken?
+    /// Newer ones, which wait here while the disk hangs, so that they do not pile up before it.
+    var waitingMarks: LogMarks?
     /// Whether their file was written, also by an earlier process.
     var hasMarks = false
     private var leaving: Leaving?
     var directives = DirectiveQueue<Directive>()
     /// Nil until the shell has measured it.
     package internal(set) var space: DiskSpace?
+    /// The free inodes, while they are too few; otherwise nil.
+    package internal(set) var scarceInodes: Int?
     var isLow = false
+    /// Whether a group takes no commands because its seals find no space.
+    var areSealsRefused = false
     var reportedLevel = SpaceLevel.ample
     /// Until then the disk counts as full, because it refused to write.
     var fullUntil: Instant?
     var postponed = PostponedSnapshots()
     var fullPeers = FullPeers()
+    package var watch = DiskWatch()
 
     package init(
         _ log: WriteAheadLog, startToken: StorageToken, cluster: UInt64, segmentBytes: Int,
@@ -98,6 +105,7 @@ package struct NodeStorage: Sendable {
         self.segmentBytes = segmentBytes
         self.segmentsMaximum = segmentsMaximum
         lastRecord = startToken
+        watch.began([.complete(startToken)], on: .log)
     }
 
     package var incarnation: Incarnation { log.incarnation }
@@ -199,7 +207,9 @@ package struct NodeStorage: Sendable {
     }
 
     mutating func perform(_ steps: [StorageDirective], on lane: StorageLane) {
-        if !steps.isEmpty { directives.append(.disk(lane, steps)) }
+        guard !steps.isEmpty else { return }
+        watch.began(steps, on: lane)
+        directives.append(.disk(lane, steps))
     }
 
     // MARK: Snapshots
@@ -271,6 +281,8 @@ package struct NodeStorage: Sendable {
 
     /// `marksSaved` follows, unless newer marks are saved meanwhile.
     package mutating func save(_ marks: LogMarks) {
+        waitingMarks = savingMarks != nil && watch.isStalled(.writing) ? marks : nil
+        guard waitingMarks == nil else { return }
         let token = nextFileToken()
         savingMarks = token
         var steps: [StorageDirective] = []
@@ -324,6 +336,7 @@ package struct NodeStorage: Sendable {
     // MARK: Completion
 
     package mutating func completed(_ token: StorageToken) {
+        watch.ended(token)
         defer { leaveIfIdle() }
         switch token.purpose {
         case .history: unreachable("\(token) belongs to the runs")
@@ -331,6 +344,7 @@ package struct NodeStorage: Sendable {
         case .log: logCompleted(token)
         case .snapshot where token == savingMarks:
             (savingMarks, hasMarks) = (nil, true)
+            if let waitingMarks { return save(waitingMarks) }
             directives.append(.marksSaved)
         case .snapshot:
             if case .renames(token) = leaving { return directives.append(.logLeft) }

@@ -1,0 +1,106 @@
+import Base
+import LogStorage
+
+/// Knows what work waits for the disk, and since when it has made no progress.
+///
+/// - Only the oldest piece of each kind is judged. No other piece stands before it, so a thread is
+///   at work on it. A long queue is therefore no stall, and one reader that hangs among several is.
+/// - Large pieces report progress, so their size does not matter.
+/// - It counts checks, one a second, instead of comparing times. A process that was paused has
+///   missed only one, and does not blame its disk.
+package struct DiskWatch: Sendable {
+    private enum Piece: Hashable, Sendable {
+        case steps(StorageToken)
+        case work(WorkID)
+        case measurement
+    }
+
+    private struct Queue: Sendable {
+        /// The oldest first.
+        var pieces: [Piece] = []
+        /// The checks that have found the oldest piece since its last progress.
+        var checksCount = 0
+        /// The first of them.
+        var since = Instant(nanoseconds: 0)
+        var isStalled = false
+    }
+
+    /// By `DiskWork`.
+    private var queues = [Queue](repeating: Queue(), count: DiskWork.allCases.count)
+    package private(set) var nextCheck = Instant(nanoseconds: 0)
+
+    package init() {}
+
+    package var stalls: [DiskStall] {
+        DiskWork.allCases.filter(isStalled).map {
+            DiskStall(work: $0, since: queues[$0.rawValue].since)
+        }
+    }
+
+    package var hasStall: Bool { queues.contains { $0.isStalled } }
+
+    package func isStalled(_ kind: DiskWork) -> Bool { queues[kind.rawValue].isStalled }
+
+    // MARK: Work
+
+    /// Steps without a token are not watched: nothing waits for them but later steps.
+    package mutating func began(_ steps: [StorageDirective], on lane: StorageLane) {
+        for case .complete(let token) in steps {
+            queues[DiskWork(lane).rawValue].pieces.append(.steps(token))
+        }
+    }
+
+    package mutating func began(_ work: WorkID, as kind: DiskWork) {
+        queues[kind.rawValue].pieces.append(.work(work))
+    }
+
+    package mutating func progressed(_ progress: DiskProgress) {
+        switch progress {
+        case .lane(let lane): queues[DiskWork(lane).rawValue].checksCount = 0
+        case .work(let work):
+            for kind in queues.indices where queues[kind].pieces.first == .work(work) {
+                queues[kind].checksCount = 0
+            }
+        case .measurementBegan:
+            measured()
+            queues[DiskWork.measuring.rawValue].pieces.append(.measurement)
+        }
+    }
+
+    package mutating func ended(_ token: StorageToken) { remove(.steps(token)) }
+
+    /// Work that does not use the disk is ignored.
+    package mutating func ended(_ work: WorkID) { remove(.work(work)) }
+
+    package mutating func measured() { remove(.measurement) }
+
+    private mutating func remove(_ piece: Piece) {
+        for kind in queues.indices {
+            guard let place = queues[kind].pieces.firstIndex(of: piece) else { continue }
+            queues[kind].pieces.remove(at: place)
+            if place == 0 { queues[kind].checksCount = 0 }
+            return
+        }
+    }
+
+    // MARK: Time
+
+    /// Returns the stalls that have begun or ended; nil if no check is due.
+    package mutating func check(at now: Instant) -> [DiskObservation]? {
+        guard nextCheck <= now else { return nil }
+        nextCheck = now + .seconds(1)
+        return DiskWork.allCases.compactMap { Self.check(&queues[$0.rawValue], of: $0, at: now) }
+    }
+
+    private static func check(
+        _ queue: inout Queue, of kind: DiskWork, at now: Instant
+    ) -> DiskObservation? {
+        let silence = now - queue.since
+        if queue.checksCount == 0 { queue.since = now }
+        if !queue.pieces.isEmpty { queue.checksCount += 1 }
+        let isStalled = queue.checksCount > kind.timeoutSeconds
+        guard isStalled != queue.isStalled else { return nil }
+        queue.isStalled = isStalled
+        return isStalled ? .stalled(kind, silence) : .resumed(kind, silence)
+    }
+}

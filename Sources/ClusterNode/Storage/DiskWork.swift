@@ -1,0 +1,87 @@
+public import Base
+public import HistoryStorage
+
+/// A kind of work that can hang on a disk. Each has threads of its own, so each can hang alone.
+public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvertible {
+    case log
+    /// The bulk lane: snapshots, runs, parts and spare segments.
+    case writing
+    case reading
+    case sealing
+    /// Merges, purges and scrubs.
+    case upkeep
+    case measuring
+
+    public init(_ lane: StorageLane) {
+        switch lane {
+        case .log: self = .log
+        case .bulk: self = .writing
+        }
+    }
+
+    public init(_ urgency: HistoryWork.Urgency) {
+        switch urgency {
+        case .reading: self = .reading
+        case .sealing: self = .sealing
+        case .upkeep: self = .upkeep
+        }
+    }
+
+    /// The work is stalled after this long without progress. Requests wait 10 s, so those that
+    /// wait for the log or a reading still reach the next leader. Upkeep yields the processor to
+    /// everything else.
+    public var timeoutSeconds: Int {
+        switch self {
+        case .log, .reading: 4
+        case .writing, .sealing, .measuring: 10
+        case .upkeep: 30
+        }
+    }
+
+    public var description: String {
+        switch self {
+        case .log: "writing the log"
+        case .writing: "writing snapshots and runs"
+        case .reading: "reading history"
+        case .sealing: "sealing history"
+        case .upkeep: "merging and checking history"
+        case .measuring: "measuring the disk"
+        }
+    }
+}
+
+/// A sign of life from work that has not ended yet.
+public enum DiskProgress: Hashable, Sendable {
+    case lane(StorageLane)
+    case work(WorkID)
+    /// The shell began to measure the disk, or does so again after an error.
+    case measurementBegan
+}
+
+/// Work that has made no progress for longer than its timeout.
+public struct DiskStall: Hashable, Sendable {
+    public let work: DiskWork
+    /// At most a second after its last progress.
+    public let since: Instant
+}
+
+/// The begin and the end of a stall, with how long the work has stood still.
+public enum DiskObservation: Hashable, Loggable {
+    case stalled(DiskWork, Duration)
+    case resumed(DiskWork, Duration)
+
+    public var logLine: LogLine {
+        switch self {
+        case .stalled(let work, let time):
+            .error(
+                "storage.detected_stall",
+                "\(work) has made no progress for \(time.components.seconds) s: check the disk;"
+                    + " offering leaderships to other nodes", .action(work.description),
+                .milliseconds(time.nanoseconds / 1_000_000))
+        case .resumed(let work, let time):
+            .info(
+                "storage.ended_stall", "\(work) goes on after \(time.components.seconds) s",
+                .action(work.description), .milliseconds(time.nanoseconds / 1_000_000))
+        }
+    }
+}
