@@ -100,7 +100,9 @@ extension NodeInstance {
         _ request: WorkRequest, for purpose: PendingWork.Purpose,
         into directives: inout [NodeDirective]
     ) {
-        directives.append(.work(work.begin(for: purpose), request))
+        let id = work.begin(for: purpose)
+        if case .history(let step) = request { storage.watch.began(id, as: DiskWork(step.urgency)) }
+        directives.append(.work(id, request))
     }
 
     mutating func handleWork(

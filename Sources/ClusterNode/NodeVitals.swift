@@ -10,6 +10,8 @@ public struct NodeVitals: Sendable {
     public var longestTurn: Duration = .zero
     /// Of the batches of the write-ahead log.
     public var syncs = Histogram()
+    /// Lines that standard error had no room for, since the start.
+    public var droppedLogLinesCount = 0
     public var memoryBytesMaximum: Int?
     public var certificateEnd: WallTime?
 

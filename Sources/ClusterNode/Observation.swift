@@ -31,7 +31,9 @@ public enum Observation: Hashable, Sendable {
     case snapshotPostponed(ReplicaGroupID, bytes: Int)
     /// This node was asked for a new replica, for which its disk has too little space.
     case replicaDeclined(ReplicaGroupID)
-    case spaceChanged(SpaceLevel, freeBytes: Int)
+    /// `scarceInodes` are the free inodes, if they are too few.
+    case spaceChanged(SpaceLevel, freeBytes: Int, scarceInodes: Int? = nil)
+    case disk(DiskObservation)
     case snapshotRefused(ReplicaGroupID, from: NodeID, DecodeFailure)
     /// A peer's section that does not decode; it was dropped.
     case nonsense(from: NodeID, what: String)
@@ -149,7 +151,8 @@ extension Observation: Loggable {
             .warn(
                 "replication.declined_replica", "created no replica: little space on the disk"
             ).of(group).oncePerMinute
-        case .spaceChanged(let level, let free): Self.spaceLine(level, free)
+        case .spaceChanged(let level, let free, let inodes): Self.spaceLine(level, free, inodes)
+        case .disk(let observation): observation.logLine
         case .snapshotRefused(let group, let node, let failure):
             .warn(
                 "replication.rejected_snapshot", "rejected snapshot from \(node): \(failure)",
@@ -231,22 +234,24 @@ extension Observation: Loggable {
         ).oncePerMinute
     }
 
-    private static func spaceLine(_ level: SpaceLevel, _ free: Int) -> LogLine {
-        switch level {
+    private static func spaceLine(_ level: SpaceLevel, _ free: Int, _ inodes: Int?) -> LogLine {
+        let advice =
+            inodes.map { "\($0) inodes and \(free) bytes are free on the disk: remove files" }
+            ?? "\(free) bytes are free on the disk: make space"
+        let fields: [LogField] = [.bytes(free)] + (inodes.map { [.count($0)] } ?? [])
+        return switch level {
         case .ample:
             .info(
                 "storage.regained_space", "the disk has space again, \(free) bytes are free",
                 .bytes(free))
         case .low:
-            .warn(
-                "storage.detected_low_space",
-                "\(free) bytes are free on the disk: make space; offering leaderships to other"
-                    + " nodes, taking no new replicas", .bytes(free))
+            LogLine(
+                .warn, "storage.detected_low_space",
+                "\(advice); offering leaderships to other nodes, taking no new replicas", fields)
         case .full:
-            .error(
-                "storage.stopped_writes",
-                "\(free) bytes are free on the disk: make space; rejecting writes, serving reads",
-                .bytes(free))
+            LogLine(
+                .error, "storage.stopped_writes", "\(advice); rejecting writes, serving reads",
+                fields)
         }
     }
 

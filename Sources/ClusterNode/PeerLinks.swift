@@ -106,7 +106,7 @@ package struct PeerLinks: Sendable {
             instance.closed(connection, at: moment, into: &directives.waiting)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
-            .storageFailed,
+            .diskProgressed, .storageFailed,
             .workCompleted, .shutdownRequested:
             break
         }

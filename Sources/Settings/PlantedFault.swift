@@ -151,6 +151,16 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case readServedWithoutBarrier
     /// A full disk takes commands until the log has no reserve left.
     case fullDiskIgnored
+    /// A disk without inodes counts as having space.
+    case inodesIgnored
+    /// A node that refuses commands because its seals find no space does not report a full disk.
+    case refusedSealsNotReported
+    /// A node whose disk hangs offers its groups to no other.
+    case stalledNodeKeepsLeading
+    /// A node whose disk hangs asks for groups, and takes those that are transferred to it.
+    case stalledNodeTakesLeadership
+    /// Downloads and lookups wait for as long as reads hang.
+    case readingWaitsForStalledDisk
     /// Coordination clients do not learn that a snapshot has replaced the tree.
     case installationGoesUntold
     /// A leader proposes the limits of its configuration file instead of the cluster's.

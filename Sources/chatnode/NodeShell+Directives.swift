@@ -40,6 +40,7 @@ extension NodeShell {
             exit(70)
         case .restart:
             printer.print(ShellObservation.restarting)
+            StandardError.flush()
             let failure = ProcessRestart.restart()
             printer.print(ShellObservation.halted(reason: "\(failure)"))
             exit(70)

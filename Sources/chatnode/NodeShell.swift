@@ -44,6 +44,7 @@ final class NodeShell {
     var hashing: HashingWorkers
     let encoding: ComputeWorker
     var history: HistoryThreads
+    private let watchdog: Watchdog
     /// By the names of their hooks.
     var hooks = SortedMap<String, HookWorker>()
     private let lock: LockFile
@@ -98,6 +99,7 @@ final class NodeShell {
             messages = try Mailbox()
             peers = try PeerAddresses(of: configuration.nodes, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
+            watchdog = try Watchdog(node: plan.node, format: settings.log)
             let hasher = try PasswordHasher(cost: settings.passwordCost)
             hashing = try HashingWorkers(
                 count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
@@ -188,6 +190,7 @@ final class NodeShell {
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         _ = try WorkerThread.start(name: "names", peers.worker)
         try disk.start()
+        _ = try WorkerThread.start(name: "watchdog", watchdog)
         beginMonitoring()
         perform()
         deadline = Self.deadline(of: &node)
@@ -229,19 +232,16 @@ final class NodeShell {
         endTurn()
     }
 
-    /// Once a second: tells the node how full its disk is, and reads new certificates.
+    /// Once a second: has the disk measured, and reads new certificates.
     private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
         readChangedCertificates()
-        do throws(SystemCallFailure) {
-            let space = try settings.dataDirectory.space()
-            handle(
-                .diskMeasured(DiskSpace(freeBytes: space.freeBytes, totalBytes: space.totalBytes)))
-        } catch {
-            printer.print(ShellObservation.usageUnreadable(error))
-        }
+        watchdog.signs.post(.running)
+        disk.isStalled = !node.diskStalls.isEmpty
+        vitals.droppedLogLinesCount = printer.droppedLinesCount
+        if disk.beginMeasurement() { handle(.diskProgressed(.measurementBegan)) }
     }
 
     private func endTurn() {
@@ -268,7 +268,9 @@ final class NodeShell {
         case Key.signals:
             while let signal = try signals.next() {
                 switch signal {
-                case .stop: handle(.shutdownRequested)
+                case .stop:
+                    watchdog.signs.post(.stopping)
+                    handle(.shutdownRequested)
                 case .reload: readConfigurationAgain()
                 }
             }
@@ -293,6 +295,13 @@ final class NodeShell {
         case .storageCompleted(let token): handle(.storageCompleted(token))
         case .storageOutOfSpace(let token): handle(.storageOutOfSpace(token))
         case .storageFailed(let reason): handle(.storageFailed(reason))
+        case .diskProgressed(let progress): handle(.diskProgressed(progress))
+        case .diskMeasured(let result):
+            disk.measurementEnded()
+            switch result {
+            case .success(let space): handle(.diskMeasured(space))
+            case .failure(let failure): printer.print(ShellObservation.usageUnreadable(failure))
+            }
         case .workCompleted(let work, let result):
             hashing.finished(work)
             history.finished(work)

@@ -8,6 +8,8 @@ enum ShellMessage: Sendable {
     case storageCompleted(StorageToken)
     case storageOutOfSpace(StorageToken)
     case storageFailed(String)
+    case diskProgressed(DiskProgress)
+    case diskMeasured(Result<DiskSpace, SystemCallFailure>)
     case workCompleted(WorkID, WorkResult)
     case hashingFailed(WorkID, SystemCallFailure)
     case lookedUp(NodeConfiguration, Result<SocketAddress, NameFailure>)

@@ -22,6 +22,10 @@ extension Cluster {
             carry(frame, from: End(node: node, connection: connection))
         case .closePeer(let connection):
             close(End(node: node, connection: connection), tellsBoth: false)
+        case .storage(.bulk, let steps) where refuses(steps, on: node): break
+        case .work(let work, .history(let step)):
+            let result = WorkResult.history(nodes[node].perform(step))
+            finish(DiskWork(step.urgency), with: .workCompleted(work, result), on: node)
         case .storage(_, let storage): for step in storage { perform(step, of: node) }
         case .work(let work, let request):
             if let result = result(request, on: node) { tell(node, .workCompleted(work, result)) }
@@ -144,7 +148,8 @@ extension Cluster {
         case .synchronize, .synchronizeDirectory: break
         case .complete(let token):
             if nodes[node].unfinished == nil {
-                tell(node, .storageCompleted(token))
+                let kind: DiskWork = token.purpose == .log ? .log : .writing
+                finish(kind, with: .storageCompleted(token), on: node)
             } else {
                 nodes[node].unfinished?.append(token)
             }

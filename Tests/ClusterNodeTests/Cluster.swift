@@ -25,6 +25,10 @@ struct Cluster {
         var isCutOff = false
         /// What its disk has not completed yet; nil while the disk is quick.
         var unfinished: [StorageToken]?
+        /// The results that its disk holds back, by the kinds of work that hang.
+        var hanging: [DiskWork: [NodeEvent]] = [:]
+        /// The bulk lane can create no file.
+        var lacksInodes = false
         var observations: [Observation] = []
         var halt: String?
         var isFinished = false

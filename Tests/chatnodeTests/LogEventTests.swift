@@ -85,7 +85,8 @@ struct LogEventTests {
             .snapshotKept(group, LogIndex(9), bytes: 100),
             .snapshotPostponed(group, bytes: 100), .replicaDeclined(group),
             .spaceChanged(.ample, freeBytes: 9), .spaceChanged(.low, freeBytes: 9),
-            .spaceChanged(.full, freeBytes: 9),
+            .spaceChanged(.full, freeBytes: 9), .spaceChanged(.full, freeBytes: 9, scarceInodes: 0),
+            .disk(.stalled(.reading, .seconds(4))), .disk(.resumed(.reading, .seconds(9))),
             .groupRecovered(group, commit: LogIndex(7), last: LogIndex(9)),
             .recoveryIgnored(group, Term(3)),
             .snapshotRefused(group, from: peer, failure),
@@ -117,9 +118,13 @@ struct LogEventTests {
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 
+    private static let hangs: [HangObservation] = [
+        .began(seconds: 5), .ended(seconds: 9), .linesDropped(count: 3),
+    ]
+
     private static func lines() throws -> [LogLine] {
         raft.map { Observation.raft(group, $0).logLine } + services.map(\.logLine)
-            + (try node()).map(\.logLine) + shell.map(\.logLine)
+            + (try node()).map(\.logLine) + shell.map(\.logLine) + hangs.map(\.logLine)
     }
 
     @Test("have these levels and fields")
@@ -258,6 +263,9 @@ struct LogEventTests {
         node.adopted_format info format
         node.adopted_ring info epoch count
         node.detected_clock_offset error ms
+        node.detected_hang error ms
+        node.dropped_log_lines error count
+        node.ended_hang info ms
         node.failed_accept warn reason
         node.failed_certificates error reason
         node.failed_decoding error znode reason
@@ -319,11 +327,14 @@ struct LogEventTests {
         storage.detected_low_space warn bytes
         storage.detected_peer_rollback error peer reason
         storage.detected_rollback error peer reason
+        storage.detected_stall error action ms
+        storage.ended_stall info action ms
         storage.failed_read error file offset reason
         storage.postponed_snapshot warn group bytes
         storage.recovered_group info group term index
         storage.regained_space info bytes
         storage.stopped_writes error bytes
+        storage.stopped_writes error bytes count
         storage.truncated_torn_write info file offset
         """
 }

@@ -14,7 +14,9 @@ extension NodeInstance {
         let taken = history.takeDirectives()
         for directive in taken {
             switch directive {
-            case .disk(let steps): directives.append(.storage(.bulk, steps))
+            case .disk(let steps):
+                storage.watch.began(steps, on: .bulk)
+                directives.append(.storage(.bulk, steps))
             case .work(let job, let step):
                 startWork(.history(step), for: .history(job), into: &directives)
             case .ask(let group, let question, let attempt):
@@ -52,8 +54,11 @@ extension NodeInstance {
         _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
         at moment: Moment
     ) {
-        history.read(
-            reading, of: group, ticket: work.begin(for: purpose).rawValue, at: moment.monotonic)
+        let ticket = work.begin(for: purpose)
+        guard !work.isChoked(storage.watch) else {
+            return readingEnded(ticket, with: reading.refusal, isRefusal: true, at: moment)
+        }
+        history.read(reading, of: group, ticket: ticket.rawValue, at: moment.monotonic)
     }
 
     /// Parts never change, so any replica that has one can read it. Returns false if the leader
@@ -62,26 +67,28 @@ extension NodeInstance {
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
         guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
+            !storage.watch.isStalled(.reading),
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }
-        read(reading, of: group, for: .download(request, group), at: moment)
+        read(reading, of: group, for: .download(request, group, query), at: moment)
         return true
     }
 
-    private mutating func readingEnded(
+    mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
         switch work.end(ticket) {
         case .reading(let group, let requester):
             reply(.done(bytes), to: requester, of: group, at: moment)
-        case .download(let request, let group):
+        case .download(let request, let group, _):
             answer(request, with: .decode(bytes, from: group, as: .query), at: moment)
-        case .lookup(let group, let replica, let lookup):
+        case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
             replicas.isAsked = true
-        case let other: unreachable("a reading ended for \(String(describing: other))")
+        case nil: break  // It was given up while the disk hung.
+        case let other?: unreachable("a reading ended for \(other)")
         }
     }
 
@@ -95,6 +102,7 @@ extension NodeInstance {
         guard replicas.replicaID(of: section.group) == envelope.to else {
             return peers.drop(.otherReplica)
         }
+        guard !work.isChoked(storage.watch) else { return peers.drop(.diskFull) }
         history.receive(
             envelope.content, of: section.group, from: RunPeer(node: node, replica: envelope.from),
             at: moment.monotonic)
