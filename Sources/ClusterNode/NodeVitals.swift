@@ -11,7 +11,58 @@ public struct NodeVitals: Sendable {
     /// Of the batches of the write-ahead log.
     public var syncs = Histogram()
     public var memoryBytesMaximum: Int?
-    public var certificateEnd: WallTime?
+    /// The node's own certificate, its chain, and the authorities that have signed them. Another
+    /// authority of the bundle is listed by the nodes whose certificates it has signed, if any.
+    public var certificates: [CertificateInUse] = []
+    /// A sentence for each reason why this node would not start again or not rejoin, with its
+    /// files as they are now.
+    public var restartObstacles: [String] = []
+    /// Ascending by name. An optional secret that the node lacks is left out.
+    public var secrets: [SecretInUse] = []
 
     public init() {}
+
+    /// When the first of the certificates ends.
+    var certificateEnd: WallTime? { certificates.map(\.end).min() }
+}
+
+/// A certificate that new TLS connections to the node depend on.
+public struct CertificateInUse: Hashable, Sendable {
+    public enum Role: String, Hashable, Sendable {
+        case node
+        /// It follows the node's certificate in the same file.
+        case chain
+        case authority
+    }
+
+    public let role: Role
+    /// Such as `/CN=chat.example`: printable ASCII, at most 200 bytes, and possibly empty.
+    public let subject: String
+    public let begin: WallTime
+    public let end: WallTime
+
+    public init(role: Role, subject: String, begin: WallTime, end: WallTime) {
+        self.role = role
+        self.subject = subject
+        self.begin = begin
+        self.end = end
+    }
+}
+
+/// The fingerprints of a secret that the node read at its start. They reveal nothing about it.
+///
+/// Two nodes agree if each accepts what the other signs with. That holds in every step of a
+/// rotation.
+public struct SecretInUse: Hashable, Sendable {
+    /// The name of its file, such as `tokens` or `hook-app`.
+    public let name: String
+    public let signing: UInt64
+    /// Begins with `signing`. Only `tokens` can have more, at most three in all.
+    public let accepted: [UInt64]
+
+    public init(name: String, signing: UInt64, alsoAccepted: [UInt64] = []) {
+        self.name = name
+        self.signing = signing
+        accepted = [signing] + alsoAccepted
+    }
 }

@@ -71,6 +71,19 @@ enum FileAccess {
         guard fsync(descriptor) == 0 else { throw .last("cannot be synced") }
     }
 
+    /// Like `createPrivate`. In a folder that root has opened to a group, that group may read the
+    /// file too, because the nodes run in it.
+    static func createSecret(_ path: String, _ text: String) throws(Failure) {
+        try createPrivate(path, Array(text.utf8))
+        let folder = try status(of: Path.folder(of: path))
+        guard geteuid() == 0, folder.st_gid != getegid(), folder.st_mode & S_IXGRP != 0 else {
+            return
+        }
+        guard chown(path, 0, folder.st_gid) == 0, chmod(path, 0o640) == 0 else {
+            throw .last("cannot be given to the group of its folder")
+        }
+    }
+
     /// Creates a directory that only its owner may use, and its missing parents.
     static func createFolder(_ path: String) throws(Failure) {
         if mkdir(path, 0o700) == 0 || errno == EEXIST { return }
@@ -80,6 +93,9 @@ enum FileAccess {
     }
 
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+    /// False also for a file that is out of this user's reach, and so may well exist.
+    static func isMissing(_ path: String) -> Bool { !exists(path) && errno == ENOENT }
 
     /// Puts `path` in the place of `other`, at once.
     static func move(_ path: String, to other: String) throws(Failure) {
@@ -92,20 +108,48 @@ enum FileAccess {
 
     /// How many seconds ago the file was written.
     static func age(of path: String) throws(Failure) -> Int {
-        var status = stat()
-        guard stat(path, &status) == 0 else { throw .last("cannot be examined") }
-        return time(nil) - status.st_mtim.tv_sec
+        time(nil) - (try status(of: path)).st_mtim.tv_sec
     }
 
-    /// Throws if `path` belongs to another user, or if others have any permission.
+    /// Throws unless `path` belongs to this user or to root, its group may at most read it, and
+    /// others have no access.
+    ///
+    /// Others may list a folder of root, and add to it if it is sticky: Kubernetes mounts secrets
+    /// so. Each file in it is checked on its own.
     static func expectPrivate(_ path: String) throws(Failure) {
-        var status = stat()
-        guard stat(path, &status) == 0 else { throw .last("cannot be examined") }
-        guard status.st_uid == geteuid() else {
+        let status = try status(of: path)
+        let isRoots = status.st_uid == 0
+        guard isRoots || status.st_uid == geteuid() else {
             throw Failure(message: "belongs to another user: run this program as its owner")
         }
-        guard status.st_mode & 0o077 == 0 else {
-            throw Failure(message: "is accessible to others: run chmod go-rwx \(path)")
+        var forbidden: mode_t = 0o027
+        if isRoots, status.st_mode & S_IFMT == S_IFDIR {
+            forbidden = status.st_mode & S_ISVTX == 0 ? 0o022 : 0
+        }
+        guard status.st_mode & forbidden == 0 else {
+            let modes = status.st_uid == geteuid() ? "go-rwx" : "g-w,o-rwx"
+            throw Failure(
+                message: "is accessible to others: run chmod \(modes) \(path)"
+                    + (isRoots ? ", or mount it with the mode 0440" : ""))
+        }
+    }
+
+    private static func status(of path: String) throws(Failure) -> stat {
+        var status = stat()
+        guard stat(path, &status) == 0 else { throw .last("cannot be examined") }
+        return status
+    }
+
+    /// Makes this process the user who owns `path`, for good, unless that is root or this user.
+    static func becomeOwner(of path: String) throws(Failure) {
+        guard !isMissing(path) else { return }
+        let status = try status(of: path)
+        guard status.st_uid != 0, status.st_uid != geteuid() else { return }
+        let account = getpwuid(status.st_uid)?.pointee
+        let group = account?.pw_gid ?? status.st_gid
+        let joined = account.map { initgroups($0.pw_name, group) } ?? setgroups(0, nil)
+        guard joined == 0, setgid(group) == 0, setuid(status.st_uid) == 0 else {
+            throw Failure(message: "belongs to another user: run this program as its owner")
         }
     }
 

@@ -1,3 +1,5 @@
+public import SystemIO
+
 /// The certificates of the nodes. With them, every port accepts TLS.
 public struct TLSConfiguration: Hashable, Sendable {
     /// Absolute paths of files in PEM.
@@ -7,6 +9,11 @@ public struct TLSConfiguration: Hashable, Sendable {
     public var authority: String?
     /// The ports that refuse plain text. Nodes and `clusterctl` use TLS for these.
     public var required: Set<NodePort> = []
+
+    public var paths: [String] { [certificate, key] + (authority.map { [$0] } ?? []) }
+
+    /// They change when one of the files does.
+    public var versions: [FileVersion?] { paths.map(FileVersion.init) }
 
     /// Nil if the file has no valid section `tls`.
     init?(from root: inout ObjectReader, paths: PathResolver) {

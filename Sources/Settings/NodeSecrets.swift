@@ -10,6 +10,8 @@ public struct NodeSecrets: Sendable {
     public var otherTokens: [Bytes] = []
     /// The token of operators.
     public var admin: Bytes
+    /// A token that only reads `/metrics`.
+    public var metrics: Bytes?
     /// The superuser of the coordination tree as `user:digest`.
     public var coordinationSuper: Bytes?
     /// The users that can log in to the coordination service by SASL.

@@ -22,6 +22,16 @@ public struct ListeningSocket: ~Copyable, Pollable {
 
     deinit { close(descriptor) }
 
+    /// Throws if a socket cannot be bound to the host of `address`. It leaves the port alone.
+    public static func tryBinding(toHostOf address: SocketAddress) throws(SystemCallFailure) {
+        let opened = socket(address.family, StreamSocket.kind, Int32(IPPROTO_TCP))
+        guard opened >= 0 else { throw .last("socket", address.host) }
+        defer { close(opened) }
+        guard address.withAnyPort.withSockaddr({ bind(opened, $0, $1) }) == 0 else {
+            throw .last("bind", address.host)
+        }
+    }
+
     private static func listen(
         _ descriptor: Int32, on address: SocketAddress, backlog: Int32
     ) throws(SystemCallFailure) -> SocketAddress {
@@ -32,7 +42,9 @@ public struct ListeningSocket: ~Copyable, Pollable {
             throw .last("setsockopt", address.description)
         }
         if address.isIPv6 {
-            guard setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &one, size) == 0 else {
+            // `::` takes IPv4 as well, whatever the system's default is.
+            var zero: Int32 = 0
+            guard setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &zero, size) == 0 else {
                 throw .last("setsockopt", address.description)
             }
         }

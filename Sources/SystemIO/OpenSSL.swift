@@ -3,26 +3,49 @@ import Glibc
 /// Why TLS is not possible, or a connection has failed.
 public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
+    /// A file does not exist.
+    public var isMissing = false
 }
 
 /// The calls of the system's OpenSSL 3. It is loaded at run time, so programs that use no TLS run
 /// without it.
 public struct OpenSSL: Sendable {
     typealias Object = OpaquePointer?
+    typealias Decoder = @convention(c) (Object, Object, Object, UnsafeRawPointer) -> Object
+
+    /// Source: OPENSSL_INIT_NO_ATEXIT in openssl/crypto.h.
+    private static let noCleanupAtExit: UInt64 = 0x8_0000
+    private static let noPassphrase: StaticString = ""
 
     let method: @convention(c) () -> Object
     let newContext: @convention(c) (Object) -> Object
     let freeContext: @convention(c) (Object) -> Void
     let controlContext: @convention(c) (Object, Int32, Int, Object) -> Int
-    let setPassphrase: @convention(c) (Object, UnsafeRawPointer) -> Void
-    let useCertificates: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
-    let useKey: @convention(c) (Object, UnsafePointer<CChar>, Int32) -> Int32
+    let setCiphers: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
+    let useCertificate: @convention(c) (Object, Object) -> Int32
+    let useKey: @convention(c) (Object, Object) -> Int32
     let checkKey: @convention(c) (Object) -> Int32
-    let certificate: @convention(c) (Object) -> Object
+    let trustSystem: @convention(c) (Object) -> Int32
+    let store: @convention(c) (Object) -> Object
+    let addToStore: @convention(c) (Object, Object) -> Int32
+    let setStoreFlags: @convention(c) (Object, UInt) -> Int32
+    let readKey: Decoder
+    let freeKey: @convention(c) (Object) -> Void
+    let readCertificate: Decoder
+    let copyCertificate: @convention(c) (Object) -> Object
+    let freeCertificate: @convention(c) (Object) -> Void
+    let compareCertificates: @convention(c) (Object, Object) -> Int32
+    let checkIssued: @convention(c) (Object, Object) -> Int32
+    let checkSignature: @convention(c) (Object, Object) -> Int32
+    let publicKey: @convention(c) (Object) -> Object
+    let subject: @convention(c) (Object) -> Object
+    let nameText: @convention(c) (Object, UnsafeMutablePointer<UInt8>, Int32) -> Object
+    let notBefore: @convention(c) (Object) -> Object
     let notAfter: @convention(c) (Object) -> Object
     let splitTime: @convention(c) (Object, UnsafeMutablePointer<tm>) -> Int32
-    let trustSystem: @convention(c) (Object) -> Int32
-    let trustFile: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
+    let verifiedChain: @convention(c) (Object) -> Object
+    let listCount: @convention(c) (Object) -> Int32
+    let listElement: @convention(c) (Object, Int32) -> Object
     let new: @convention(c) (Object) -> Object
     let free: @convention(c) (Object) -> Void
     let control: @convention(c) (Object, Int32, Int, UnsafePointer<CChar>?) -> Int
@@ -40,8 +63,10 @@ public struct OpenSSL: Sendable {
     let verifyText: @convention(c) (Int) -> UnsafePointer<CChar>?
     let memoryMethod: @convention(c) () -> Object
     let newBuffer: @convention(c) (Object) -> Object
+    private let freeBuffer: @convention(c) (Object) -> Int32
     let readBuffer: @convention(c) (Object, UnsafeMutableRawPointer?, Int32) -> Int32
     let writeBuffer: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
+    let clearErrors: @convention(c) () -> Void
     private let nextError: @convention(c) () -> UInt
     private let errorText: @convention(c) (UInt) -> UnsafePointer<CChar>?
 
@@ -60,15 +85,31 @@ public struct OpenSSL: Sendable {
         newContext = try find("SSL_CTX_new")
         freeContext = try find("SSL_CTX_free")
         controlContext = try find("SSL_CTX_ctrl")
-        setPassphrase = try find("SSL_CTX_set_default_passwd_cb_userdata")
-        useCertificates = try find("SSL_CTX_use_certificate_chain_file")
-        useKey = try find("SSL_CTX_use_PrivateKey_file")
+        setCiphers = try find("SSL_CTX_set_cipher_list")
+        useCertificate = try find("SSL_CTX_use_certificate")
+        useKey = try find("SSL_CTX_use_PrivateKey")
         checkKey = try find("SSL_CTX_check_private_key")
-        certificate = try find("SSL_CTX_get0_certificate")
+        trustSystem = try find("SSL_CTX_set_default_verify_paths")
+        store = try find("SSL_CTX_get_cert_store")
+        addToStore = try find("X509_STORE_add_cert")
+        setStoreFlags = try find("X509_STORE_set_flags")
+        readKey = try find("PEM_read_bio_PrivateKey")
+        freeKey = try find("EVP_PKEY_free")
+        readCertificate = try find("PEM_read_bio_X509_AUX")
+        copyCertificate = try find("X509_dup")
+        freeCertificate = try find("X509_free")
+        compareCertificates = try find("X509_cmp")
+        checkIssued = try find("X509_check_issued")
+        checkSignature = try find("X509_verify")
+        publicKey = try find("X509_get0_pubkey")
+        subject = try find("X509_get_subject_name")
+        nameText = try find("X509_NAME_oneline")
+        notBefore = try find("X509_get0_notBefore")
         notAfter = try find("X509_get0_notAfter")
         splitTime = try find("ASN1_TIME_to_tm")
-        trustSystem = try find("SSL_CTX_set_default_verify_paths")
-        trustFile = try find("SSL_CTX_load_verify_file")
+        verifiedChain = try find("SSL_get0_verified_chain")
+        listCount = try find("OPENSSL_sk_num")
+        listElement = try find("OPENSSL_sk_value")
         new = try find("SSL_new")
         free = try find("SSL_free")
         control = try find("SSL_ctrl")
@@ -86,16 +127,31 @@ public struct OpenSSL: Sendable {
         verifyText = try find("X509_verify_cert_error_string")
         memoryMethod = try find("BIO_s_mem")
         newBuffer = try find("BIO_new")
+        freeBuffer = try find("BIO_free")
         readBuffer = try find("BIO_read")
         writeBuffer = try find("BIO_write")
+        clearErrors = try find("ERR_clear_error")
         nextError = try find("ERR_get_error")
         errorText = try find("ERR_reason_error_string")
+        // Other threads may still be inside the library when the process ends.
+        let start: @convention(c) (UInt64, Object) -> Int32 = try find("OPENSSL_init_ssl")
+        guard start(Self.noCleanupAtExit, nil) == 1 else { throw takeFailure() }
+    }
+
+    /// The caller owns the result. Nil after a failure.
+    func decode(_ block: PEMFile.Block, with decoder: Decoder) -> Object {
+        guard let buffer = newBuffer(memoryMethod()) else { return nil }
+        defer { _ = freeBuffer(buffer) }
+        let text = block.text
+        guard writeBuffer(buffer, text, Int32(text.count)) == text.count else { return nil }
+        // Without a passphrase OpenSSL would ask at the terminal, and wait.
+        return decoder(buffer, nil, nil, Self.noPassphrase.utf8Start)
     }
 
     /// Takes this thread's errors. The first one is the cause.
     func takeFailure(_ subject: String = "TLS") -> TLSFailure {
         let code = nextError()
-        while nextError() != 0 {}
+        clearErrors()
         // Source: ERR_SYSTEM_FLAG in openssl/err.h. The other bits are `errno` then.
         let text = code >> 31 == 1 ? UnsafePointer(strerror(Int32(code & 0xFFFF))) : errorText(code)
         return TLSFailure(

@@ -3,6 +3,10 @@ import Glibc
 
 /// A numeric IPv4 or IPv6 address with a port.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
+    /// A socket on `::` sees IPv4 clients behind these bytes (RFC 4291 §2.5.5.2). As IPv6
+    /// addresses they would all be in one network, and share its limits.
+    private static let mappedPrefix: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]
+
     /// 4 or 16 bytes.
     private let address: [UInt8]
     public let port: UInt16
@@ -38,8 +42,9 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
                     port: UInt16(bigEndian: value.sin_port))
             case AF_INET6:
                 let value = bytes.loadUnaligned(as: sockaddr_in6.self)
+                let whole = withUnsafeBytes(of: value.sin6_addr) { Array($0) }
                 return SocketAddress(
-                    address: withUnsafeBytes(of: value.sin6_addr) { Array($0) },
+                    address: whole.starts(with: Self.mappedPrefix) ? Array(whole[12...]) : whole,
                     port: UInt16(bigEndian: value.sin6_port))
             default: return nil
             }
@@ -59,6 +64,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     public var description: String { isIPv6 ? "[\(host)]:\(port)" : "\(host):\(port)" }
+
+    var withAnyPort: SocketAddress { SocketAddress(address: address, port: 0) }
 
     var family: Int32 { isIPv6 ? AF_INET6 : AF_INET }
 

@@ -21,9 +21,10 @@ public struct SystemCallFailure: Error, Hashable, Sendable, CustomStringConverti
     }
 
     public var description: String {
-        let reason = String(cString: strerror(code))
-        return subject.map { "\(call) \($0): \(reason)" } ?? "\(call): \(reason)"
+        subject.map { "\(call) \($0): \(reason)" } ?? "\(call): \(reason)"
     }
+
+    var reason: String { String(cString: strerror(code)) }
 
     /// The file does not exist.
     public var isMissing: Bool { code == ENOENT }
@@ -35,6 +36,8 @@ public struct SystemCallFailure: Error, Hashable, Sendable, CustomStringConverti
     public var isOutOfSpace: Bool { code == ENOSPC || code == EDQUOT }
     /// Another process already listens on the address.
     public var isAddressInUse: Bool { code == EADDRINUSE }
+    /// This machine does not have the address, or not yet.
+    public var isAddressMissing: Bool { code == EADDRNOTAVAIL }
     /// No process listens on the address.
     public var isRefused: Bool { code == ECONNREFUSED }
 }

@@ -1,6 +1,3 @@
-public import Base
-import Glibc
-
 /// What TLS sessions share, because reading certificates is slow. A session outlives it.
 final class TLSContext {
     // Source: the macros of openssl/ssl.h.
@@ -33,45 +30,83 @@ final class TLSContext {
 
 /// The authorities that a TLS client trusts. They never change, so OpenSSL lets threads share them.
 public struct TLSTrust: @unchecked Sendable {
+    /// Source: X509_V_FLAG_PARTIAL_CHAIN in openssl/x509_vfy.h.
+    private static let trustsIntermediates: UInt = 0x8_0000
+
     let context: TLSContext
+    /// Empty for the system's authorities.
+    public let certificates: [TLSCertificate]
 
     /// - Parameter file: certificates in PEM; nil for those of the system, or of `SSL_CERT_FILE`.
     public init(_ library: OpenSSL, file: String? = nil) throws(TLSFailure) {
-        let context = try TLSContext(library)
-        try context.expect(
-            file.map { library.trustFile(context.object, $0) }
-                ?? library.trustSystem(context.object),
-            "cannot read authorities in PEM from \(file ?? "the system")")
-        self.context = context
+        let failure = "cannot read authorities in PEM from \(file ?? "the system")"
+        if let file {
+            try self.init(library, only: TLSCertificate.all(in: file, library, failure: failure))
+        } else {
+            try self.init(library, only: [])
+            try context.expect(library.trustSystem(context.object), failure)
+        }
+    }
+
+    /// Each of `certificates` is trusted, also if it is no root.
+    public init(_ library: OpenSSL, only certificates: [TLSCertificate]) throws(TLSFailure) {
+        context = try TLSContext(library)
+        self.certificates = certificates
+        let store = library.store(context.object)
+        for certificate in certificates {
+            try context.expect(library.addToStore(store, certificate.object), "TLS")
+        }
+        if !certificates.isEmpty {
+            try context.expect(library.setStoreFlags(store, Self.trustsIntermediates), "TLS")
+        }
     }
 }
 
-/// The certificate and the key of a TLS server.
-public struct TLSIdentity {
-    private static let pem: Int32 = 1
-    private static let noPassphrase: StaticString = ""
+/// The certificate and the key of a TLS server. They never change, so threads may share them.
+public struct TLSIdentity: @unchecked Sendable {
+    /// Source: SSL_CTRL_CHAIN_CERT in openssl/ssl.h.
+    private static let addToChain: Int32 = 89
+    /// For TLS 1.2: forward secrecy and authenticated encryption (RFC 9325 §4.1, §4.2).
+    private static let ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20"
 
     let context: TLSContext
-    /// The end of the server's certificate.
-    public let expires: WallTime
+    /// The server's certificate, then the intermediate ones.
+    public let certificates: [TLSCertificate]
 
     /// - Parameter certificate: a file with the server's certificate, then the intermediate ones.
     public init(_ library: OpenSSL, certificate: String, key: String) throws(TLSFailure) {
         context = try TLSContext(library)
-        // OpenSSL would otherwise ask at the terminal, and wait.
-        library.setPassphrase(context.object, Self.noPassphrase.utf8Start)
-        try context.expect(
-            library.useKey(context.object, key, Self.pem),
-            "cannot read a key in PEM without a passphrase from \(key)")
-        try context.expect(
-            library.useCertificates(context.object, certificate),
-            "cannot read certificates in PEM from \(certificate)")
-        try context.expect(
-            library.checkKey(context.object), "\(key) is not the key of \(certificate)")
-        var end = tm()
-        try context.expect(
-            library.splitTime(library.notAfter(library.certificate(context.object)), &end),
-            "cannot read when \(certificate) ends")
-        expires = WallTime(milliseconds: Int64(timegm(&end)) * 1_000)
+        try context.expect(library.setCiphers(context.object, Self.ciphers), "TLS")
+        try Self.useKey(in: key, for: context)
+        let failure = "cannot read certificates in PEM from \(certificate)"
+        certificates = try TLSCertificate.all(in: certificate, library, failure: failure)
+        try context.expect(library.useCertificate(context.object, certificates[0].object), failure)
+        for next in certificates.dropFirst() {
+            try context.expect(
+                library.controlContext(context.object, Self.addToChain, 1, next.object), failure)
+        }
+        guard library.checkKey(context.object) == 1 else {
+            library.clearErrors()
+            let place = certificates.count > 1 ? "the first certificate in " : ""
+            throw TLSFailure(description: "\(key) is not the key of \(place)\(certificate)")
+        }
+    }
+
+    private static func useKey(in path: String, for context: TLSContext) throws(TLSFailure) {
+        let library = context.library
+        let failure = "cannot read a key in PEM without a passphrase from \(path)"
+        let blocks = try PEMFile(path, failure: failure).blocks
+        guard let block = blocks.first(where: { $0.label.hasSuffix("PRIVATE KEY") }) else {
+            throw TLSFailure(description: "\(failure): it has no line -----BEGIN PRIVATE KEY-----")
+        }
+        guard let key = library.decode(block, with: library.readKey) else {
+            library.clearErrors()
+            let isLocked =
+                block.label.hasPrefix("ENCRYPTED") || block.body.starts(with: "Proc".utf8)
+            let cause = isLocked ? "it has one: remove it with openssl pkey" : "it is damaged"
+            throw TLSFailure(description: "\(failure): \(cause)")
+        }
+        defer { library.freeKey(key) }
+        try context.expect(library.useKey(context.object, key), failure)
     }
 }

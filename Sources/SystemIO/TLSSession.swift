@@ -21,7 +21,7 @@ public final class TLSSession {
     private let incoming: OpenSSL.Object
     private let outgoing: OpenSSL.Object
     private var unsent = ByteWriter()
-    private var isEstablished = false
+    private(set) var isEstablished = false
     private var isEnding = false
     /// Whether the other side has said that nothing follows.
     public private(set) var isEnded = false
@@ -100,6 +100,23 @@ public final class TLSSession {
         }
         collect(into: &encrypted, using: buffer)
         return encrypted.take()
+    }
+
+    /// After a failure: the alert that tells the other side why (RFC 8446 §6.2).
+    public func takeAlert(using buffer: borrowing ReadBuffer) -> Bytes {
+        var encrypted = ByteWriter()
+        collect(into: &encrypted, using: buffer)
+        return encrypted.take()
+    }
+
+    /// The server's certificate and those above it, as far as the client has found them.
+    var verifiedPath: [TLSCertificate] {
+        guard let chain = library.verifiedChain(session) else { return [] }
+        return (0..<library.listCount(chain)).compactMap { index in
+            library.copyCertificate(library.listElement(chain, index)).flatMap {
+                TLSCertificate(library, owning: $0)
+            }
+        }
     }
 
     private func write(

@@ -37,7 +37,9 @@ enum ChatNodeCommand {
         "clusterctl group recover --all". Given again, the option does nothing: the term is another.
 
         exit status: 0 after a graceful stop; 2 for wrong arguments; 78 when the configuration,
-        the secrets or the data directory do not allow a start; 70 when the disk or the system failed.
+        the secrets or the data directory do not allow a start; 75 when the machine lacks the node's
+        address or cannot resolve its name, so a later start may succeed; 70 when the disk or the
+        system failed.
 
         """
 
@@ -56,22 +58,20 @@ enum ChatNodeCommand {
     }
 
     private static func start(_ arguments: ChatNodeArguments) {
+        var printer = ObservationPrinter(node: arguments.node, format: arguments.log)
         let configuration: ClusterConfiguration
-        var secrets: NodeSecrets
-        let tls: OpenSSL?
-        let certificates: Certificates?
         do {
+            try ProcessRestart.restoreName()
             configuration = try ClusterConfiguration.load(arguments.config)
-            secrets = try Secrets.load(configuration.secretDirectory)
-            let hooks = configuration.settings.node.hooks
-            secrets.hooks = try Secrets.keys(of: hooks, in: configuration.secretDirectory)
-            secrets.appKeys = try Secrets.appKeys(
-                configuration.settings.node.appKeys, in: configuration.secretDirectory)
-            tls = hooks.contains(where: \.address.usesTLS) ? try OpenSSL() : nil
-            certificates = try configuration.tls.map { try Certificates($0, OpenSSL()) }
         } catch {
             refuse("\(error)", arguments)
         }
+        let certificateVersions = configuration.tls?.versions ?? []
+        let files = StartFiles(of: configuration)
+        guard files.failures.isEmpty else {
+            refuse(files.failures.map(\.text).joined(separator: "\n"), arguments)
+        }
+        for text in files.warnings { printer.print(ShellObservation.secretDoubted(reason: text)) }
         guard let node = configuration.node(arguments.node) else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
@@ -80,25 +80,18 @@ enum ChatNodeCommand {
             refuse(what, arguments)
         }
         var settings = shellSettings(node, of: configuration, arguments)
-        settings.tls = tls
-        var plan = NodePlan(
-            cluster: configuration.cluster, node: node.id,
-            nodes: configuration.descriptions,
-            groups: configuration.groups, ring: configuration.ring,
-            partitions: configuration.partitions, secrets: secrets,
-            settings: configuration.settings.node)
-        plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
-        plan.settings.gateway.servesEcho = arguments.servesEcho
-        plan.lostCoordinationTerm = arguments.lostCoordinationTerm
-        plan.commit = Build.commit
-        plan.restoreAll = { SharedRestoration.restore($0) }
+        settings.tls = files.hookLibrary
+        let inspection = FileInspection(
+            of: node, in: configuration, configurationFile: arguments.config, files: files,
+            certificateVersions: certificateVersions)
         let shell: NodeShell
         do throws(ShellFailure) {
             shell = try NodeShell(
-                plan: plan, settings: settings, configuration: configuration,
-                certificates: certificates)
+                plan: plan(configuration, files.secrets, arguments), settings: settings,
+                configuration: configuration, certificates: files.certificates,
+                inspection: inspection)
         } catch {
-            refuse("\(error)", arguments)
+            refuse("\(error)", arguments, as: error.isTemporary ? .temporary : .lasting)
         }
         do throws(SystemCallFailure) {
             try shell.run()
@@ -109,18 +102,34 @@ enum ChatNodeCommand {
         }
     }
 
+    private static func plan(
+        _ configuration: ClusterConfiguration, _ secrets: NodeSecrets,
+        _ arguments: ChatNodeArguments
+    ) -> NodePlan {
+        var plan = NodePlan(
+            cluster: configuration.cluster, node: arguments.node,
+            nodes: configuration.descriptions,
+            groups: configuration.groups, ring: configuration.ring,
+            partitions: configuration.partitions, secrets: secrets,
+            settings: configuration.settings.node)
+        plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
+        plan.settings.gateway.servesEcho = arguments.servesEcho
+        plan.lostCoordinationTerm = arguments.lostCoordinationTerm
+        plan.commit = Build.commit
+        plan.restoreAll = { SharedRestoration.restore($0) }
+        return plan
+    }
+
     private static func shellSettings(
         _ node: NodeConfiguration, of configuration: ClusterConfiguration,
         _ arguments: ChatNodeArguments
     ) -> ShellSettings {
-        var addresses: [(NodePort, SocketAddress)] = []
-        for port in NodePort.allCases {
-            guard let (host, number) = node.binding(of: port) else { continue }
-            do throws(NameFailure) {
-                addresses.append((port, try SocketAddress(resolving: host, port: number)))
-            } catch {
-                refuse("cannot find the address for \(port.rawValue)Port: \(error)", arguments)
-            }
+        let addresses: [(NodePort, SocketAddress)]
+        do throws(MissingAddress) {
+            // Before the recovery, which a supervisor would otherwise repeat with each attempt.
+            addresses = try node.listeningAddresses()
+        } catch {
+            refuse("\(error)", arguments, as: .temporary)
         }
         return ShellSettings(
             configurationFile: arguments.config, addresses: addresses,
@@ -160,12 +169,20 @@ enum ChatNodeCommand {
         return budget
     }
 
+    /// The exit statuses of sysexits.h. A supervisor tries again after a temporary refusal.
+    private enum Refusal: Int32 {
+        case temporary = 75
+        case lasting = 78
+    }
+
     /// Ends the process with one log line for each reason why the node does not start.
-    private static func refuse(_ reasons: String, _ arguments: ChatNodeArguments) -> Never {
+    private static func refuse(
+        _ reasons: String, _ arguments: ChatNodeArguments, as refusal: Refusal = .lasting
+    ) -> Never {
         var printer = ObservationPrinter(node: arguments.node, format: arguments.log)
         for reason in reasons.split(separator: "\n") {
             printer.print(ShellObservation.startFailed(reason: String(reason)))
         }
-        exit(78)
+        exit(refusal.rawValue)
     }
 }

@@ -30,7 +30,7 @@ extension NodeShell {
     func passVitals() {
         vitals.cpu = ProcessorClock.ofThisProcess()
         vitals.syncs = disk.syncs
-        vitals.certificateEnd = certificates?.identity.expires
+        vitals.restartObstacles = fileWatch.restartObstacles
         node.vitals = vitals
     }
 

@@ -4,10 +4,19 @@ import Configuration
 import Settings
 import SystemIO
 
-/// SIGHUP: the node reads its configuration again and goes on.
+/// Files that change while the node runs.
 extension NodeShell {
-    /// Clients' limits (`gateway`) count at once, and so do the addresses at which other nodes are
-    /// dialled. Everything else counts at the next start.
+    func filesInspected(_ report: FileInspection.Report?) {
+        fileWatch.answered(report)
+        guard let report else { return }
+        certificates = report.certificates
+        vitals.certificates = report.certificatesInUse
+        passVitals()
+        for observation in report.observations { printer.print(observation) }
+    }
+
+    /// After SIGHUP. Clients' limits (`gateway`) count at once, and so do the addresses at which
+    /// other nodes are dialled. Everything else counts at the next start.
     func readConfigurationAgain() {
         let path = settings.configurationFile
         let next: ClusterConfiguration

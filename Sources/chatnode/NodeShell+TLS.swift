@@ -22,7 +22,23 @@ extension NodeShell {
         }
         guard let tls = connection.tls else { return bytes }
         markDirty(connection)
-        return try tls.receive(bytes, using: buffer)
+        do throws(TLSFailure) {
+            return try tls.receive(bytes, using: buffer)
+        } catch {
+            sendAlert(tls.takeAlert(using: buffer), over: connection)
+            throw error
+        }
+    }
+
+    /// The connection is dropped next, so the alert gets one try.
+    private func sendAlert(_ alert: Bytes, over connection: ShellConnection) {
+        connection.queue.append(alert)
+        do throws(SystemCallFailure) {
+            _ = try connection.queue.flush(to: connection.socket, isLast: false)
+        } catch {
+            // The other side has left. The caller reports the failure of TLS, which came first.
+            return
+        }
     }
 
     private func refusePlainText(_ connection: ShellConnection) {
@@ -40,15 +56,5 @@ extension NodeShell {
     func reportTLS(_ reason: String, of connection: ShellConnection) {
         let address = connection.socket.peerAddress?.description ?? "?"
         printer.print(ShellObservation.tlsFailed(connection.port, address: address, reason: reason))
-    }
-
-    func readChangedCertificates() {
-        do throws(TLSFailure) {
-            if try certificates?.readIfChanged() == true {
-                printer.print(ShellObservation.certificatesReloaded)
-            }
-        } catch {
-            printer.print(ShellObservation.certificatesUnusable(reason: "\(error)"))
-        }
     }
 }

@@ -38,6 +38,7 @@ final class NodeShell {
     let listeners: [Listener]
     var peers: PeerAddresses
     var certificates: Certificates?
+    var fileWatch: FileWatch
     let signals: ProcessSignals
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
@@ -83,11 +84,12 @@ final class NodeShell {
     /// before any other is started.
     init(
         plan: NodePlan, settings: ShellSettings, configuration: ClusterConfiguration,
-        certificates: Certificates?
+        certificates: Certificates?, inspection: FileInspection
     ) throws(ShellFailure) {
         self.settings = settings
         self.configuration = configuration
         self.certificates = certificates
+        vitals.secrets = plan.secrets.fingerprints
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)
         do throws(SystemCallFailure) {
@@ -97,6 +99,7 @@ final class NodeShell {
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
             peers = try PeerAddresses(of: configuration.nodes, results: messages)
+            fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             let hasher = try PasswordHasher(cost: settings.passwordCost)
             hashing = try HashingWorkers(
@@ -187,6 +190,7 @@ final class NodeShell {
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         _ = try WorkerThread.start(name: "names", peers.worker)
+        _ = try WorkerThread.start(name: "files", fileWatch.worker)
         try disk.start()
         beginMonitoring()
         perform()
@@ -229,12 +233,12 @@ final class NodeShell {
         endTurn()
     }
 
-    /// Once a second: tells the node how full its disk is, and reads new certificates.
+    /// Once a second: tells the node how full its disk is, and has its other files looked at.
     private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
-        readChangedCertificates()
+        fileWatch.ask(at: now)
         do throws(SystemCallFailure) {
             let space = try settings.dataDirectory.space()
             handle(
@@ -305,6 +309,7 @@ final class NodeShell {
         case .lookedUp(let node, .failure(let failure)):
             printer.print(ShellObservation.nameUnknown(node.id, reason: "\(failure)"))
             peers.lookedUp(node, nil, at: SystemClock.instant())
+        case .filesInspected(let report): filesInspected(report)
         }
     }
 

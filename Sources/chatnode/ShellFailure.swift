@@ -13,6 +13,11 @@ public enum ShellFailure: Error, CustomStringConvertible {
     case system(SystemCallFailure)
     case node(NodeStartFailure, in: Folder)
 
+    /// Whether the same start can succeed later, because the network is not up yet.
+    var isTemporary: Bool {
+        if case .listener(_, let failure) = self { failure.isAddressMissing } else { false }
+    }
+
     public var description: String {
         switch self {
         case .dataDirectory(let failure):

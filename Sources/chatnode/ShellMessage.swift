@@ -11,4 +11,6 @@ enum ShellMessage: Sendable {
     case workCompleted(WorkID, WorkResult)
     case hashingFailed(WorkID, SystemCallFailure)
     case lookedUp(NodeConfiguration, Result<SocketAddress, NameFailure>)
+    /// Nil if nothing has changed.
+    case filesInspected(FileInspection.Report?)
 }

@@ -3,7 +3,7 @@ public import Configuration
 public import SystemIO
 
 /// What happened to the process around a node, for operators.
-public enum ShellObservation: Loggable {
+public enum ShellObservation: Loggable, Sendable {
     case startFailed(reason: String)
     /// The process may open fewer descriptors than the configured number of connections needs.
     case descriptorsLimited(to: Int, needed: Int, connections: Int)
@@ -20,6 +20,9 @@ public enum ShellObservation: Loggable {
     case tlsFailed(NodePort, address: String, reason: String)
     case certificatesReloaded
     case certificatesUnusable(reason: String)
+    /// With its files as they are now, the node would not start again or not rejoin.
+    case restartEndangered(reason: String)
+    case secretDoubted(reason: String)
     case nameUnknown(NodeID, reason: String)
     case hashingFailed(reason: String)
     /// The process ends at once.
@@ -79,6 +82,10 @@ public enum ShellObservation: Loggable {
             .error(
                 "node.failed_certificates", "the old certificates stay in use: \(reason)",
                 .reason(reason))
+        case .restartEndangered(let reason):
+            .error(
+                "node.found_restart_obstacle", "a restart would fail: \(reason)", .reason(reason))
+        case .secretDoubted(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
         case .nameUnknown(let node, let reason):
             .warn(
                 "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),

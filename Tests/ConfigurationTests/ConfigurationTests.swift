@@ -554,7 +554,10 @@ private func problems(_ text: String) -> [String] {
         let made = try #require(mkdtemp(&template))
         let folder = String(cString: made)
         defer {
-            let files = ["cluster", "tokens", "admin", "coordination-super", "coordination-users"]
+            let files = [
+                "cluster", "tokens", "tokens-rotation", "admin", "metrics", "coordination-super",
+                "coordination-users",
+            ]
             for file in files { unlink(folder + "/s/" + file) }
             rmdir(folder + "/s")
             rmdir(folder)
@@ -574,7 +577,7 @@ private func problems(_ text: String) -> [String] {
     func create() throws {
         try withFolder { folder in
             #expect(throws: SecretsFailure.self) { try Secrets.load(folder) }
-            #expect(try Secrets.create(folder) == ["cluster", "tokens", "admin"])
+            #expect(try Secrets.create(folder) == ["cluster", "tokens", "admin", "metrics"])
             let secrets = try Secrets.load(folder)
             #expect(secrets.cluster.count == 32)
             #expect(secrets.tokens.count == 32)
@@ -664,11 +667,12 @@ private func problems(_ text: String) -> [String] {
     func permissions() throws {
         try withFolder { folder in
             _ = try Secrets.create(folder)
-            chmod(folder + "/admin", 0o640)
+            chmod(folder + "/admin", 0o604)
             let failure = #expect(throws: SecretsFailure.self) { try Secrets.load(folder) }
             #expect(failure?.description.contains("chmod go-rwx") == true)
             chmod(folder + "/admin", 0o600)
-            chmod(folder, 0o755)
+            // Others may list a folder of root.
+            chmod(folder, geteuid() == 0 ? 0o775 : 0o755)
             #expect(throws: SecretsFailure.self) { try Secrets.load(folder) }
             chmod(folder, 0o700)
             _ = try Secrets.load(folder)

@@ -5,11 +5,12 @@ import os
 import pathlib
 import re
 import shutil
+import socket
 import subprocess
 import tempfile
 import unittest
 
-from nodes import PROGRAMS
+from nodes import PROGRAMS, Cluster, read_all
 
 UNIT = pathlib.Path(__file__).resolve().parents[2] / "cluster-configs/package/rookery@.service"
 NODES = [{"id": 1, "peerPort": 1, "clientPort": 2, "adminPort": 3}]
@@ -63,6 +64,42 @@ class InstallTests(unittest.TestCase):
         said = self.call("chatnode", "--config", "c", "--node", "1", status=78)
         self.assertRegex(said, "c:2: .*shards.* 1 to 1024")
         self.assertIn("\nRestartPreventExitStatus=78", UNIT.read_text())
+
+    def test_a_missing_address_ends_a_node_for_now(self):
+        # No machine has this address (RFC 5737), and the node only tries to bind to it.
+        self.configure(stateDirectory=".", nodes=[NODES[0] | {"bindHost": "192.0.2.1"}])
+        self.call("clusterctl", "secrets", "create", "--config", "home/c")
+        said = self.call("chatnode", "--config", "home/c", "--node", "1", status=75)
+        self.assertIn("192.0.2.1", said)
+        self.assertNotRegex(UNIT.read_text(), r"RestartPreventExitStatus=.*75")
+        self.assertFalse((self.folder / "home/n1").exists())
+
+    def test_a_node_that_has_restarted_itself_keeps_its_name(self):
+        (self.folder / "exe").symlink_to(PROGRAMS / "chatnode")
+        with Cluster() as cluster:
+            command = cluster.command("chatnode", "--node", "1")
+            with subprocess.Popen(
+                command, executable=self.folder / "exe", stderr=subprocess.PIPE
+            ) as node:
+                node.stderr.readline()
+                name = pathlib.Path(f"/proc/{node.pid}/comm").read_text()
+                node.kill()
+        self.assertEqual(name, "chatnode\n")
+
+    @unittest.skipUnless(socket.has_dualstack_ipv6(), "needs IPv6")
+    def test_the_address_for_all_takes_both_families(self):
+        with Cluster() as cluster:
+            cluster.nodes[0]["bindHost"] = "::"
+            cluster.save()
+            cluster.start()
+            body = b'{"name":"nobody","password":"wrong horse"}'
+            head = b"POST /v1/sessions HTTP/1.0\r\nContent-Length: %d\r\n\r\n" % len(body)
+            with socket.create_connection(cluster.address("client"), 60) as client:
+                client.sendall(head + body)
+                self.assertIn(b" 401 ", read_all(client))
+            for _ in cluster.until_logged("rejected log-in"):
+                pass
+            self.assertIn("rejected log-in from 127.0.0.1:", cluster.log())
 
     def test_a_new_cluster_fits_the_unit_and_is_never_replaced(self):
         self.call("clusterctl", "cluster", "create", "tea", "127.0.0.1,::1,127.0.0.1")

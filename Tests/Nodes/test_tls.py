@@ -1,11 +1,18 @@
 """TLS on all four ports."""
 
 import shutil
+import ssl
+import subprocess
 import unittest
 
 from nodes import CONNECT, PORTS, Cluster, User, read_all
 
 HEALTH = b"GET /healthz HTTP/1.0\r\n\r\n"
+FILES = ["node.pem", "node.key", "ca.pem"]
+
+
+def check(cluster):
+    return cluster.run("clusterctl", "config", "check", cluster.folder / "cluster.json5")
 
 
 @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
@@ -85,3 +92,72 @@ class TLS(unittest.TestCase):
                 start = cluster.run("chatnode", "--node", "1")
                 self.assertEqual(start.returncode, 78)
                 self.assertIn(cause, start.stderr)
+
+    def test_a_renewal_that_somebody_would_refuse_is_not_taken(self):
+        for required, checker in [(["admin"], "clusterctl refuses"), ([], "clients refuse")]:
+            with Cluster(required=required) as cluster:
+                cluster.start()
+                cluster.replace_certificate("other", hosts="DNS:other.example")
+                for _ in cluster.until_logged(f"a restart would fail: {checker}"):
+                    pass
+                self.assertRegex(cluster.log(), "old certificates stay in use: .* mismatch")
+                shown = cluster.connect("client").getpeercert()
+                self.assertEqual(shown["subject"][0][0][1], "first")
+                self.assertEqual(check(cluster).returncode, 1 if required else 0)
+
+    def test_files_work_however_they_were_saved(self):
+        with Cluster(required=["admin", "peer"]) as cluster:
+            texts = {name: (cluster.folder / name).read_text() for name in FILES}
+            for encoding, end in [
+                ("utf-8-sig", "\r\n"), ("utf-16-be", "\r"), ("utf-8", " "), ("utf-16", " \r\n\t")
+            ]:
+                for name, text in texts.items():
+                    (cluster.folder / name).write_bytes(text.replace("\n", end).encode(encoding))
+                checked = check(cluster)
+                self.assertEqual((checked.returncode, checked.stderr), (0, ""), encoding)
+            cluster.start()
+
+    def test_the_check_names_what_is_wrong_with_a_file(self):
+        with Cluster(required=[]) as cluster:
+            pem, key = cluster.folder / "node.pem", cluster.folder / "node.key"
+            text = pem.read_text()
+            lock = ["openssl", "pkey", "-in", key, "-aes256", "-passout", "pass:word"]
+            for file, content, cause in [
+                (pem, ssl.PEM_cert_to_DER_cert(text), "DER"),
+                (pem, text[:200].encode(), "cut off"),
+                (pem, (text[:100] + text[140:]).encode(), "damaged"),
+                (pem, text.replace("\n", "\\n").encode(), "in place of line ends"),
+                (key, subprocess.check_output(lock), "it has one"),
+            ]:
+                file.write_bytes(content)
+                checked = check(cluster)
+                self.assertEqual(checked.returncode, 1)
+                self.assertIn(cause, checked.stderr)
+            key.unlink()
+            checked = check(cluster)
+            self.assertEqual(checked.returncode, 0)
+            self.assertRegex(checked.stderr, "warning: .*node.key")
+
+    def test_an_intermediate_alone_is_an_authority(self):
+        with Cluster(required=["admin"]) as cluster:
+            cluster.make_certificate("middle", "-CA ca.pem -CAkey ca.key")
+            cluster.make_certificate(
+                "node", "-CA middle.pem -CAkey middle.key -addext subjectAltName=IP:127.0.0.1"
+            )
+            cluster.settings["tls"]["authority"] = "middle.pem"
+            cluster.save()
+            cluster.start()
+
+    def test_a_client_without_forward_secrecy_gets_an_alert(self):
+        with Cluster(required=[]) as cluster:
+            command = (
+                "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=rsa -out node.pem -keyout"
+                " node.key -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1"
+            )
+            subprocess.run(command.split(), cwd=cluster.folder, check=True, capture_output=True)
+            cluster.start()
+            cluster.tls.maximum_version = ssl.TLSVersion.TLSv1_2
+            self.assertEqual(cluster.connect("client").version(), "TLSv1.2")
+            cluster.tls.set_ciphers("AES128-SHA:AES128-GCM-SHA256")
+            with self.assertRaisesRegex(ssl.SSLError, "ALERT_HANDSHAKE_FAILURE"):
+                cluster.connect("client")

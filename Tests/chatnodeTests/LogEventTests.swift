@@ -113,6 +113,7 @@ struct LogEventTests {
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
+        .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
         .nameUnknown(peer, reason: "x"), .hashingFailed(reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
@@ -258,6 +259,7 @@ struct LogEventTests {
         node.adopted_format info format
         node.adopted_ring info epoch count
         node.detected_clock_offset error ms
+        node.doubted_secret warn reason
         node.failed_accept warn reason
         node.failed_certificates error reason
         node.failed_decoding error znode reason
@@ -270,6 +272,7 @@ struct LogEventTests {
         node.failed_tls warn reason
         node.fenced warn
         node.found_descriptor_limit info count
+        node.found_restart_obstacle error reason
         node.halted error reason
         node.ignored_limit warn setting value
         node.limited_descriptors warn count

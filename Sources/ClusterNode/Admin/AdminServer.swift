@@ -3,6 +3,7 @@ import Base
 import Credentials
 import Gateway
 import HTTPWire
+import Settings
 
 /// The operators' connections: their HTTP requests, the operations that wait, and the responses
 /// that are ready. A connection has one request at a time, so its answers keep their order.
@@ -49,6 +50,7 @@ struct AdminServer: Sendable {
 
     private var date = HTTPDate()
     private let token: Bytes
+    private let metricsToken: Bytes?
     private var timeouts = DeadlineQueue<ConnectionID>()
     private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
     private var responses: [(ConnectionID, AdminAnswer)] = []
@@ -61,7 +63,10 @@ struct AdminServer: Sendable {
     /// Those whose time has come.
     private var ready: [(ConnectionID, any AdminSteps)] = []
 
-    init(token: Bytes) { self.token = token }
+    init(secrets: NodeSecrets) {
+        token = secrets.admin
+        metricsToken = secrets.metrics
+    }
 
     func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
 
@@ -225,14 +230,18 @@ struct AdminServer: Sendable {
 
     // MARK: Authorization
 
-    /// Whether the request has the admin token, or a page's token that permits it. The comparison
-    /// takes the same time for every wrong token.
+    /// Whether the request has the admin token, or a page's token or the metrics token that permits
+    /// it. The comparison takes the same time for every wrong token.
     private func admits(_ request: HTTPRequest, to access: AdminPath.Access, at now: WallTime)
         -> Bool
     {
         if access == .anybody { return true }
         guard let given = request.bearerToken, !token.isEmpty else { return false }
         if ConstantTime.equal(Bytes(given), token) { return true }
+        // The target as written, because the operation was chosen by that.
+        if let metricsToken, request.target.text.prefix(while: { $0 != "?" }) == "/metrics" {
+            return ConstantTime.equal(Bytes(given), metricsToken)
+        }
         guard access == .pages, let page = PageToken(claimedBy: given), now < page.expires
         else { return false }
         return ConstantTime.equal(Bytes(given), Bytes(page.text(signedWith: token)))

@@ -6,22 +6,67 @@ struct ConfigCheckCommand: Command {
     static let description = CommandDescription(
         path: ["config", "check"], summary: "Lists all errors in a configuration file.",
         operands: [.init("FILE", help: "the configuration file")],
-        details: "Exits with 1 if nodes would not start with it.")
+        details: """
+            Also reads the secrets and certificates as a start does; root reads them as the owner
+            of the secrets. Files that do not exist are only a warning. The certificate must fit
+            the node given with --node, or else any node. Exits with 1 if nodes would not start or
+            not be accepted. JSON: {file, good, problems, warnings}.
+            """)
+
+    private struct Findings {
+        var problems: [(line: Int?, message: String)] = []
+        var warnings: [String] = []
+    }
 
     private let file: String
 
     init(_ arguments: CommandArguments) { file = arguments.operands[0] }
 
-    func run(_ options: GlobalOptions, _ console: inout some Console) -> ControlStatus {
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let configuration: ClusterConfiguration
         do throws(ConfigurationFailure) {
-            let valid = try ClusterConfiguration.load(file)
-            console.write(options.printsJSON ? json([]) : text(valid))
-            return .good
+            configuration = try ClusterConfiguration.load(file)
         } catch {
-            if options.printsJSON { console.write(json(error.problems)) }
+            let findings = Findings(problems: error.problems.map { ($0.line, $0.message) })
+            if options.printsJSON { console.write(json(findings)) }
             for problem in error.problems { console.writeError("\(problem)") }
             return .bad
         }
+        let nodes = configuration.nodes.filter { options.node == nil || $0.id == options.node }
+        guard !nodes.isEmpty else { throw .usage("\(file) has no such node") }
+        let findings = Self.checkFiles(of: configuration, for: nodes)
+        if options.printsJSON {
+            console.write(json(findings))
+        } else if findings.problems.isEmpty {
+            console.write(text(configuration))
+        }
+        for problem in findings.problems { console.writeError(problem.message) }
+        for warning in findings.warnings { console.writeError("warning: \(warning)") }
+        return findings.problems.isEmpty ? .good : .bad
+    }
+
+    private static func checkFiles(
+        of configuration: ClusterConfiguration, for nodes: [NodeConfiguration]
+    ) -> Findings {
+        do throws(SecretsFailure) {
+            try StartFiles.becomeReader(of: configuration)
+        } catch {
+            return Findings(warnings: ["secrets and certificates are not checked: \(error)"])
+        }
+        let files = StartFiles(of: configuration)
+        var problems = files.failures.filter { !$0.isMissing }.map(\.text)
+        let misfits = nodes.compactMap {
+            files.certificates?.misfit(for: $0, nodesCount: configuration.nodes.count)
+        }
+        // Each machine may have a certificate of its own under the same path.
+        if misfits.count == nodes.count {
+            for misfit in misfits where !problems.contains(misfit) { problems.append(misfit) }
+        }
+        return Findings(
+            problems: problems.map { (nil, $0) },
+            warnings: files.failures.filter(\.isMissing).map(\.text) + files.warnings)
     }
 
     private func text(_ configuration: ClusterConfiguration) -> String {
@@ -30,19 +75,23 @@ struct ConfigCheckCommand: Command {
             + " \(configuration.replicas) replicas each\n"
     }
 
-    private func json(_ problems: [ConfigurationFailure.Problem]) -> String {
+    private func json(_ findings: Findings) -> String {
         var json = JSONWriter()
         json.beginObject()
         json.member("file", file)
-        json.member("good", problems.isEmpty)
+        json.member("good", findings.problems.isEmpty)
         json.key("problems")
         json.beginArray()
-        for problem in problems {
+        for problem in findings.problems {
             json.beginObject()
             json.member("line", ifAny: problem.line.map { Int64($0) })
             json.member("message", problem.message)
             json.endObject()
         }
+        json.endArray()
+        json.key("warnings")
+        json.beginArray()
+        for warning in findings.warnings { json.value(warning) }
         json.endArray()
         json.endObject()
         return json.take().line

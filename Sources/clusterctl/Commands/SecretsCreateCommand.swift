@@ -12,7 +12,8 @@ struct SecretsCreateCommand: Command {
         ],
         details: """
             Keeps existing secrets. Only the user who runs this command can read the directory and
-            its files, so the nodes must run as the same user.
+            its files, so the nodes must run as the same user. A new "tokens" ends a rotation, and
+            voids all tokens.
             """)
 
     private let directory: String?

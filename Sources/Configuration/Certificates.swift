@@ -1,0 +1,122 @@
+import Base
+public import SystemIO
+
+/// What a node shows and trusts in TLS. Open connections keep what they began with.
+public struct Certificates: Sendable {
+    public let identity: TLSIdentity
+    private let files: TLSConfiguration
+    private let library: OpenSSL
+    /// The node starts without it, unless it dials other nodes with TLS.
+    private let authority: Result<TLSTrust, TLSFailure>
+
+    public init(_ files: TLSConfiguration) throws(TLSFailure) {
+        let library = try OpenSSL()
+        self.files = files
+        self.library = library
+        identity = try TLSIdentity(library, certificate: files.certificate, key: files.key)
+        authority = Result { () throws(TLSFailure) in try TLSTrust(library, file: files.authority) }
+        if files.required.contains(.peer) { _ = try authority.get() }
+    }
+
+    /// Nil unless other nodes are dialled with TLS.
+    public var trust: TLSTrust? {
+        guard files.required.contains(.peer), case .success(let trust) = authority else {
+            return nil
+        }
+        return trust
+    }
+
+    /// Why other nodes or `clusterctl` refuse the certificate now; nil if they accept it, or do not
+    /// use TLS.
+    public func misfit(for node: NodeConfiguration, nodesCount: Int) -> String? {
+        let hasPeers = files.required.contains(.peer) && nodesCount > 1
+        guard hasPeers || files.required.contains(.admin),
+            let failure = failure(as: node.host, before: authority)
+        else { return nil }
+        let checker = hasPeers ? "other nodes refuse" : "clusterctl refuses"
+        return "\(checker) \(files.certificate) for \(node.host): \(failure)"
+    }
+
+    /// Why these must not replace `old`: somebody who accepts `old` now would refuse them.
+    public func objection(
+        toReplacing old: Certificates, on node: NodeConfiguration, nodesCount: Int
+    ) -> String? {
+        if let misfit = misfit(for: node, nodesCount: nodesCount),
+            old.misfit(for: node, nodesCount: nodesCount) == nil
+        {
+            return misfit
+        }
+        for host in [node.host] + [node.publicHost].compactMap({ $0 }) {
+            for client in Client.allCases {
+                if let failure = failure(as: host, before: client),
+                    old.failure(as: host, before: client) == nil
+                {
+                    return "clients refuse \(files.certificate) for \(host): \(failure)"
+                }
+            }
+        }
+        return nil
+    }
+
+    /// The node cannot know whom its clients trust, so it tries both kinds.
+    private enum Client: CaseIterable {
+        /// Has the certificate itself, and so checks only its names, dates and purpose.
+        case pinning
+        /// Trusts `authority` and the system's authorities.
+        case verifying
+    }
+
+    private func failure(as host: String, before client: Client) -> TLSFailure? {
+        switch client {
+        case .pinning:
+            let own = Result { () throws(TLSFailure) in
+                try TLSTrust(library, only: [identity.certificates[0]])
+            }
+            return failure(as: host, before: own)
+        case .verifying:
+            guard let refusal = failure(as: host, before: authority) else { return nil }
+            let system = Result { () throws(TLSFailure) in try TLSTrust(library) }
+            return failure(as: host, before: system) == nil ? nil : refusal
+        }
+    }
+
+    private func failure(as host: String, before trust: Result<TLSTrust, TLSFailure>) -> TLSFailure?
+    {
+        switch trust {
+        case .success(let trust): identity.trial(as: host, before: trust).failure
+        case .failure(let failure): failure
+        }
+    }
+
+    /// The authorities above the node's certificate, without those in its own file. Of two that
+    /// have signed the same certificate, the one that ends later counts.
+    public func authorities(for node: NodeConfiguration) -> [TLSCertificate] {
+        guard case .success(let trust) = authority else { return [] }
+        let shown = identity.certificates
+        // The system's authorities cannot be listed, but a handshake finds the right one.
+        let trusted =
+            trust.certificates.isEmpty
+            ? identity.trial(as: node.host, before: trust).path : trust.certificates
+        var path = [shown[0]]
+        while let last = path.last, !last.hasSigned(last) {
+            func signer(among all: [TLSCertificate]) -> TLSCertificate? {
+                all.filter { one in one.hasSigned(last) && !path.contains { $0.isSame(as: one) } }
+                    .max { $0.end < $1.end }
+            }
+            // Clients look in the same order.
+            guard let next = signer(among: trusted) ?? signer(among: shown) else { break }
+            path.append(next)
+        }
+        return path.filter { found in !shown.contains { $0.isSame(as: found) } }
+    }
+}
+
+extension NodeConfiguration {
+    /// The host of `clientURL`, if that is set.
+    fileprivate var publicHost: String? {
+        guard let place = publicURL?.split(separator: "/").dropFirst().first else { return nil }
+        return String(
+            place.hasPrefix("[")
+                ? place.dropFirst().prefix { $0 != "]" } : place.prefix { $0 != ":" })
+    }
+}

@@ -1,0 +1,157 @@
+import Base
+
+/// One file of the secret directory, however an editor or a shell has saved it.
+struct SecretFile {
+    private static let bytesMaximum = 65_536
+    private static let byteOrderMark: Unicode.Scalar = "\u{FEFF}"
+
+    let path: String
+
+    init(_ name: String, in directory: String) { path = Path.join(directory, name) }
+
+    private init(path: String) { self.path = path }
+
+    var isMissing: Bool { FileAccess.isMissing(path) }
+
+    func failure(_ message: String) -> SecretsFailure {
+        SecretsFailure(path: path, message: message)
+    }
+
+    static func expectPrivate(_ path: String) throws(SecretsFailure) {
+        guard !FileAccess.isMissing(path) else {
+            throw SecretsFailure(
+                path: path, message: "does not exist: create it with \"clusterctl secrets create\"",
+                isMissing: true)
+        }
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.expectPrivate(path)
+        }
+    }
+
+    // MARK: Reading
+
+    /// All lines, also empty ones, with their blanks.
+    func lines() throws(SecretsFailure) -> [Substring] {
+        try Self.expectPrivate(path)
+        let bytes = try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.read(path, bytesMaximum: Self.bytesMaximum)
+        }
+        var text = Self.decode(bytes).unicodeScalars[...]
+        while text.first == Self.byteOrderMark { text.removeFirst() }
+        return String(text).split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+    }
+
+    /// The lines that show anything, without the blanks around them.
+    func trimmedLines() throws(SecretsFailure) -> [String] {
+        try lines().map(Self.trimmed).filter { !$0.isEmpty }
+    }
+
+    /// The 32 bytes that the file has as hexadecimal digits.
+    func key() throws(SecretsFailure) -> Bytes {
+        let lines = try trimmedLines()
+        guard lines.count == 1, let key = HexDigits.decode(lines[0]),
+            key.count == Secrets.secretBytes
+        else {
+            throw failure(
+                "must contain 64 hexadecimal digits and nothing else, but \(Self.flaw(of: lines))")
+        }
+        // Rejects what people type by hand: a repeated digit, or counting.
+        guard Set(key.array).count >= Secrets.secretBytes / 2 else {
+            throw failure(
+                "contains an example, not a secret: remove it and run"
+                    + " \"clusterctl secrets create\"")
+        }
+        return key
+    }
+
+    /// Also drops what has no width, and the Ctrl-Z with which `copy` on Windows ends a file.
+    static func trimmed(_ line: Substring) -> String {
+        func isBlank(_ scalar: Unicode.Scalar) -> Bool {
+            scalar.properties.isWhitespace
+                || [.control, .format].contains(scalar.properties.generalCategory)
+        }
+        var rest = line.unicodeScalars.drop(while: isBlank)
+        while let last = rest.last, isBlank(last) { rest.removeLast() }
+        return String(rest)
+    }
+
+    /// UTF-16 and UTF-32 show by their byte-order mark, or by the zeros of the first character.
+    private static func decode(_ bytes: [UInt8]) -> String {
+        func units<Unit: FixedWidthInteger>(_: Unit.Type) -> [Unit] {
+            let size = Unit.bitWidth / 8
+            let isBigEndian = bytes[0] == 0 || bytes[0] == 0xFE
+            return stride(from: 0, through: bytes.count - size, by: size).map { start in
+                let unit = bytes[start..<start + size].reduce(Unit.zero) { $0 << 8 | Unit($1) }
+                return isBigEndian ? unit : unit.byteSwapped
+            }
+        }
+        guard bytes.count >= 4 else { return String(decoding: bytes, as: UTF8.self) }
+        if bytes[..<2] == [0, 0] || bytes[2..<4] == [0, 0] {
+            return String(decoding: units(UInt32.self), as: UTF32.self)
+        }
+        if bytes[..<2].contains(0) || Set(bytes[..<2]) == [0xFE, 0xFF] {
+            return String(decoding: units(UInt16.self), as: UTF16.self)
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// Shows no digit of the secret.
+    private static func flaw(of lines: [String]) -> String {
+        guard let line = lines.first else { return "it is empty" }
+        guard lines.count == 1 else { return "it has \(lines.count) lines" }
+        for (index, scalar) in line.unicodeScalars.enumerated()
+        where !scalar.properties.isASCIIHexDigit {
+            let kind =
+                switch scalar {
+                case "\"", "'": "a quotation mark"
+                case " ", "\t": "a blank"
+                case "\0", "\u{FFFD}": "in an unknown encoding: save the file as UTF-8"
+                default: "no such digit"
+                }
+            return "character \(index + 1) is \(kind)"
+        }
+        return "it has \(line.count) digits"
+    }
+
+    // MARK: Writing
+
+    func newKey() throws(SecretsFailure) -> Bytes {
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            Bytes(try FileAccess.randomBytes(Secrets.secretBytes))
+        }
+    }
+
+    /// The file must not exist yet.
+    func create(lines: [String]) throws(SecretsFailure) {
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.createSecret(path, lines.map { $0 + "\n" }.joined())
+        }
+    }
+
+    /// No reader and no crash finds half of the file.
+    func replace(lines: [String]) throws(SecretsFailure) {
+        let draft = SecretFile(path: path + ".new")
+        try draft.removeIfAny()
+        try draft.create(lines: lines)
+        try draft.move(to: self)
+    }
+
+    func move(to other: SecretFile) throws(SecretsFailure) {
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.move(path, to: other.path)
+        }
+    }
+
+    func removeIfAny() throws(SecretsFailure) {
+        guard !isMissing else { return }
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.remove(path)
+        }
+    }
+
+    func ageSeconds() throws(SecretsFailure) -> Int {
+        try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
+            try FileAccess.age(of: path)
+        }
+    }
+}

@@ -1,0 +1,116 @@
+import Base
+import Settings
+
+/// What a secret directory holds, and everything that is wrong with it.
+struct SecretsReading {
+    /// Complete only if there is no failure.
+    private(set) var secrets = NodeSecrets(cluster: Bytes(), tokens: Bytes(), admin: Bytes())
+    private(set) var failures: [SecretsFailure] = []
+    private(set) var warnings: [String] = []
+    /// Of all that was read or looked for.
+    private(set) var paths: [String]
+    private let directory: String
+
+    init(_ directory: String, hooks: [HookSettings] = [], appKeys: [String] = []) {
+        self.directory = directory
+        paths =
+            [directory]
+            + [TokenKeys.nextFile, TokenKeys.previousFile, TokenKeys.pairsFile].map {
+                Path.join(directory, $0)
+            }
+        do throws(SecretsFailure) {
+            try SecretFile.expectPrivate(directory)
+        } catch {
+            failures = [error]
+            return
+        }
+        secrets.cluster = read(Secrets.clusterFile, with: Self.key) ?? Bytes()
+        readTokenKeys()
+        secrets.admin = read(Secrets.adminFile, with: Self.digits) ?? Bytes()
+        secrets.metrics = readIfAny(Secrets.metricsFile, with: Self.digits)
+        secrets.coordinationSuper = readIfAny(Secrets.coordinationSuperFile, with: Self.superuser)
+        if let found = readIfAny(Secrets.coordinationUsersFile, with: Self.users) {
+            secrets.coordinationUsers = found.users
+            warnings += found.warnings
+        }
+        for hook in hooks {
+            secrets.hooks[hook.name] = read(Secrets.file(ofHook: hook.name), with: Self.digits)
+        }
+        for name in appKeys {
+            secrets.appKeys[name] = read(Secrets.file(ofApp: name), with: Self.digits)
+        }
+    }
+
+    private mutating func readTokenKeys() {
+        let keys = read(Secrets.tokensFile) { [directory] _ throws(SecretsFailure) in
+            try TokenKeys(in: directory)
+        }
+        guard let keys else { return }
+        secrets.tokens = keys.signing
+        secrets.otherTokens = [keys.next, keys.previous].compactMap { $0 }
+        warnings += keys.warnings
+    }
+
+    private mutating func read<Value>(
+        _ name: String, with parse: (SecretFile) throws(SecretsFailure) -> Value
+    ) -> Value? {
+        let file = SecretFile(name, in: directory)
+        paths.append(file.path)
+        do throws(SecretsFailure) {
+            return try parse(file)
+        } catch {
+            failures.append(error)
+            return nil
+        }
+    }
+
+    private mutating func readIfAny<Value>(
+        _ name: String, with parse: (SecretFile) throws(SecretsFailure) -> Value
+    ) -> Value? {
+        read(name) { file throws(SecretsFailure) -> Value? in
+            file.isMissing ? nil : try parse(file)
+        } ?? nil
+    }
+
+    private static func key(_ file: SecretFile) throws(SecretsFailure) -> Bytes { try file.key() }
+
+    /// For secrets that other programs hold as text.
+    private static func digits(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
+        Bytes(HexDigits.encode(try file.key()))
+    }
+
+    private static func superuser(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
+        let lines = try file.lines().filter { !SecretFile.trimmed($0).isEmpty }
+        guard lines.count == 1, lines[0].split(separator: ":").count == 2 else {
+            throw file.failure("must contain one line user:digest, as setAcl takes it")
+        }
+        // A name may begin with a blank, but a digest ends with none.
+        return Bytes(String(lines[0].prefix { $0 == " " }) + SecretFile.trimmed(lines[0]))
+    }
+
+    /// A blank can be part of a password, so it stays, with a warning.
+    private static func users(_ file: SecretFile) throws(SecretsFailure) -> (
+        users: [CoordinationUser], warnings: [String]
+    ) {
+        var users: [CoordinationUser] = []
+        var warnings: [String] = []
+        for (number, line) in zip(1..., try file.lines()) where !SecretFile.trimmed(line).isEmpty {
+            let parts = line.split(separator: ":", maxSplits: 1)
+            guard parts.count == 2 else {
+                throw file.failure("must contain user:password in line \(number)")
+            }
+            if parts.contains(where: { SecretFile.trimmed($0) != $0 }) {
+                warnings.append(
+                    "\(file.path) has a blank in line \(number) that counts as part of the name or"
+                        + " the password")
+            }
+            if line.unicodeScalars.contains("\u{FFFD}") {
+                warnings.append(
+                    "\(file.path) has an unknown encoding in line \(number): save it as UTF-8")
+            }
+            users.append(
+                CoordinationUser(name: Bytes(String(parts[0])), password: Bytes(String(parts[1]))))
+        }
+        return (users, warnings)
+    }
+}

@@ -1,0 +1,50 @@
+public import Settings
+public import SystemIO
+
+/// The secrets and certificates that a node reads at its start, and all that is wrong with them.
+///
+/// A start, `clusterctl config check` and a running node's look at its files all use this.
+public struct StartFiles: Sendable {
+    /// One reason why a node does not start.
+    public struct Failure: Hashable, Sendable {
+        public let text: String
+        /// A file does not exist, perhaps because this machine runs no node.
+        public let isMissing: Bool
+    }
+
+    /// Complete only if there is no failure.
+    public let secrets: NodeSecrets
+    public private(set) var certificates: Certificates?
+    /// Nil unless a hook needs it.
+    public private(set) var hookLibrary: OpenSSL?
+    public private(set) var failures: [Failure]
+    /// What is probably not meant, but allows a start.
+    public let warnings: [String]
+    /// Of all that was read or looked for.
+    public let paths: [String]
+
+    public init(of configuration: ClusterConfiguration) {
+        let node = configuration.settings.node
+        let reading = SecretsReading(
+            configuration.secretDirectory, hooks: node.hooks, appKeys: node.appKeys)
+        secrets = reading.secrets
+        warnings = reading.warnings
+        paths = reading.paths + (configuration.tls?.paths ?? [])
+        failures = reading.failures.map { Failure(text: "\($0)", isMissing: $0.isMissing) }
+        do throws(TLSFailure) {
+            if node.hooks.contains(where: \.address.usesTLS) { hookLibrary = try OpenSSL() }
+            if let files = configuration.tls { certificates = try Certificates(files) }
+        } catch {
+            failures.append(Failure(text: "\(error)", isMissing: error.isMissing))
+        }
+    }
+
+    /// Makes this process the user who runs the nodes, for good: the owner of the secret directory,
+    /// unless that is root. Only root can change its user.
+    public static func becomeReader(of configuration: ClusterConfiguration) throws(SecretsFailure) {
+        let directory = configuration.secretDirectory
+        try SecretsFailure.naming(directory) { () throws(FileAccess.Failure) in
+            try FileAccess.becomeOwner(of: directory)
+        }
+    }
+}

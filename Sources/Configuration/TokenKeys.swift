@@ -1,0 +1,98 @@
+import Base
+
+/// The key that signs tokens, and the keys that a rotation accepts beside it.
+///
+/// Another key counts only beside the `tokens` that it was rotated with, so replacing that file
+/// voids all tokens. `tokens-rotation` has a hash of each such pair. Earlier versions neither
+/// write nor read it. Without it, a key counts unless `tokens` was written later.
+struct TokenKeys {
+    /// The key that will sign tokens.
+    static let nextFile = "tokens-next"
+    /// The key that signed tokens before.
+    static let previousFile = "tokens-previous"
+    static let pairsFile = "tokens-rotation"
+    /// Files that were written within this time count as copied together.
+    private static let copySeconds = 60
+
+    let signing: Bytes
+    private(set) var next: Bytes?
+    private(set) var previous: Bytes?
+    /// A sentence for each key that does not count.
+    private(set) var warnings: [String] = []
+    private let directory: String
+
+    init(in directory: String) throws(SecretsFailure) {
+        self.directory = directory
+        signing = try SecretFile(Secrets.tokensFile, in: directory).key()
+        next = try acceptedKey(in: file(Self.nextFile))
+        previous = try acceptedKey(in: file(Self.previousFile))
+    }
+
+    private func file(_ name: String) -> SecretFile { SecretFile(name, in: directory) }
+
+    private mutating func acceptedKey(in other: SecretFile) throws(SecretsFailure) -> Bytes? {
+        guard !other.isMissing else { return nil }
+        let key = try other.key()
+        // An interrupted step leaves this, and so does a copy that removes no files.
+        guard key != signing else { return nil }
+        let pairs = file(Self.pairsFile)
+        let cause: String
+        if pairs.isMissing {
+            let lead = try other.ageSeconds() - file(Secrets.tokensFile).ageSeconds()
+            if lead <= Self.copySeconds { return key }
+            cause = "tokens was written \(lead) s after it (touch it if tokens is still the same)"
+        } else {
+            if try pairs.trimmedLines().contains(pair(with: key)) { return key }
+            cause = "its rotation has ended, or tokens was replaced since"
+        }
+        warnings.append("\(other.path) is ignored, and its tokens are void: \(cause)")
+        return nil
+    }
+
+    /// The same whichever of the two keys signs.
+    private func pair(with key: Bytes) -> String {
+        HexDigits.encode(HMAC(key: min(signing, key)).code(for: max(signing, key)))
+    }
+
+    /// Takes the next step. After an interruption, the same keys count as before it or after it.
+    func rotate(lifetime: Int) throws(SecretsFailure) -> Secrets.Rotation {
+        let (nextFile, previousFile) = (file(Self.nextFile), file(Self.previousFile))
+        let hasPairs = !file(Self.pairsFile).isMissing
+        if let next {
+            try accept([next])
+            try previousFile.replace(lines: [HexDigits.encode(signing)])
+            try nextFile.move(to: file(Secrets.tokensFile))
+            return .switched
+        }
+        // An earlier version's rotation gets its last step even if its old key is ignored.
+        if previous == nil, hasPairs || previousFile.isMissing {
+            try previousFile.removeIfAny()
+            let key = try nextFile.newKey()
+            try accept([key])
+            try nextFile.replace(lines: [HexDigits.encode(key)])
+            return .prepared
+        }
+        let left = lifetime - (try previousFile.ageSeconds())
+        if let previous, left > 0 {
+            if !hasPairs { try accept([previous]) }
+            let days = (left + 86_399) / 86_400
+            throw previousFile.failure(
+                "is still needed for \(days) days: tokens that it signed are valid")
+        }
+        try Self.endRotation(in: directory)
+        return .finished
+    }
+
+    private func accept(_ keys: [Bytes]) throws(SecretsFailure) {
+        try file(Self.pairsFile).replace(lines: keys.map(pair(with:)))
+    }
+
+    /// Removes the other keys. An empty list of pairs stays, so that a copy of the directory also
+    /// ends the rotation on a machine that keeps the removed files.
+    static func endRotation(in directory: String) throws(SecretsFailure) {
+        let keys = [nextFile, previousFile].map { SecretFile($0, in: directory) }
+        guard keys.contains(where: { !$0.isMissing }) else { return }
+        try SecretFile(pairsFile, in: directory).replace(lines: [])
+        for key in keys { try key.removeIfAny() }
+    }
+}

@@ -1,0 +1,34 @@
+import Base
+
+extension TLSIdentity {
+    /// What a client makes of this server.
+    public struct Trial {
+        /// Nil if the client accepts the server.
+        public let failure: TLSFailure?
+        /// From the server's certificate towards an authority, as far as the client got.
+        public let path: [TLSCertificate]
+    }
+
+    /// Shakes hands in memory with a client that expects `host`, so the verdict is that of a real
+    /// connection at this moment.
+    public func trial(as host: String, before trust: TLSTrust) -> Trial {
+        let buffer = ReadBuffer()
+        var dialled: TLSSession?
+        do throws(TLSFailure) {
+            let server = try TLSSession(as: self)
+            let client = try TLSSession(to: host, trusting: trust)
+            dialled = client
+            while !client.isEstablished {
+                _ = try server.receive(client.takeOutgoing(using: buffer), using: buffer)
+                let answer = try server.takeOutgoing(using: buffer)
+                guard client.isEstablished || !answer.isEmpty else {
+                    throw TLSFailure(description: "TLS: the handshake does not end")
+                }
+                _ = try client.receive(answer, using: buffer)
+            }
+            return Trial(failure: nil, path: client.verifiedPath)
+        } catch {
+            return Trial(failure: error, path: dialled?.verifiedPath ?? [])
+        }
+    }
+}

@@ -1,0 +1,160 @@
+public import Base
+public import ClusterNode
+public import Configuration
+import Settings
+public import SystemIO
+
+/// Compares the files of a running node with those that it started with. It waits for disks and
+/// resolvers, so only the thread of the `FileWatch` uses it.
+public struct FileInspection: Sendable {
+    public struct Report: Sendable {
+        /// What the node uses from now on.
+        var certificates: Certificates?
+        public var certificatesInUse: [CertificateInUse]
+        public var restartObstacles: [String]
+        var observations: [ShellObservation]
+    }
+
+    /// Certificates begin and end while their files stay the same.
+    private static let interval: Duration = .seconds(60)
+    /// A new certificate may begin in a moment, by the clock of its authority.
+    private static let intervalAfterRefusal: Duration = .seconds(5)
+
+    /// A broken configuration can have an error in every line.
+    private static let obstaclesMaximum = 16
+
+    private let configurationFile: String
+    private let running: ClusterConfiguration
+    private let node: NodeConfiguration
+    private let clusterSecret: Bytes
+    private var certificates: Certificates?
+
+    /// Of the files of `certificates`.
+    private var certificateVersions: [FileVersion?]
+    /// Why the certificates on the disk are not in use.
+    private var refusal: String?
+    private var paths: [String] = []
+    private var versions: [FileVersion?] = []
+    private var due = Instant(nanoseconds: 0)
+    private var obstacles: [String] = []
+
+    /// - Parameter certificateVersions: taken before the certificates of `files` were read.
+    public init(
+        of node: NodeConfiguration, in running: ClusterConfiguration, configurationFile: String,
+        files: StartFiles, certificateVersions: [FileVersion?]
+    ) {
+        self.configurationFile = configurationFile
+        self.running = running
+        self.node = node
+        clusterSecret = files.secrets.cluster
+        certificates = files.certificates
+        self.certificateVersions = certificateVersions
+    }
+
+    /// Nil if no file has changed, and the last report is recent.
+    public mutating func look(at now: Instant) -> Report? {
+        let found = ([configurationFile] + (running.tls?.paths ?? []) + paths).map(FileVersion.init)
+        guard found != versions || due <= now else { return nil }
+        versions = found
+        var observations = renewCertificates()
+        let present = Array(findObstacles().prefix(Self.obstaclesMaximum))
+        observations += present.filter { !obstacles.contains($0) }.map {
+            .restartEndangered(reason: $0)
+        }
+        obstacles = present
+        due = now + (refusal == nil ? Self.interval : Self.intervalAfterRefusal)
+        return Report(
+            certificates: certificates, certificatesInUse: certificatesInUse,
+            restartObstacles: present, observations: observations)
+    }
+
+    // MARK: Certificates
+
+    private mutating func renewCertificates() -> [ShellObservation] {
+        guard let files = running.tls, let old = certificates else { return [] }
+        let found = files.versions
+        let former = refusal
+        refusal = nil
+        guard found != certificateVersions else { return [] }
+        do throws(TLSFailure) {
+            let new = try Certificates(files)
+            refusal = new.objection(toReplacing: old, on: node, nodesCount: running.nodes.count)
+            if refusal == nil { (certificates, certificateVersions) = (new, found) }
+        } catch {
+            refusal = "\(error)"
+        }
+        guard let refusal else { return [.certificatesReloaded] }
+        return refusal == former ? [] : [.certificatesUnusable(reason: refusal)]
+    }
+
+    private var certificatesInUse: [CertificateInUse] {
+        guard let certificates else { return [] }
+        func fact(_ one: TLSCertificate, _ role: CertificateInUse.Role) -> CertificateInUse {
+            CertificateInUse(role: role, subject: one.subject, begin: one.begin, end: one.end)
+        }
+        return certificates.identity.certificates.enumerated().map {
+            fact($1, $0 == 0 ? .node : .chain)
+        } + certificates.authorities(for: node).map { fact($0, .authority) }
+    }
+
+    // MARK: The next start
+
+    private mutating func findObstacles() -> [String] {
+        let next: ClusterConfiguration
+        do throws(ConfigurationFailure) {
+            next = try ClusterConfiguration.load(configurationFile)
+        } catch {
+            return error.problems.map(\.description)
+        }
+        let files = StartFiles(of: next)
+        paths = files.paths
+        var found = files.failures.map(\.text) + conflicts(with: next)
+        if running.nodes.count > 1, !files.secrets.cluster.isEmpty,
+            files.secrets.cluster != clusterSecret
+        {
+            found.append(
+                "\(next.secretDirectory)/\(Secrets.clusterFile) is not the secret that the running"
+                    + " nodes use: put that back, or stop all nodes before any starts")
+        }
+        guard let nextNode = next.node(node.id) else {
+            return found + ["\(configurationFile) has no node \(node.id.digits)"]
+        }
+        if let misfit = files.certificates?.misfit(for: nextNode, nodesCount: next.nodes.count) {
+            found.append(misfit)
+        }
+        if let refusal, next.tls == running.tls, !found.contains(refusal) { found.append(refusal) }
+        return found + missingAddress(of: nextNode)
+    }
+
+    /// What the data directory or the running nodes refuse.
+    private func conflicts(with next: ClusterConfiguration) -> [String] {
+        var found: [String] = []
+        if next.cluster != running.cluster {
+            found.append("names the cluster \(next.cluster), but its name is \(running.cluster)")
+        }
+        if next.shardsCount != running.shardsCount {
+            found.append("sets shards to \(next.shardsCount), but it is \(running.shardsCount)")
+        }
+        if running.nodes.count > 1, next.requiresTLS(on: .peer), running.tls == nil {
+            found.append("requires TLS of peers, but they run without it: leave out required first")
+        }
+        if running.nodes.count > 1, running.requiresTLS(on: .peer), next.tls == nil {
+            found.append("has no section tls, but the running nodes require TLS of their peers")
+        }
+        return found.map { "\(configurationFile) \($0)" }
+    }
+
+    /// The node listens on the old addresses, so only a change needs the resolver.
+    private func missingAddress(of next: NodeConfiguration) -> [String] {
+        let isSame = NodePort.allCases.allSatisfy {
+            next.binding(of: $0)?.host == node.binding(of: $0)?.host
+        }
+        guard !isSame else { return [] }
+        do throws(MissingAddress) {
+            _ = try next.listeningAddresses()
+            return []
+        } catch {
+            return ["\(error)"]
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import Base
+import SystemIO
+
+/// Has a thread look at the node's configuration, secrets and certificates, one look at a time.
+struct FileWatch {
+    /// A start would hang on the same files.
+    private static let lookSecondsMaximum = 10
+
+    let worker: FileWorker
+    private var isLooking = false
+    /// Counted, not timed, so that a pause of the whole process does not blame the files.
+    private var secondsWaited = 0
+    private var reported: [String] = []
+
+    init(_ inspection: FileInspection, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        worker = try FileWorker(inspection, results: results)
+    }
+
+    var restartObstacles: [String] {
+        guard secondsWaited >= Self.lookSecondsMaximum else { return reported }
+        return reported + [
+            "reading the configuration, secrets and certificates has taken over"
+                + " \(Self.lookSecondsMaximum) s: check their disk and the resolver"
+        ]
+    }
+
+    /// Call it once a second.
+    mutating func ask(at now: Instant) {
+        secondsWaited = isLooking ? secondsWaited + 1 : 0
+        if !isLooking { worker.tasks.post(now) }
+        isLooking = true
+    }
+
+    mutating func answered(_ report: FileInspection.Report?) {
+        (isLooking, secondsWaited) = (false, 0)
+        if let report { reported = report.restartObstacles }
+    }
+}
+
+/// The thread that waits for these files.
+final class FileWorker: ThreadBody {
+    let tasks: Mailbox<Instant>
+    private let first: FileInspection
+    private let results: Mailbox<ShellMessage>
+
+    init(_ inspection: FileInspection, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        first = inspection
+        self.results = results
+    }
+
+    func run() {
+        var inspection = first
+        var times = ContiguousArray<Instant>()
+        while true {
+            tasks.receive(into: &times)
+            for now in times { results.post(.filesInspected(inspection.look(at: now))) }
+        }
+    }
+}
