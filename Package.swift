@@ -116,7 +116,7 @@ let modules: [Module] = [
         servesClients: true, testUses: ["ChatTypes"]),
     Module(
         name: "Configuration", layer: .services, kind: .io,
-        uses: ["Placement", "Base", "Settings"], isCold: true),
+        uses: ["Placement", "SystemIO", "Base", "Settings"], isCold: true),
     // Node: the services together.
     Module(
         name: "ClusterNode", layer: .node, kind: .pure,
