@@ -31,7 +31,7 @@ extension NodeShell {
     func passVitals() {
         vitals.cpu = ProcessorClock.ofThisProcess()
         vitals.syncs = disk.syncs
-        vitals.certificateEnd = certificates?.identity.expires
+        vitals.restartObstacles = fileWatch.restartObstacles
         node.vitals = vitals
     }
 

@@ -38,6 +38,7 @@ final class NodeShell {
     let listeners: [Listener]
     var peers: PeerAddresses
     var certificates: Certificates?
+    var fileWatch: FileWatch
     let signals: ProcessSignals
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
@@ -84,11 +85,12 @@ final class NodeShell {
     /// before any other is started.
     init(
         plan: NodePlan, settings: ShellSettings, configuration: ClusterConfiguration,
-        certificates: Certificates?
+        certificates: Certificates?, inspection: FileInspection
     ) throws(ShellFailure) {
         self.settings = settings
         self.configuration = configuration
         self.certificates = certificates
+        vitals.secrets = plan.secrets.fingerprints
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)
         do throws(SystemCallFailure) {
@@ -98,6 +100,7 @@ final class NodeShell {
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
             peers = try PeerAddresses(of: configuration.nodes, results: messages)
+            fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)
             let hasher = try PasswordHasher(cost: settings.passwordCost)
@@ -189,6 +192,7 @@ final class NodeShell {
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         _ = try WorkerThread.start(name: "names", peers.worker)
+        _ = try WorkerThread.start(name: "files", fileWatch.worker)
         try disk.start()
         _ = try WorkerThread.start(name: "watchdog", watchdog)
         beginMonitoring()
@@ -232,12 +236,12 @@ final class NodeShell {
         endTurn()
     }
 
-    /// Once a second: has the disk measured, and reads new certificates.
+    /// Once a second: has the disk measured, and its other files looked at.
     private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
-        readChangedCertificates()
+        fileWatch.ask(at: now)
         watchdog.signs.post(.running)
         disk.isStalled = !node.diskStalls.isEmpty
         vitals.droppedLogLinesCount = printer.droppedLinesCount
@@ -314,6 +318,7 @@ final class NodeShell {
         case .lookedUp(let node, .failure(let failure)):
             printer.print(ShellObservation.nameUnknown(node.id, reason: "\(failure)"))
             peers.lookedUp(node, nil, at: SystemClock.instant())
+        case .filesInspected(let report): filesInspected(report)
         }
     }
 

@@ -117,6 +117,7 @@ struct LogEventTests {
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
+        .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
         .nameUnknown(peer, reason: "x"), .hashingFailed(reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
@@ -270,6 +271,7 @@ struct LogEventTests {
         node.adopted_ring info epoch count
         node.detected_clock_offset error ms
         node.detected_hang error ms
+        node.doubted_secret warn reason
         node.dropped_log_lines error count
         node.ended_hang info ms
         node.failed_accept warn reason
@@ -284,6 +286,7 @@ struct LogEventTests {
         node.failed_tls warn reason
         node.fenced warn
         node.found_descriptor_limit info count
+        node.found_restart_obstacle error reason
         node.halted error reason
         node.ignored_limit warn setting value
         node.limited_descriptors warn count
