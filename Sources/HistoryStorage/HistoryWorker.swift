@@ -20,6 +20,8 @@ public struct HistoryWork: Sendable {
         case readPart(AttachmentPart)
         case seal(RunSealer)
         case merge(RunMerger)
+        case assemble(RunAssembler, fetched: Bytes)
+        case list(ReplicaGroupID)
         case check(RunScanner)
         case checkLog(LogCheck)
     }
@@ -36,6 +38,8 @@ public struct HistoryResult: Sendable {
         /// The last piece comes with the packed rows.
         case sealed(RunSealer, piece: Bytes, rows: (any Sendable)?)
         case merged(RunMerger, piece: Bytes)
+        case assembled(RunAssembler, piece: Bytes)
+        case listed([Run], [AttachmentPart])
         case checked(RunScanner)
         case checkedLog([LogDamage])
         case damaged(RunDamage)
@@ -67,7 +71,7 @@ public struct HistoryWorker: Sendable {
         self.settings = settings
     }
 
-    public mutating func run(_ work: HistoryWork, on files: some RunFiles) -> HistoryResult {
+    public mutating func run(_ work: HistoryWork, on files: some ListedRunFiles) -> HistoryResult {
         (reader.cacheHits, reader.cacheMisses) = (0, 0)
         let outcome: HistoryResult.Outcome
         do throws(RunDamage) {
@@ -80,7 +84,7 @@ public struct HistoryWorker: Sendable {
     }
 
     private mutating func outcome(
-        of step: HistoryWork.Step, _ files: some RunFiles
+        of step: HistoryWork.Step, _ files: some ListedRunFiles
     ) throws(RunDamage) -> HistoryResult.Outcome {
         switch step {
         case .read(let reading, let runs, let cluster): return read(reading, runs, cluster, files)
@@ -95,6 +99,10 @@ public struct HistoryWorker: Sendable {
         case .merge(var merger):
             let piece = try merger.nextPiece(from: files)
             return .merged(merger, piece: piece)
+        case .assemble(var assembler, let fetched):
+            let piece = try assembler.nextPiece(with: fetched, from: files)
+            return .assembled(assembler, piece: piece)
+        case .list(let group): return list(group, files)
         case .check(var scanner):
             try scanner.check(bytes: settings.stepBytes, from: files)
             return .checked(scanner)
@@ -109,6 +117,22 @@ public struct HistoryWorker: Sendable {
                     }
                 })
         }
+    }
+
+    private func list(
+        _ group: ReplicaGroupID, _ files: some ListedRunFiles
+    ) -> HistoryResult.Outcome {
+        var (runs, parts): ([Run], [AttachmentPart]) = ([], [])
+        do throws(UnreadableFile) {
+            let names = try files.fileNames()
+            parts = names.compactMap(AttachmentPart.init).filter { $0.group == group }
+            for name in names.compactMap(RunName.init) where name.group == group {
+                runs.append(Run(name, bytes: try files.byteCount(of: name.file)))
+            }
+        } catch {
+            // A merge may have removed a listed run. The next search lists the directory again.
+        }
+        return .listed(runs, parts)
     }
 
     private mutating func read(

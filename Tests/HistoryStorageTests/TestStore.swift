@@ -4,7 +4,7 @@ import LogStorage
 import Settings
 
 /// A store whose disk and workers take no time. `simulate --history` has the crashes.
-struct TestStore: RunFiles {
+struct TestStore: ListedRunFiles {
     struct Sealing: MachineSealing {
         let seal: Seal
         var chunks: [EntryChunk]
@@ -31,13 +31,24 @@ struct TestStore: RunFiles {
     private(set) var worker: HistoryWorker
     var now = Instant(nanoseconds: 0)
     var observations: [HistoryObservation] = []
-    /// Another replica, which answers this one's questions.
+    /// The other replicas, which answer this one's questions.
     var peer: [TestStore] = []
+    /// It names runs, but sends none of their bytes.
+    var silentPeer: Int?
+    /// Entries are filled up to this size.
+    var entryBytes = 0
+    var filler: UInt8 = 0
+    private(set) var arrived: Seal?
+    /// What the silent replica was asked for.
+    private(set) var ignoredRuns: Set<RunName> = []
+    /// How often the store has asked and then waited.
+    private(set) var roundsCount = 0
     private var answers: [HistoryMessage] = []
     private var answer: Bytes?
 
     init(
         files: SortedMap<FileName, Bytes> = SortedMap(), seals: UInt64 = 0, cluster: UInt64 = 1,
+        transfer: ReplicaSettings = ReplicaSettings(), contents: SealedContents = SealedContents(),
         _ change: (inout HistorySettings) -> Void = { _ in }
     ) {
         var settings = HistorySettings()
@@ -48,8 +59,8 @@ struct TestStore: RunFiles {
         worker = HistoryWorker(settings: settings)
         store = HistoryStore(
             files: StoredFiles(files), cluster: cluster, settings: settings,
-            transfer: ReplicaSettings(), random: SeededRandom(seed: 1))
-        store.open(Self.group, at: Self.seal(seals))
+            transfer: transfer, random: SeededRandom(seed: 1))
+        store.open(Self.group, at: Self.seal(seals), contents)
         store.begin(at: now)
         settle()
     }
@@ -57,6 +68,17 @@ struct TestStore: RunFiles {
     static func seal(_ number: UInt64) -> Seal { Seal(lineage: 7, number: number, stamp: number) }
 
     var seals: [ClosedRange<UInt64>] { store.runs(of: Self.group).map(\.name.seals) }
+
+    var bytes: Int { files.values.reduce(0) { $0 + $1.count } }
+    var fetchedBytes: Int { Int(store.counts.fetchedBytes) }
+    var shortfall: HistoryShortfall? { store.shortfall(of: Self.group) }
+
+    static func name(_ seals: ClosedRange<UInt64>) -> RunName {
+        RunName(group: group, first: seals.lowerBound, last: seal(seals.upperBound))
+    }
+
+    func fileNames() -> [FileName] { files.keys }
+    func byteCount(of file: FileName) -> Int { files[file]?.count ?? 0 }
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
         guard let bytes = files[file] else { throw UnreadableFile("no such file") }
@@ -69,10 +91,29 @@ struct TestStore: RunFiles {
             let chunks = (1...3).filter(number.isMultiple).map { chat in
                 EntryChunk(
                     chat: ChatID(chat), first: SequenceNumber(number / chat), count: 1,
-                    previousSeal: number - chat, bytes: Bytes("\(chat):\(number / chat)"))
+                    previousSeal: number - chat, bytes: filled("\(chat):\(number / chat)"))
             }
             store.write(Sealing(seal: Self.seal(number), chunks: chunks), of: Self.group, at: now)
         }
+        settle()
+    }
+
+    private func filled(_ text: String) -> Bytes {
+        Bytes(text.utf8 + Array(repeating: filler, count: max(0, entryBytes - text.utf8.count)))
+    }
+
+    mutating func advance(from first: UInt64, through last: UInt64) {
+        write(first...last)
+        keep(last)
+    }
+
+    mutating func expect(_ number: UInt64?) {
+        store.expect(number.map(Self.seal), of: Self.group, at: now)
+        settle()
+    }
+
+    mutating func measure() {
+        store.measured(freeBytes: 1 << 30, isAmple: true, at: now)
         settle()
     }
 
@@ -102,29 +143,38 @@ struct TestStore: RunFiles {
 
     mutating func settle() {
         while store.hasDirectives {
-            for directive in store.takeDirectives() {
+            let directives = store.takeDirectives()
+            if case .ask? = directives.last { roundsCount += 1 }
+            for directive in directives {
                 switch directive {
                 case .disk(let steps): for step in steps { perform(step) }
                 case .work(let job, let work):
                     let files = self
                     store.completed(job, with: worker.run(work, on: files), at: now)
-                case .ask(_, let message, _): ask(message)
+                case .ask(_, let message, let attempt): ask(message, attempt: attempt)
                 case .answer(_, let message, _): answers.append(message)
                 case .read(_, let bytes, _): answer = bytes
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)
-                case .sealed, .arrived, .outdated, .logChecked: break
+                case .arrived(_, let seal): arrived = seal
+                case .sealed, .outdated, .logChecked: break
                 }
             }
         }
     }
 
-    private mutating func ask(_ question: HistoryMessage) {
+    private mutating func ask(_ question: HistoryMessage, attempt: Int) {
         guard !peer.isEmpty else { return store.unanswered(question.job, at: now) }
         let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
-        peer[0].store.receive(question, of: Self.group, from: other, at: now)
-        peer[0].settle()
-        while let answer = peer[0].answers.popLast() {
+        let index = attempt % peer.count
+        if index == silentPeer, case .wantPart(let name, _, _) = question.content {
+            ignoredRuns.insert(name)
+            return
+        }
+        let time = peer[index].now
+        peer[index].store.receive(question, of: Self.group, from: other, at: time)
+        peer[index].settle()
+        while let answer = peer[index].answers.popLast() {
             store.receive(answer, of: Self.group, from: other, at: now)
         }
     }
@@ -132,8 +182,11 @@ struct TestStore: RunFiles {
     private mutating func perform(_ step: StorageDirective) {
         switch step {
         case .create(let name, _): files[name] = Bytes()
-        case .write(let name, _, let bytes):
-            files[name] = Bytes((files[name]?.array ?? []) + bytes.array)
+        case .write(let name, let offset, let bytes):
+            var array = files[name]?.array ?? []
+            array.replaceSubrange(
+                offset..<min(offset + bytes.count, array.count), with: bytes.array)
+            files[name] = Bytes(array)
         case .rename(let name, let other): files[other] = files.removeValue(forKey: name)
         case .remove(let name): files[name] = nil
         case .synchronize, .synchronizeDirectory: break

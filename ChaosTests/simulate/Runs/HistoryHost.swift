@@ -16,6 +16,8 @@ struct HistoryHost: Sendable {
     var lane: [StorageDirective] = []
     var works: [(job: HistoryJob, work: HistoryWork)] = []
     var outbox: [HistoryMessage] = []
+    /// Of the last question. It selects the replica that is asked.
+    private(set) var lastAttempt = 0
     /// Counts of seals: given to the store, written by it, and in the durable snapshot.
     var applied: UInt64
     var written: UInt64
@@ -57,6 +59,25 @@ struct HistoryHost: Sendable {
     mutating func keep(_ count: UInt64) {
         isKeeping = true
         lane += [.synchronizeDirectory, .complete(StorageToken(.snapshot, number: count))]
+    }
+
+    /// Seals, keeps a snapshot and merges, one seal after the other.
+    mutating func write(through count: UInt64) {
+        while applied < count {
+            applySeal()
+            settle()
+            keep(applied)
+            settle()
+        }
+    }
+
+    mutating func ask(_ question: HistoryMessage, of peer: inout HistoryHost) {
+        let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
+        peer.store.receive(question, of: Self.group, from: other, at: peer.now)
+        peer.settle()
+        while let answer = peer.outbox.popLast() {
+            store.receive(answer, of: Self.group, from: other, at: now)
+        }
     }
 
     mutating func read(_ chat: ChatID) {
@@ -111,7 +132,10 @@ struct HistoryHost: Sendable {
         switch directive {
         case .disk(let steps): lane += steps
         case .work(let job, let work): works.append((job, work))
-        case .ask(_, let message, _), .answer(_, let message, _): outbox.append(message)
+        case .ask(_, let message, let attempt):
+            outbox.append(message)
+            lastAttempt = attempt
+        case .answer(_, let message, _): outbox.append(message)
         case .read(let ticket, let bytes, let isRefusal):
             guard readings.removeValue(forKey: ticket) != bytes else { return }
             let what = isRefusal ? "is refused" : "differs from the model"

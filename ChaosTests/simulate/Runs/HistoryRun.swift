@@ -6,7 +6,8 @@ import Settings
 /// One scenario for the runs of one node, with a crash at every point of it.
 ///
 /// The node seals, keeps snapshots, merges and reads. Before each directive of its disk, copies of
-/// the world are killed or lose power, start again, and must reach the same end.
+/// the world are killed or lose power, start again, and must reach the same end. A
+/// `CatchUpRun` follows.
 public struct HistoryRun: Sendable {
     /// What happens besides, after some seals.
     enum Incident: CaseIterable, Sendable {
@@ -87,6 +88,10 @@ public struct HistoryRun: Sendable {
             }
         }
         if violations.isEmpty { violations = check() }
+        if violations.isEmpty {
+            var catchUp = CatchUpRun(random: &random)
+            violations = catchUp.run()
+        }
         return LogRunResult(
             violations: violations, traceHash: transcript.hash, stepsCount: stepsCount,
             writesCount: Int(host.model.count), livesCount: crashesCount + 1,
@@ -121,7 +126,7 @@ public struct HistoryRun: Sendable {
         switch random.below(12) {
         case 0...4 where !host.lane.isEmpty: host.performDirective()
         case 5...6 where !host.works.isEmpty: host.performWork(random.below(host.works.count))
-        case 7 where !host.outbox.isEmpty: askPeer()
+        case 7 where !host.outbox.isEmpty: host.ask(host.outbox.removeFirst(), of: &peer)
         case 8 where host.applied < host.model.count && host.readings.count < 2:
             host.read(random.choice(of: SealedModel.chats))
         case 9: advanceReplica()
@@ -159,16 +164,6 @@ public struct HistoryRun: Sendable {
         (isHarmed, incident) = (incident != .fullDisk, .nothing)
     }
 
-    private mutating func askPeer() {
-        let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
-        peer.store.receive(
-            host.outbox.removeFirst(), of: HistoryHost.group, from: other, at: peer.now)
-        peer.settle()
-        while let answer = peer.outbox.popLast() {
-            host.store.receive(answer, of: HistoryHost.group, from: other, at: host.now)
-        }
-    }
-
     // MARK: Checks
 
     /// A run that the node would read, and that has other bytes than elsewhere.
@@ -192,8 +187,10 @@ public struct HistoryRun: Sendable {
             return [Violation("WorkCompletes", "no end with \(host.disk.contents.keys)")]
         }
         if let difference = difference() { return [difference] }
-        // A run of a longer history that branched off stays until its seals are written.
-        let own = host.disk.contents.keys.filter { RunName($0)?.first ?? 0 <= host.model.count }
+        // A run of a longer history that branched off stays until all its seals are written.
+        let own = host.disk.contents.keys.filter {
+            RunName($0)?.last.number ?? 0 <= host.model.count
+        }
         let expected = peer.disk.contents.keys
         guard own == expected else {
             return [Violation("RunsAreEqual", "the files are \(own) instead of \(expected)")]

@@ -45,14 +45,17 @@ struct SealedModel: Sendable {
     }
 
     /// Some seals have no entries, and some chats few.
-    mutating func grow(to total: Int, random: inout SeededRandom) {
+    mutating func grow(
+        to total: Int, chunkBytes: ClosedRange<Int> = 8...90, random: inout SeededRandom
+    ) {
         while sealings.count < total {
             var chunks: [EntryChunk] = []
             for (rank, chat) in Self.chats.enumerated() where random.below(rank + 2) < 2 {
                 let last = last(of: chat, at: count)
                 var first = last?.seq.next ?? SequenceNumber(1)
                 for _ in 0..<random.below(4) {
-                    let bytes = (0..<random.within(8...90)).map { _ in UInt8(random.below(256)) }
+                    let bytes = (0..<random.within(chunkBytes)).map { _ in UInt8(random.below(256))
+                    }
                     chunks.append(
                         EntryChunk(
                             chat: chat, first: first, count: random.within(1...3),

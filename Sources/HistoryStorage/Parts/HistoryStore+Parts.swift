@@ -5,11 +5,13 @@ import Settings
 /// Parts that are missing or damaged come from other replicas, one after the other.
 ///
 ///     asked ──▶ written ──▶ the next one
-///       └─ no answer: the next replica is asked for the next part, so none holds up the others
+///       └─ no answer: the next replica is asked. After all of them, the next part has its turn
 extension HistoryStore {
     struct PartFetching: Sendable {
         var part: AttachmentPart
         var attempt: Int
+        /// Questions for this part that were in vain.
+        var failures = 0
         var isWriting = false
     }
 
@@ -19,13 +21,15 @@ extension HistoryStore {
         }
         let job = nextJob()
         groups.update(group) { $0.partFetching = job }
-        ask(job, PartFetching(part: part, attempt: random.below(64)), at: now)
+        ask(job, PartFetching(part: part, attempt: groups[group]?.attempt ?? 0), at: now)
     }
 
     private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
     {
         guard let parts = groups[group]?.parts else { return nil }
-        return parts.lacking.next(after: last) ?? parts.missing.next(after: last)
+        // Both kinds take turns, so a part that no replica has holds up neither.
+        let next = [parts.lacking, parts.missing].compactMap { $0.next(after: last) }
+        return next.filter { part in last.map { part > $0 } ?? true }.min() ?? next.min()
     }
 
     private mutating func ask(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
@@ -43,8 +47,11 @@ extension HistoryStore {
         case .answered(.chunks(let answer), _):
             guard
                 let bytes = ChunkReading(place: SealedPlace(part)).chunks(in: answer)?.first?.bytes,
-                part.matches(bytes), bytes.count < space.freeBytes
-            else { return retry(job, fetching, at: now) }
+                part.matches(bytes)
+            else { return fail(job, fetching, at: now) }
+            fetching.failures = 0
+            guard bytes.count < space.freeBytes else { return retry(job, fetching, at: now) }
+            prefer(attempt: fetching.attempt, in: part.group)
             fetching.isWriting = true
             jobs[job] = .partFetching(fetching)
             directives.append(
@@ -54,7 +61,11 @@ extension HistoryStore {
             groups.update(part.group) { $0.parts.giveUp(part) }
             pause(job, until: now)
             proceed(at: now)
-        case .answered: retry(job, fetching, at: now)
+        case .answered(.gone, _):
+            // This replica is about to apply the removal.
+            fetching.failures = 0
+            retry(job, fetching, at: now)
+        case .answered: fail(job, fetching, at: now)
         case .outOfSpace:
             remove([part.unfinishedFile])
             fetching.isWriting = false
@@ -67,15 +78,28 @@ extension HistoryStore {
             }
             pause(job, until: max(now, fetchesFreeAt))
             proceed(at: now)
+        case .woke where fetching.failures > 0 && groups[part.group]?.parts.wants(part) == true:
+            ask(job, fetching, at: now)
         case .woke:
             guard let next = nextPart(of: part.group, after: part) else {
                 groups.update(part.group) { $0.partFetching = nil }
                 return end(job)
             }
-            fetching.part = next
+            (fetching.part, fetching.failures) = (next, 0)
             ask(job, fetching, at: now)
         case .worked: unreachable("\(part.file) is fetched, and got \(event)")
         }
+    }
+
+    private mutating func fail(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
+        var fetching = fetching
+        fetching.failures += 1
+        if fetching.failures == Self.failuresMaximum {
+            fetching.failures = 0
+            groups.update(fetching.part.group) { $0.parts.noteUnsupplied(fetching.part) }
+            searchIfDue(fetching.part.group)
+        }
+        retry(job, fetching, at: now)
     }
 
     private mutating func retry(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {

@@ -54,12 +54,24 @@ struct PartSet: Sendable {
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
     /// A received snapshot waits for them.
     private(set) var lacking = Index()
+    /// Those of `missing` and `lacking` for which all replicas were asked in vain.
+    private(set) var unsupplied = Index()
 
     /// All that may have a file.
     var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
 
     func has(_ part: AttachmentPart) -> Bool { stored.contains(part) || spare.contains(part) }
     func needs(_ part: AttachmentPart) -> Bool { stored.contains(part) || missing.contains(part) }
+
+    func wants(_ part: AttachmentPart) -> Bool { missing.contains(part) || lacking.contains(part) }
+
+    mutating func noteUnsupplied(_ part: AttachmentPart) {
+        if wants(part) { unsupplied.insert(part) }
+    }
+
+    private mutating func tidyUnsupplied() {
+        for part in unsupplied.all where !wants(part) { unsupplied.remove(part) }
+    }
 
     /// The durable snapshot, whose last seal this is, needs exactly these.
     mutating func replace(with parts: [AttachmentPart], at seal: UInt64) {
@@ -69,21 +81,27 @@ struct PartSet: Sendable {
             if spare.remove(part) { stored.insert(part) } else { missing.insert(part) }
         }
         remove(damaged.all.filter { !missing.contains($0) }, by: seal)
+        tidyUnsupplied()
     }
 
     /// The replica is gone. Another one may use the files.
     mutating func close() {
         for part in stored.all + removed.values.joined() { spare.insert(part) }
         (stored, missing, lacking, removed) = (Index(), Index(), Index(), SortedMap())
+        unsupplied = Index()
     }
 
     mutating func expect(_ parts: [AttachmentPart]) {
         lacking = Index()
         for part in parts where !has(part) { lacking.insert(part) }
+        tidyUnsupplied()
     }
 
     /// A committed command has removed the part, so no snapshot waits for it.
-    mutating func giveUp(_ part: AttachmentPart) { lacking.remove(part) }
+    mutating func giveUp(_ part: AttachmentPart) {
+        lacking.remove(part)
+        unsupplied.remove(part)
+    }
 
     /// Its file is durable. Returns whether that has repaired a damaged one.
     ///
@@ -91,6 +109,7 @@ struct PartSet: Sendable {
     @discardableResult
     mutating func add(_ part: AttachmentPart, isNew: Bool = false) -> Bool {
         lacking.remove(part)
+        unsupplied.remove(part)
         if missing.remove(part) || isNew {
             spare.remove(part)
             stored.insert(part)
@@ -106,6 +125,7 @@ struct PartSet: Sendable {
             stored.remove(part)
             missing.remove(part)
             damaged.remove(part)
+            unsupplied.remove(part)
         }
         removed[seal, default: []] += parts
     }

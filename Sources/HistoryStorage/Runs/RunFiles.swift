@@ -7,6 +7,12 @@ public protocol RunFiles {
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes
 }
 
+/// The data directory, with the names of its files.
+public protocol ListedRunFiles: RunFiles {
+    func fileNames() throws(UnreadableFile) -> [FileName]
+    func byteCount(of file: FileName) throws(UnreadableFile) -> Int
+}
+
 /// The system refused to read a file.
 public struct UnreadableFile: Error, Hashable, Sendable {
     public let reason: String
@@ -64,17 +70,27 @@ struct RunFile: Sendable {
         }
     }
 
-    /// The checksum of the table continues that of the header. So the table of another run or
-    /// cluster is refused, although readers never read the header.
-    func table(from files: some RunFiles) throws(RunDamage) -> [PagePlace] {
+    /// What the footer says of the table.
+    func tablePlace(
+        from files: some RunFiles
+    ) throws(RunDamage) -> (range: Range<Int>, checksum: UInt32) {
         let header = RunLayout.header(of: run.name, cluster: cluster)
         let end = run.bytes - RunLayout.footerBytes
         guard end >= header.count else { throw damage("the file has only \(run.bytes) bytes") }
         let (start, checksum) = RunLayout.footer(in: try read(end..<run.bytes, from: files))
         guard (header.count...end).contains(start), end - start <= RunLayout.tableBytesMaximum
         else { throw damage("the footer names offset \(start)") }
+        return (start..<end, checksum)
+    }
+
+    /// The checksum of the table continues that of the header. So the table of another run or
+    /// cluster is refused, although readers never read the header.
+    func table(from files: some RunFiles) throws(RunDamage) -> [PagePlace] {
+        let header = RunLayout.header(of: run.name, cluster: cluster)
+        let (range, checksum) = try tablePlace(from: files)
+        let start = range.lowerBound
         return try decode(
-            try read(start..<end, from: files), at: start, checksum: checksum,
+            try read(range, from: files), at: start, checksum: checksum,
             seed: CRC32C.checksum(of: header)
         ) { (reader) throws(DecodeFailure) in
             try PagePlace.table(from: &reader, covering: header.count..<start)

@@ -27,6 +27,13 @@ enum RunLayout {
         return writer.take()
     }
 
+    /// A chunk as it stands in its block.
+    static func write(_ chunk: EntryChunk, into writer: inout ByteWriter) {
+        writer.writeVarint(count: chunk.count)
+        writer.writeVarint(count: chunk.bytes.count)
+        writer.writeRaw(chunk.bytes)
+    }
+
     /// - Precondition: `bytes` has `footerBytes`.
     static func footer(in bytes: Bytes) -> (tableOffset: Int, checksum: UInt32) {
         bytes.withUnsafeBytes {

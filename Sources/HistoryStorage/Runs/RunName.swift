@@ -51,6 +51,9 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
             + "-\(String(last.stamp, radix: 16))" + (generation > 0 ? "-\(generation)" : "")
     }
 
+    /// Whether the run may have texts that the purge of this generation covers.
+    func awaitsPurge(_ purge: UInt64) -> Bool { first <= purge && generation < purge }
+
     /// Of two runs with the same seals, the one of the later purge contains the other.
     func contains(_ other: RunName) -> Bool {
         first <= other.first && other.last.number <= last.number

@@ -47,9 +47,7 @@ struct RunWriter: Sendable {
             beginBlock(with: chunk, previousSeal: isSameChat ? 0 : chunk.previousSeal)
         }
         let start = piece.count
-        piece.writeVarint(count: chunk.count)
-        piece.writeVarint(count: chunk.bytes.count)
-        piece.writeRaw(chunk.bytes)
+        RunLayout.write(chunk, into: &piece)
         var block = blocks[blocks.count - 1]
         block.checksum = piece.withUnsafeBytes {
             CRC32C.checksum(

@@ -4,33 +4,63 @@ import Settings
 
 /// Runs that are missing or damaged come from other replicas, the oldest first.
 ///
-///     which run? ──▶ part ──▶ written ──▶ checked ──▶ named
-///          ▲          ▲ │        │
-///          └──────────│─┘        │   another replica goes on with the same run
-///                     └──────────┘
+///     which run? ──▶ pieces ──▶ assembled ──▶ written ──▶ checked ──▶ named
+///          ▲          ▲ │                        │
+///          └──────────│─┘                        │   another replica goes on with the same run
+///                     └──────────────────────────┘
 extension HistoryStore {
     struct Fetching: Sendable {
         let group: ReplicaGroupID
-        /// The first seal without a run.
+        /// A seal without a run.
         var seal: UInt64
         var attempt: Int
-        /// Nil until a replica has named a run.
-        var output: RunOutput?
-        var totalBytes = 0
-        var source: NodeID?
-        /// Whether the run was named since the awaited snapshot last changed.
-        var isConfirmed = false
+        /// Questions in a row that brought no bytes.
+        var failures = 0
+        /// Copies that came and were damaged.
+        var damagedCount = 0
+        /// Whether the next or open question is for the name of a run.
+        var isNaming = true
+        var download: Download?
+
+        /// False for a late answer to an earlier question.
+        func awaits(_ answer: HistoryMessage.Content) -> Bool {
+            if case .run(let run) = answer { return isNaming && run.name.seals.contains(seal) }
+            guard case .part(let name, let offset, let bytes) = answer else { return true }
+            return name == download?.run.name && download?.wanted.lacks(bytes, at: offset) == true
+        }
     }
 
-    /// A part of a run on its way to another replica.
-    struct Copying: Sendable {
-        let name: RunName
-        let offset: Int
-        let question: HistoryJob
-        let peer: RunPeer
+    /// A run that a replica has named.
+    struct Download: Sendable {
+        let run: Run
+        var output: RunOutput
+        var source: NodeID?
+        /// Whether the run was named since the awaited snapshot last changed.
+        var isConfirmed = true
+        /// Runs of this node with some of its chunks.
+        var donors: [RunName] = []
+        /// Nil without donors, and while a worker has it.
+        var assembler: RunAssembler?
+        var wanted = WantedBytes([], pieceBytes: 1)
     }
 
     static var retryDelay: Duration { .milliseconds(100) }
+    /// Enough to ask each of the largest number of voters.
+    static var failuresMaximum: Int { Limits.votersMaximum }
+    /// So many failures later, a run that has begun may give way to another replica's.
+    private static var failuresBeforeNaming: Int { 4 }
+    private static var damagedCopiesMaximum: Int { 3 }
+
+    private var pieceBytes: Int {
+        min(transfer.snapshotPartBytes, HistoryMessage.partBytesMaximum)
+    }
+
+    /// What one round of questions asks for. Small pieces do not wait for each other.
+    private var roundBytes: Int {
+        let rate = transfer.snapshotBytesPerSecondMaximum
+        let bytes = min(256 << 10, rate > 0 ? rate / 10 : .max)
+        return pieceBytes * max(1, min(bytes / pieceBytes, WantedBytes.questionsMaximum))
+    }
 
     mutating func noteFetched(_ bytes: Int, at now: Instant) {
         counts.fetchedBytes += UInt64(bytes)
@@ -39,13 +69,20 @@ extension HistoryStore {
             + duration(ofBytes: bytes, perSecond: transfer.snapshotBytesPerSecondMaximum)
     }
 
+    /// A replica has supplied bytes. The group's next jobs ask it first.
+    mutating func prefer(attempt: Int, in group: ReplicaGroupID) {
+        if isPlanted(.silentSourceAskedAgain) { return }
+        groups.update(group) { $0.attempt = attempt }
+    }
+
     mutating func fetchIfDue(_ group: ReplicaGroupID, at now: Instant) {
-        guard let state = groups[group], state.fetching == nil, let hole = state.runs.holes.first
+        guard let state = groups[group], state.fetching == nil else { return }
+        let seals = state.runs.sealsToAskFor
+        guard let seal = seals.first(where: { !state.unsupplied.contains($0) }) ?? seals.first
         else { return }
         let job = nextJob()
         groups.update(group) { $0.fetching = job }
-        askForRun(
-            job, Fetching(group: group, seal: hole.lowerBound, attempt: random.below(64)), at: now)
+        askForRun(job, Fetching(group: group, seal: seal, attempt: state.attempt), at: now)
     }
 
     mutating func continueFetching(
@@ -53,44 +90,54 @@ extension HistoryStore {
     ) {
         var fetching = fetching
         switch event {
-        case .answered(.run(let run), let node):
-            fetching.source = node
-            consider(run, job, fetching, at: now)
-        case .answered(.part(let name, let offset, let bytes), let node):
-            guard var output = fetching.output, name == output.name, offset == output.bytes,
-                !bytes.isEmpty, offset + bytes.count <= fetching.totalBytes
-            else { return retry(job, fetching, at: now) }
-            write(bytes, isLast: false, to: &output, by: job)
+        case .answered(.run(let run), let node): consider(run, from: node, job, fetching, at: now)
+        case .answered(.part(_, let offset, let bytes), let node):
+            fetching.download?.wanted.add(bytes, at: offset)
+            fetching.download?.source = node
+            (fetching.failures, fetching.isNaming) = (0, false)
             noteFetched(bytes.count, at: now)
-            (fetching.output, fetching.source) = (output, node)
+            prefer(attempt: fetching.attempt, in: fetching.group)
+            if fetching.download?.wanted.isAnswered == true {
+                return advance(job, fetching, at: now)
+            }
             jobs[job] = .fetching(fetching)
-        case .answered: retry(job, fetching, at: now)
-        case .written where fetching.output?.isNamed == true: finish(job, fetching, at: now)
-        case .written where fetchesFreeAt > now: pause(job, until: fetchesFreeAt)
-        case .written: askForPart(job, fetching, at: now)
-        case .woke where fetching.source == nil: askForRun(job, fetching, at: now)
-        case .woke: askForPart(job, fetching, at: now)
+            awaitAnswer(job, at: now)
+        case .answered: fail(job, fetching, at: now)
+        case .written where fetching.download?.output.isNamed == true:
+            finish(job, fetching, at: now)
+        case .written: wantMore(job, fetching, at: now)
+        case .woke where fetching.isNaming: askForRun(job, fetching, at: now)
+        case .woke: askForPieces(job, fetching, at: now)
+        case .worked(.assembled(let assembler, let piece)):
+            fetching.download?.assembler = assembler
+            if piece.isEmpty { return wantMore(job, fetching, at: now) }
+            write(piece, isLast: false, job, fetching)
         case .worked(.checked(let scanner)):
             guard scanner.isAtEnd else { return work(job, .check(scanner), .sealing) }
-            guard var output = fetching.output else { unreachable("checked nothing") }
-            write(Bytes(), isLast: true, to: &output, by: job)
-            fetching.output = output
-            jobs[job] = .fetching(fetching)
-        case .worked(.damaged), .outOfSpace:
-            // A damaged copy may be the other replica's, so the next one is asked.
-            dropOutput(of: &fetching)
+            write(Bytes(), isLast: true, job, fetching)
+        case .worked(.damaged):
+            // The damage may be in the other replica's copy, so the next one is asked. Only the
+            // last check reads what was written.
+            let isWritten = fetching.download.map { $0.output.bytes == $0.run.bytes } == true
+            if isWritten { dropDownload(of: &fetching) } else { setAside(&fetching) }
+            fetching.damagedCount += 1
+            fail(job, fetching, at: now)
+        case .outOfSpace:
+            dropDownload(of: &fetching)
             retry(job, fetching, at: now)
         case .worked: unreachable("a run of \(fetching.group) is fetched, and got \(event)")
         }
     }
 
+    // MARK: Which run
+
     private mutating func askForRun(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
-        guard let hole = groups[fetching.group]?.runs.holes.first else {
-            dropOutput(of: &fetching)
+        let holes = groups[fetching.group]?.runs.holes ?? []
+        guard holes.contains(where: { $0.contains(fetching.seal) }) else {
+            setAside(&fetching)
             return end(job, of: fetching.group, at: now)
         }
-        fetching.seal = hole.lowerBound
         jobs[job] = .fetching(fetching)
         ask(
             job, .wantRun(seal: fetching.seal), of: fetching.group, attempt: fetching.attempt,
@@ -99,70 +146,172 @@ extension HistoryStore {
 
     /// A replica has named the run that covers the seal.
     private mutating func consider(
-        _ run: Run, _ job: HistoryJob, _ fetching: Fetching, at now: Instant
+        _ run: Run, from node: NodeID?, _ job: HistoryJob, _ fetching: Fetching, at now: Instant
     ) {
         var fetching = fetching
         guard let runs = groups[fetching.group]?.runs, run.name.group == fetching.group,
-            run.name.seals.contains(fetching.seal), run.bytes > 0,
-            run.name.last.lineage == runs.wanted.lineage
-        else { return retry(job, fetching, at: now) }
+            run.bytes > 0, run.name.last.lineage == runs.wanted.lineage
+        else { return fail(job, fetching, at: now) }
         guard run.name.last.number <= runs.wanted.number else {
             if runs.awaited != nil { directives.append(.outdated(fetching.group)) }
+            fetching.failures = min(fetching.failures, Self.failuresBeforeNaming)
             return retry(job, fetching, at: now)
         }
-        if fetching.output?.name != run.name || fetching.totalBytes != run.bytes {
-            dropOutput(of: &fetching)
-        }
         if runs.ahead.contains(run) {
-            dropOutput(of: &fetching)
+            setAside(&fetching)
             groups.update(fetching.group) { $0.runs.add(run, isConfirmed: true) }
             return end(job, of: fetching.group, at: now)
         }
-        guard run.bytes - (fetching.output?.bytes ?? 0) < space.freeBytes else {
+        if fetching.download?.run != run {
+            setAside(&fetching)
+            fetching.download = beginDownload(of: run, beside: runs)
+        }
+        guard run.bytes - (fetching.download?.output.bytes ?? 0) < space.freeBytes else {
             directives.append(.observe(.outOfSpace(run.name)))
+            setAside(&fetching)
             return retry(job, fetching, at: now)
         }
-        fetching.output = fetching.output ?? RunOutput(run.name, by: job)
-        (fetching.totalBytes, fetching.isConfirmed) = (run.bytes, true)
-        askForPart(job, fetching, at: now)
+        fetching.download?.isConfirmed = true
+        fetching.download?.source = node
+        fetching.isNaming = false
+        if fetching.download?.wanted.isComplete == true { return wantMore(job, fetching, at: now) }
+        advance(job, fetching, at: now)
     }
 
-    private mutating func askForPart(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
-        guard let output = fetching.output else { unreachable("a part of no run") }
-        jobs[job] = .fetching(fetching)
-        guard output.bytes < fetching.totalBytes else {
-            let file = RunFile(output.run, in: output.file, cluster: cluster)
+    private mutating func beginDownload(of run: Run, beside runs: RunSet) -> Download {
+        var download = Download(run: run, output: RunOutput(fetching: run.name))
+        if let partial = groups[run.name.group]?.partial,
+            partial.name.seals.overlaps(run.name.seals)
+        {
+            groups.update(run.name.group) { $0.partial = nil }
+            if partial.name == run.name, partial.bytes < run.bytes {
+                download.output = partial
+            } else {
+                remove([partial.file])
+            }
+        }
+        // A much larger donor costs too much reading, and a few small ones save too little.
+        let donors = runs.donors(for: run.name).filter { $0.bytes / 16 <= run.bytes }
+        guard donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32,
+            !isPlanted(.mergedRunFetchedWhole)
+        else { return download }
+        download.donors = donors.map(\.name)
+        download.assembler = RunAssembler(
+            RunFile(run, cluster: cluster), from: download.output.bytes, donors: donors,
+            stepBytes: max(settings.stepBytes, roundBytes))
+        return download
+    }
+
+    // MARK: Its bytes
+
+    /// All that has come is written, or is with the assembler.
+    private mutating func wantMore(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
+        var fetching = fetching
+        guard let download = fetching.download else { unreachable("more of no run") }
+        let (run, offset) = (download.run, download.output.bytes)
+        guard offset < run.bytes else {
+            jobs[job] = .fetching(fetching)
+            let file = RunFile(run, in: download.output.file, cluster: cluster)
             return work(job, .check(RunScanner(file)), .sealing)
         }
-        let count = min(transfer.snapshotPartBytes, HistoryMessage.partBytesMaximum)
-        ask(
-            job, .wantPart(output.name, offset: output.bytes, count: count), of: fetching.group,
-            attempt: fetching.attempt, at: now)
+        let ranges = download.assembler?.wanted ?? [offset..<min(offset + roundBytes, run.bytes)]
+        fetching.download?.wanted = WantedBytes(ranges, pieceBytes: pieceBytes)
+        advance(job, fetching, at: now)
+    }
+
+    /// Asks for the next pieces, or passes them on when all are here.
+    private mutating func advance(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
+        var fetching = fetching
+        guard var download = fetching.download else { unreachable("pieces of no run") }
+        if download.wanted.isComplete {
+            let bytes = download.wanted.joined
+            guard let assembler = download.assembler.take() else {
+                return write(bytes, isLast: false, job, fetching)
+            }
+            work(job, .assemble(assembler, fetched: bytes), .sealing)
+        } else if fetchesFreeAt > now {
+            pause(job, until: fetchesFreeAt)
+        } else {
+            return askForPieces(job, fetching, at: now)
+        }
+        fetching.download = download
+        jobs[job] = .fetching(fetching)
+    }
+
+    private mutating func askForPieces(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
+        var fetching = fetching
+        guard let name = fetching.download?.run.name else { unreachable("pieces of no run") }
+        for range in fetching.download?.wanted.nextQuestions(bytesMaximum: roundBytes) ?? [] {
+            ask(
+                job, .wantPart(name, offset: range.lowerBound, count: range.count),
+                of: fetching.group, attempt: fetching.attempt, at: now)
+        }
+        jobs[job] = .fetching(fetching)
+    }
+
+    private mutating func write(
+        _ piece: Bytes, isLast: Bool, _ job: HistoryJob, _ fetching: Fetching
+    ) {
+        var fetching = fetching
+        guard var download = fetching.download else { unreachable("a piece of no run") }
+        write(piece, isLast: isLast, to: &download.output, by: job)
+        fetching.download = download
+        jobs[job] = .fetching(fetching)
+    }
+
+    // MARK: Failures
+
+    /// A replica was silent, lacks the run, or has a damaged one.
+    private mutating func fail(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
+        var fetching = fetching
+        fetching.failures += 1
+        if fetching.failures >= Self.failuresMaximum
+            || fetching.damagedCount >= Self.damagedCopiesMaximum
+        {
+            // A run that no replica has must not hold up the others.
+            let (group, seal) = (fetching.group, fetching.seal)
+            setAside(&fetching)
+            groups.update(group) { if !$0.unsupplied.contains(seal) { $0.unsupplied.append(seal) } }
+            let seals = groups[group]?.runs.sealsToAskFor ?? []
+            fetching = Fetching(
+                group: group, seal: seals.first { $0 > seal } ?? seals.first ?? seal,
+                attempt: fetching.attempt)
+            searchIfDue(group)
+        }
+        retry(job, fetching, at: now)
     }
 
     /// Asks the next replica soon. What has arrived stays.
     private mutating func retry(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
         fetching.attempt += 1
-        fetching.source = nil
+        fetching.isNaming =
+            fetching.download == nil || fetching.failures >= Self.failuresBeforeNaming
         jobs[job] = .fetching(fetching)
         pause(job, until: now + Self.retryDelay)
     }
 
-    private mutating func dropOutput(of fetching: inout Fetching) {
-        if let output = fetching.output.take(), output.bytes > 0 { remove([output.file]) }
+    /// Keeps the file for the time when a replica names its run again.
+    private mutating func setAside(_ fetching: inout Fetching) {
+        guard let output = fetching.download.take()?.output, output.bytes > 0 else { return }
+        if let older = groups[fetching.group]?.partial { remove([older.file]) }
+        groups.update(fetching.group) { $0.partial = output }
     }
 
+    private mutating func dropDownload(of fetching: inout Fetching) {
+        if let output = fetching.download.take()?.output { remove([output.file]) }
+    }
+
+    // MARK: The end
+
     private mutating func finish(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
-        guard let run = fetching.output?.run, let source = fetching.source else {
+        guard let download = fetching.download, let source = download.source else {
             unreachable("\(fetching.group) has fetched nothing")
         }
-        groups.update(fetching.group) { state in
-            // A damaged run of this name belongs to the replica's history in any case.
-            let isKnown = state.runs.damaged.contains { $0.name == run.name }
-            state.runs.add(run, isConfirmed: fetching.isConfirmed || isKnown)
+        groups.update(fetching.group) {
+            $0.runs.add(download.run, isConfirmed: download.isConfirmed)
         }
-        directives.append(.observe(.fetched(run, from: source)))
+        directives.append(.observe(.fetched(download.run, from: source)))
         end(job, of: fetching.group, at: now)
     }
 
@@ -170,49 +319,5 @@ extension HistoryStore {
         end(job)
         groups.update(group) { $0.fetching = nil }
         proceed(at: now)
-    }
-
-    // MARK: For other replicas
-
-    mutating func serve(
-        _ question: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer, at now: Instant
-    ) {
-        let runs = groups[group]?.runs.intact ?? []
-        var answer = HistoryMessage.Content.nothing
-        switch question.content {
-        case .wantRun(let seal):
-            if let run = runs.first(where: { $0.name.seals.contains(seal) }) { answer = .run(run) }
-        case .wantPart(let name, let offset, let count):
-            guard let run = runs.first(where: { $0.name == name }), offset < run.bytes else {
-                break
-            }
-            let job = nextJob()
-            jobs[job] = .copying(
-                Copying(name: name, offset: offset, question: question.job, peer: peer))
-            let range = offset..<min(offset + count, run.bytes)
-            return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)
-        case .wantChunks(let place) where place.part.map(isGone) == true: answer = .gone
-        case .wantChunks(let place):
-            return begin(
-                ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
-        case .run, .part, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
-        }
-        directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))
-    }
-
-    mutating func continueCopying(
-        _ job: HistoryJob, _ copying: Copying, _ event: JobEvent, at now: Instant
-    ) {
-        end(job)
-        var answer = HistoryMessage.Content.nothing
-        if case .worked(.bytes(let bytes)) = event {
-            answer = .part(copying.name, offset: copying.offset, bytes)
-        } else if case .worked(.damaged(let damage)) = event {
-            noteDamage(damage, at: now)
-        }
-        directives.append(
-            .answer(
-                copying.name.group, HistoryMessage(job: copying.question, answer), to: copying.peer)
-        )
     }
 }

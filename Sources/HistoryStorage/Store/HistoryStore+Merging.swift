@@ -91,9 +91,7 @@ extension HistoryStore.Group {
     /// The runs that may have texts which the last purge covers.
     var unpurged: [Run] {
         guard let generation = purge?.generation else { return [] }
-        return runs.readable.filter {
-            $0.name.first <= generation && $0.name.generation < generation
-        }
+        return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(generation) }
     }
 
     /// The merges that are due, then the purges.

@@ -17,15 +17,13 @@ extension HistoryStore {
         /// The runs that the worker was given.
         var runs: [Run] = []
         var missing: SealedPlace?
-        var attempt = 0
+        var attempt: Int
         var failures = 0
     }
 
     /// Within the time that a request waits.
     private static var readingTimeout: Duration { .seconds(8) }
     private static var borrowedBlocksMaximum: Int { 1_024 }
-    /// Enough to ask each of the largest number of voters.
-    private static var failuresMaximum: Int { Limits.votersMaximum }
 
     /// `read` follows, with the same ticket.
     public mutating func read(
@@ -42,7 +40,7 @@ extension HistoryStore {
             nextJob(),
             Reading(
                 sealed: SealedReading(reading: reading), group: group, reader: reader,
-                deadline: now + Self.readingTimeout))
+                deadline: now + Self.readingTimeout, attempt: groups[group]?.attempt ?? 0))
     }
 
     private mutating func run(_ job: HistoryJob, _ reading: Reading) {
@@ -77,6 +75,7 @@ extension HistoryStore {
                 return borrow(job, reading, at: now)
             }
             counts.peerReads += 1
+            prefer(attempt: reading.attempt, in: reading.group)
             reading.failures = 0
             reading.sealed.borrowed.append(chunks)
             run(job, reading)

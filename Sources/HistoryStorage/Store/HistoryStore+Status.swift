@@ -16,7 +16,49 @@ public struct HistoryCounts: Hashable, Sendable {
     public var peerReads: UInt64 = 0
 }
 
+/// What one replica lacks of its group's history. It fetches all of that.
+public struct HistoryShortfall: Hashable, Sendable {
+    public let group: ReplicaGroupID
+    /// The seals that need a run and have no intact one, ascending.
+    public let seals: [ClosedRange<UInt64>]
+    /// The runs with some of those seals that were found damaged or gone.
+    public let damagedRuns: [RunName]
+    /// Parts that are missing or damaged.
+    public let partsCount: Int
+    /// Whether the replica catches up: a received snapshot waits for these files.
+    public let isCatchingUp: Bool
+    /// Those of `seals` that no replica has supplied, although all were asked.
+    public let unsuppliedSeals: [ClosedRange<UInt64>]
+    /// The parts that no replica has supplied, although all were asked.
+    public let unsuppliedParts: [AttachmentPart]
+
+    /// Whether some history is neither on this node nor on one that answers.
+    public var isUnsupplied: Bool { !unsuppliedSeals.isEmpty || !unsuppliedParts.isEmpty }
+}
+
 extension HistoryStore {
+    /// Of all replicas on this node that have no whole copy of their history.
+    public var shortfalls: [HistoryShortfall] { groups.keys.compactMap(shortfall(of:)) }
+
+    /// Nil if the replica has a whole copy of its history, as far as it knows.
+    public func shortfall(of group: ReplicaGroupID) -> HistoryShortfall? {
+        guard let state = groups[group] else { return nil }
+        let (holes, parts) = (state.runs.holes, state.parts)
+        let partsCount =
+            parts.lacking.count + parts.missing.all.count { !parts.lacking.contains($0) }
+        guard !holes.isEmpty || partsCount > 0 || state.runs.awaited != nil else { return nil }
+        let starts = state.runs.sealsToAskFor
+        let unsupplied = state.unsupplied.sorted().compactMap { seal in
+            holes.first { $0.contains(seal) }.map { hole in
+                seal...min(hole.upperBound, (starts.first { $0 > seal } ?? .max) - 1)
+            }
+        }
+        return HistoryShortfall(
+            group: group, seals: holes, damagedRuns: state.runs.damaged.map(\.name),
+            partsCount: partsCount, isCatchingUp: state.runs.awaited != nil,
+            unsuppliedSeals: unsupplied, unsuppliedParts: parts.unsupplied.all)
+    }
+
     /// The runs that readers use.
     public func runs(of group: ReplicaGroupID) -> [Run] { groups[group]?.runs.readable ?? [] }
 

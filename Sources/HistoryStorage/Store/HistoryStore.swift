@@ -43,6 +43,7 @@ public struct HistoryStore: Sendable {
         case merging(Merging)
         case fetching(Fetching)
         case partFetching(PartFetching)
+        case searching(Searching)
         case reading(Reading)
         case copying(Copying)
         case scrubbing
@@ -70,8 +71,20 @@ public struct HistoryStore: Sendable {
         var sealing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
+        var searching: HistoryJob?
+        /// A half-fetched run that no job continues at the moment.
+        var partial: RunOutput?
+        /// Selects the replica that is asked first.
+        var attempt = 0
+        /// Seals in holes for which all replicas were asked in vain.
+        var unsupplied: [UInt64] = []
+        /// What the other nodes are fetching.
+        var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited seal.
         var hasArrived = false
+
+        /// Whether no replica has supplied a run or a part that is still needed.
+        var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
     }
 
     let cluster: UInt64
@@ -115,7 +128,19 @@ public struct HistoryStore: Sendable {
         self.transfer = transfer
         self.random = random
         let names = files.contents.keys.filter(RunName.isHistory)
-        leftovers = names.filter { $0.text.hasSuffix(RunName.unfinishedSuffix) }
+        leftovers = []
+        // After a power cut, the end of a file may have other bytes than were written.
+        let unsyncedBytes = 2 * (settings.stepBytes + RunLayout.pageSpanBytes)
+        for file in names where file.text.hasSuffix(RunName.unfinishedSuffix) {
+            let bytes = files.byteCount(of: file) - unsyncedBytes
+            guard let partial = RunOutput(resuming: file, at: bytes),
+                groups[partial.name.group] == nil
+            else {
+                leftovers?.append(file)
+                continue
+            }
+            groups[partial.name.group] = Group(partial: partial)
+        }
         for name in names.compactMap(RunName.init) {
             groups[name.group, default: Group()].runs.add(
                 Run(name, bytes: files.byteCount(of: name.file)), isConfirmed: false)
@@ -148,7 +173,9 @@ public struct HistoryStore: Sendable {
     ) {
         let trustsAll = isPlanted(.otherLineageAccepted)
         groups[group, default: Group()].isOpen = true
+        let attempt = random.below(64)
         groups.update(group) {
+            $0.attempt = attempt
             $0.runs.open(at: seal, trustsAll: trustsAll)
             $0.parts.replace(with: contents.parts, at: seal.number)
             $0.purge = contents.purge
@@ -165,10 +192,10 @@ public struct HistoryStore: Sendable {
             end(job)
         }
         remove(partsInFlight(of: state).flatMap { [$0.file, $0.unfinishedFile] })
-        for job in [state.fetching, state.partFetching].compactMap(\.self) { end(job) }
+        for case let job? in [state.fetching, state.partFetching, state.searching] { end(job) }
         state.runs.close()
         state.parts.close()
-        groups[group] = Group(runs: state.runs, parts: state.parts)
+        groups[group] = Group(runs: state.runs, parts: state.parts, partial: state.partial)
         proceed(at: now)
     }
 
@@ -176,7 +203,8 @@ public struct HistoryStore: Sendable {
     public mutating func discard(_ group: ReplicaGroupID) {
         guard leftovers == nil, let state = groups[group], !state.isOpen else { return }
         groups[group] = nil
-        remove(state.runs.all.map(\.name.file) + state.parts.all.map(\.file))
+        let partial = state.partial.map { [$0.file] } ?? []
+        remove(state.runs.all.map(\.name.file) + state.parts.all.map(\.file) + partial)
     }
 
     /// The groups that have runs here, but no replica.
@@ -215,8 +243,12 @@ public struct HistoryStore: Sendable {
             $0.awaited = contents
             $0.hasArrived = false
         }
-        if let job = groups[group]?.fetching, case .fetching(var fetching)? = jobs[job] {
-            fetching.isConfirmed = false
+        // A run of the replica's own seals belongs to its history, whatever snapshot comes.
+        if let state = groups[group], let job = state.fetching,
+            case .fetching(var fetching)? = jobs[job],
+            fetching.download?.run.name.last.number ?? 0 > state.runs.seal.number
+        {
+            fetching.download?.isConfirmed = false
             jobs[job] = .fetching(fetching)
         }
         proceed(at: now)
@@ -252,6 +284,10 @@ public struct HistoryStore: Sendable {
         case .wantRun, .wantPart, .wantChunks: serve(message, of: group, to: peer, at: now)
         case .run, .part, .chunks, .nothing, .gone:
             guard timers[message.job]?.isAsking == true else { return }
+            if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
+            {
+                return
+            }
             handle(.answered(message.content, from: peer.node), for: message.job, at: now)
         }
     }
@@ -286,6 +322,7 @@ public struct HistoryStore: Sendable {
         case .merging(let merging): continueMerging(job, merging, event, at: now)
         case .fetching(let fetching): continueFetching(job, fetching, event, at: now)
         case .partFetching(let fetching): continuePartFetching(job, fetching, event, at: now)
+        case .searching(let searching): continueSearching(job, searching, event, at: now)
         case .reading(let reading): continueReading(job, reading, event, at: now)
         case .copying(let copying): continueCopying(job, copying, event, at: now)
         case .scrubbing: continueScrubbing(job, event, at: now)
@@ -299,7 +336,7 @@ public struct HistoryStore: Sendable {
     mutating func proceed(at now: Instant) {
         guard leftovers == nil else { return }
         for group in groups.keys where groups[group]?.isOpen == true {
-            tidy(group)
+            tidy(group, at: now)
             sealIfDue(group, at: now)
             fetchIfDue(group, at: now)
             fetchPartIfDue(group, at: now)
@@ -308,7 +345,7 @@ public struct HistoryStore: Sendable {
         updateDeadline()
     }
 
-    private mutating func tidy(_ group: ReplicaGroupID) {
+    private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
         if !isMergingPaused {
             let parts = groups.update(group) {
                 $0.parts.takeUseless(keptThrough: $0.runs.keptCount)
@@ -316,11 +353,16 @@ public struct HistoryStore: Sendable {
             remove(parts?.map(\.file) ?? [])
         }
         guard var state = groups[group] else { return }
-        let isWhole = state.runs.holes.isEmpty && state.parts.lacking.first == nil
+        let holes = state.runs.holes
+        state.unsupplied.removeAll { seal in !holes.contains { $0.contains(seal) } }
+        tidyPartial(of: &state, holes: holes)
+        let isWhole = holes.isEmpty && state.parts.lacking.first == nil
         let awaited = isWhole ? state.runs.awaited : nil
         let repaired = state.runs.takeRepaired()
-        let useless = state.runs.takeUseless(
-            at: awaited == nil ? state.runs.seal : state.runs.wanted)
+        var useless = state.runs.takeUselessAhead(
+            at: awaited == nil ? state.runs.seal : state.runs.wanted,
+            purge: state.purge?.generation ?? 0)
+        useless += state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
         // A run of the same name has replaced the file, or is about to.
         let kept =
             state.runs.all.map(\.name)
@@ -336,12 +378,26 @@ public struct HistoryStore: Sendable {
         groups[group] = state
     }
 
+    /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
+    private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
+        guard let partial = state.partial else { return }
+        let (name, wanted) = (partial.name, state.runs.wanted)
+        let isCovered =
+            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
+        let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
+        guard isCovered || isForeign || name.awaitsPurge(state.purge?.generation ?? 0) else {
+            return
+        }
+        state.partial = nil
+        remove([partial.file])
+    }
+
     private func output(of job: HistoryJob) -> RunOutput? {
         switch jobs[job] {
         case .sealing(let sealing): sealing.output
         case .merging(let merging): merging.output
-        case .fetching(let fetching): fetching.output
-        case .partFetching, .reading, .copying, .scrubbing, nil: nil
+        case .fetching(let fetching): fetching.download?.output
+        case .partFetching, .searching, .reading, .copying, .scrubbing, nil: nil
         }
     }
 
@@ -363,11 +419,15 @@ public struct HistoryStore: Sendable {
 
     mutating func pause(_ job: HistoryJob, until moment: Instant) { timers[job] = (moment, false) }
 
+    mutating func awaitAnswer(_ job: HistoryJob, at now: Instant) {
+        timers[job] = (now + settings.answerTimeout, true)
+    }
+
     mutating func ask(
         _ job: HistoryJob, _ content: HistoryMessage.Content, of group: ReplicaGroupID,
         attempt: Int, at now: Instant
     ) {
-        timers[job] = (now + settings.answerTimeout, true)
+        awaitAnswer(job, at: now)
         directives.append(.ask(group, HistoryMessage(job: job, content), attempt: attempt))
     }
 

@@ -3,6 +3,8 @@ import LogStorage
 
 /// A run while it is written under another name. A file with its final name is complete.
 struct RunOutput: Sendable {
+    private static let fetchedSuffix = ".fetched" + RunName.unfinishedSuffix
+
     let name: RunName
     let file: FileName
     private(set) var bytes = 0
@@ -13,6 +15,22 @@ struct RunOutput: Sendable {
     init(_ name: RunName, by job: HistoryJob) {
         self.name = name
         file = FileName(made: "\(name).\(job.digits)\(RunName.unfinishedSuffix)")
+    }
+
+    /// A fetched run has the same file in each job and process, so that a later one continues it.
+    init(fetching name: RunName) {
+        self.name = name
+        file = FileName(made: "\(name)\(Self.fetchedSuffix)")
+    }
+
+    /// Continues a fetch of an earlier process after so many bytes. Nil for all other files.
+    init?(resuming file: FileName, at bytes: Int) {
+        guard bytes > 0, file.text.hasSuffix(Self.fetchedSuffix),
+            let stem = FileName(String(file.text.dropLast(Self.fetchedSuffix.count))),
+            let name = RunName(stem)
+        else { return nil }
+        self.init(fetching: name)
+        self.bytes = bytes
     }
 
     var run: Run { Run(name, bytes: bytes) }

@@ -25,6 +25,9 @@ struct RunSet: Sendable {
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
     var all: [Run] { intact + damaged + displaced.map(\.run) + ahead }
 
+    /// Runs that only a transfer still needs.
+    var lingering: [Run] { displaced.filter { $0.until <= keptCount }.map(\.run) }
+
     /// The seal up to which runs are wanted.
     var wanted: Seal { awaited.flatMap { $0.number > seal.number ? $0 : nil } ?? seal }
 
@@ -39,6 +42,35 @@ struct RunSet: Sendable {
         let end = wanted.number
         if next <= end { holes.append(next...end) }
         return holes.filter { $0.lowerBound <= end }
+    }
+
+    // MARK: Transfers
+
+    /// Where a hole begins, and where a run is known to begin or end within one; ascending.
+    var sealsToAskFor: [UInt64] {
+        let edges = damaged.flatMap { [$0.name.first, $0.name.last.number + 1] }.sorted()
+        return holes.flatMap { hole in
+            [hole.lowerBound] + edges.filter { $0 > hole.lowerBound && $0 <= hole.upperBound }
+        }
+    }
+
+    /// The run of this name, also if a merge has replaced it.
+    func lendable(_ name: RunName) -> Run? {
+        intact.first { $0.name == name } ?? displaced.first { $0.run.name == name }?.run
+    }
+
+    /// The runs that may have chunks of this one. They need not be trusted: checksums decide.
+    func donors(for name: RunName) -> [Run] {
+        (intact + ahead).filter { $0.name.seals.overlaps(name.seals) && $0.name != name }
+    }
+
+    /// Whether a file that was put into the directory fills a hole, and fits all that is known of
+    /// the replica's history.
+    func canAdopt(_ name: RunName) -> Bool {
+        let ends = readable.map(\.name.last) + [seal]
+        return name.last.lineage == seal.lineage && name.last.number <= seal.number
+            && !ends.contains { $0.number == name.last.number && $0 != name.last }
+            && !ahead.contains { $0.name == name } && holes.contains { $0.overlaps(name.seals) }
     }
 
     // MARK: The replica's state
@@ -71,6 +103,8 @@ struct RunSet: Sendable {
         for run in ahead where confirmed.contains(run.name) { add(run, isConfirmed: true) }
     }
 
+    /// The next snapshot may be of another history. So the fetched runs stay, but a replica must
+    /// name them again.
     mutating func expect(_ seal: Seal?) {
         awaited = seal
         confirmed = []
@@ -113,14 +147,24 @@ struct RunSet: Sendable {
         return repaired
     }
 
-    /// Takes the runs within a larger one that the durable snapshot covers, and unconfirmed ones
-    /// that a start with a snapshot at `end` would trust or refuse.
-    mutating func takeUseless(at end: Seal) -> [Run] {
-        var useless = ahead.filter { run in
-            end.number > 0 && !confirmed.contains(run.name)
-                && (run.name.first <= end.number || run.name.last.lineage != end.lineage)
+    /// Takes the runs that are ahead and within a confirmed one. Also takes unconfirmed ones that
+    /// a start with a snapshot at `end` would trust or refuse, or that a purge covers.
+    mutating func takeUselessAhead(at end: Seal, purge generation: UInt64) -> [Run] {
+        let useless = ahead.filter { run in
+            let name = run.name
+            if confirmed.contains(where: { $0 != name && $0.contains(name) }) { return true }
+            guard end.number > 0, !confirmed.contains(name) else { return false }
+            let reach = isPlanted(.fetchedRunsDiscarded) ? name.first : name.last.number
+            return reach <= end.number || name.last.lineage != end.lineage
+                || name.awaitsPurge(generation)
         }
         ahead.removeAll(where: useless.contains)
+        confirmed.removeAll { name in useless.contains { $0.name == name } }
+        return useless
+    }
+
+    /// Takes the runs within a larger one that the durable snapshot covers, unless they are in use.
+    mutating func takeDisplaced(sparing inUse: [RunName]) -> [Run] {
         var kept: [Run] = []
         for run in intact {
             if let last = kept.last, last.name.contains(run.name) {
@@ -133,9 +177,8 @@ struct RunSet: Sendable {
             kept.append(run)
         }
         intact = kept
-        let keptCount = keptCount
-        useless += displaced.filter { $0.until <= keptCount }.map(\.run)
-        displaced.removeAll { $0.until <= keptCount }
+        let useless = lingering.filter { !inUse.contains($0.name) }
+        displaced.removeAll { useless.contains($0.run) }
         return useless
     }
 

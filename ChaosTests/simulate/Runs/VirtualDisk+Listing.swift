@@ -1,0 +1,7 @@
+import Base
+import HistoryStorage
+import LogStorage
+
+extension VirtualDisk: ListedRunFiles {
+    public func fileNames() -> [FileName] { contents.keys }
+}

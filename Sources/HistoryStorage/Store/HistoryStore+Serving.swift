@@ -1,0 +1,80 @@
+import Base
+import Settings
+
+/// Answers to the questions of other replicas.
+extension HistoryStore {
+    /// A piece of a run on its way to another replica.
+    struct Copying: Sendable {
+        let name: RunName
+        let offset: Int
+        let question: HistoryJob
+        let peer: RunPeer
+    }
+
+    /// A run that another replica is fetching. It stays on the disk when a merge replaces it.
+    struct Loan: Sendable {
+        let name: RunName
+        let until: Instant
+    }
+
+    /// How long a run stays after a question for it: time enough to try the other replicas.
+    private var loanDuration: Duration { settings.answerTimeout * Self.failuresMaximum }
+
+    mutating func serve(
+        _ question: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer, at now: Instant
+    ) {
+        let runs = groups[group]?.runs ?? RunSet()
+        var answer = HistoryMessage.Content.nothing
+        switch question.content {
+        case .wantRun(let seal):
+            if let run = runs.intact.first(where: { $0.name.seals.contains(seal) }) {
+                answer = .run(run)
+            }
+        case .wantPart(let name, let offset, let count):
+            guard let run = runs.lendable(name), offset < run.bytes else { break }
+            let job = nextJob()
+            jobs[job] = .copying(
+                Copying(name: name, offset: offset, question: question.job, peer: peer))
+            let range = offset..<min(offset + count, run.bytes)
+            let isLent = range.upperBound < run.bytes && !isPlanted(.lentRunRemoved)
+            let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
+            groups.update(group) { $0.loans[peer.node] = loan }
+            return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)
+        case .wantChunks(let place) where place.part.map(isGone) == true: answer = .gone
+        case .wantChunks(let place):
+            return begin(
+                ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
+        case .run, .part, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
+        }
+        directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))
+    }
+
+    mutating func continueCopying(
+        _ job: HistoryJob, _ copying: Copying, _ event: JobEvent, at now: Instant
+    ) {
+        end(job)
+        var answer = HistoryMessage.Content.nothing
+        if case .worked(.bytes(let bytes)) = event {
+            answer = .part(copying.name, offset: copying.offset, bytes)
+        } else if case .worked(.damaged(let damage)) = event {
+            noteDamage(damage, at: now)
+        }
+        directives.append(
+            .answer(
+                copying.name.group, HistoryMessage(job: copying.question, answer), to: copying.peer)
+        )
+    }
+
+    /// The runs that a transfer reads: those that are lent, and the donors of this node's fetch.
+    func runsInUse(_ state: Group, at now: Instant) -> [RunName] {
+        var names = state.loans.values.filter { $0.until > now }.map(\.name)
+        // A loan ends with the question for its last piece, which a worker has yet to read.
+        if !state.runs.lingering.isEmpty {
+            for case .copying(let copying) in jobs.values { names.append(copying.name) }
+        }
+        if let job = state.fetching, case .fetching(let fetching)? = jobs[job] {
+            names += fetching.download?.donors ?? []
+        }
+        return names
+    }
+}
