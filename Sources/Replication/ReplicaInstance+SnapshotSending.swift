@@ -48,7 +48,8 @@ extension ReplicaInstance {
         snapshots.encoding = nil
         guard isLeader else { return }
         snapshots.offer = SnapshotState<Machine>.Offer(
-            position: position, stream: stream, lastUse: now)
+            position: position, stream: stream, lastUse: now,
+            logBytesLeft: snapshots.bytesSince + stream.bytes.count + settings.keptBytesMaximum)
         for (member, transfer) in snapshots.transfers where transfer.position == position {
             begin(position, to: member, at: now, into: &directives)
         }

@@ -52,6 +52,8 @@ extension ReplicaInstance {
     ) {
         snapshots.keeping = seal
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
+        let loggedBytes = snapshots.bytesSince
+        snapshots.offer?.logBytesLeft -= loggedBytes
         snapshots.bytesSince = 0
         snapshots.entriesSince = 0
         directives.append(.encode(.keep(position), encoding))
@@ -133,7 +135,17 @@ extension ReplicaInstance {
         guard position.index > (raft.snapshotPosition?.index ?? .zero) else { return }
         raft.snapshotDidSave(position, at: now, into: &raftDirectives)
         let usual = lastDropped(before: position.index)
-        raft.compact(through: compaction(after: position.index, usually: usual))
+        let index = compaction(after: position.index, usually: usual)
+        raft.compact(through: min(index, transferredIndex ?? index))
+    }
+
+    /// The index of the snapshot that followers are getting. They need the log behind it, or they
+    /// would begin again. Nil once that log is so long that a newer snapshot is the shorter way.
+    private var transferredIndex: LogIndex? {
+        guard isLeader, !isPlanted(.logCutUnderTransfer) else { return nil }
+        if let position = snapshots.encoding { return position.index }
+        guard let offer = snapshots.offer, offer.logBytesLeft >= 0 else { return nil }
+        return offer.position.index
     }
 
     /// The entries after it are those that stay for followers which lag a little.

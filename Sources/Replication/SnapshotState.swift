@@ -49,6 +49,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         /// A follower has refused it.
         var isRefused = false
         var lastUse: Instant
+        /// How much more log the leader keeps behind it, as of its last own snapshot.
+        var logBytesLeft: Int
     }
 
     /// A snapshot that comes in, and once it is whole, the state it stands for.

@@ -10,10 +10,11 @@ struct SentSnapshotTests {
     private let texts = (1...6).map { "command \($0) of a follower's long absence" }
 
     /// The first node leads; the third one lacks entries that are gone from the log.
-    private func absence() throws -> ReplicaCluster {
+    private func absence(keptBytesMaximum: Int = 1 << 20) throws -> ReplicaCluster {
         var cluster = try ReplicaCluster(3) {
             $0.snapshotLogEntries = 3
             $0.keptEntries = 0
+            $0.keptBytesMaximum = keptBytesMaximum
             $0.snapshotPartBytes = 64
         }
         cluster.elect(0)
@@ -70,6 +71,19 @@ struct SentSnapshotTests {
         let told = cluster.members[2].replica.takeEffects().map(\.effect)
         #expect(told.last == "more")
         #expect(!told.contains("\(texts[5])"))
+    }
+
+    /// The leader keeps no more log for it than the snapshot's size and `keptBytesMaximum`.
+    @Test(arguments: [(6, 1), (60, 2)])
+    func isTheLastOneUnlessTheLogOutgrowsIt(commandsCount: Int, snapshotsCount: Int) throws {
+        var cluster = try absence(keptBytesMaximum: 0)
+        let more = (1...commandsCount).map { "meanwhile \($0)" }
+        for text in more { cluster.carryOut([text], at: 0) }
+        var parts = exchange(&cluster)
+        cluster.pass(.milliseconds(200))
+        parts += exchange(&cluster)
+        #expect(parts.count { $0.offset == 0 } == snapshotsCount)
+        #expect(cluster.texts(2) == texts + more)
     }
 
     @Test func takesTheStatesPlaceOnlyWhenItsRecordIsDurable() throws {
