@@ -108,6 +108,7 @@ extension HelpTopic {
           --seconds S          length of the measurement of pages (3)
           --join GIB           only the joining replica, with so much history (5 in a whole run)
           --no-join            all but the joining replica
+          --catch-up GIB       instead: a node misses so much history, and catches up beside sends
 
         """
 

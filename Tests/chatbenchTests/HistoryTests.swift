@@ -82,6 +82,9 @@ struct HistoryRunSettingsTests {
         #expect(try command("") == .history(settings))
         (settings.joinBytes, settings.measuresLoad) = (1 << 29, false)
         #expect(try command("--join 0.5") == .history(settings))
+        var catchingUp = settings
+        (catchingUp.joinBytes, catchingUp.catchUpBytes) = (nil, 1 << 30)
+        #expect(try command("--catch-up 1") == .history(catchingUp))
         settings = HistoryRunSettings()
         (settings.messages, settings.chats, settings.seconds) = (5_000, 20_000, 1)
         settings.joinBytes = nil
@@ -95,6 +98,7 @@ struct HistoryRunSettingsTests {
         arguments: [
             ("--join", "needs a value"), ("--join nan", "from 0.01 to 1000"),
             ("--join 1 --no-join", "exclude"), ("--no-join --join 1", "exclude"),
+            ("--catch-up 1 --join 1", "excludes"), ("--no-join --catch-up 1", "excludes"),
             ("--chats 0", "from 1 to"), ("--at home", "unknown option \"--at\""),
         ])
     func refuses(_ line: String, _ what: String) {

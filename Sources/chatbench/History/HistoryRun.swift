@@ -31,6 +31,11 @@ struct HistoryRun: ~Copyable {
             try JoinRun(own, table).measure(bytes: bytes, normalSeconds: 2 * settings.seconds)
             try own.removeAll()
         }
+        if let bytes = settings.catchUpBytes {
+            try own.startAll()
+            try JoinRun(own, table).measureCatchUp(bytes: bytes)
+            try own.removeAll()
+        }
     }
 
     private init(

@@ -8,6 +8,8 @@ public struct HistoryRunSettings: Hashable, Sendable {
     public var measuresLoad = true
     /// The history that a wiped replica fetches; nil leaves that part out.
     public var joinBytes: Int? = 5 << 30
+    /// The history that a node misses while it is stopped. If set, the run has no other part.
+    public var catchUpBytes: Int?
 
     public init() {}
 
@@ -16,17 +18,25 @@ public struct HistoryRunSettings: Hashable, Sendable {
         func number(in range: ClosedRange<Int>) throws(BenchFailure) -> Int {
             try Invocation.number(try Invocation.value(of: option, &rest), of: option, in: range)
         }
+        func bytes() throws(BenchFailure) -> Int {
+            let text = try Invocation.value(of: option, &rest)
+            guard let gibibytes = Double(text), (0.01...1_000).contains(gibibytes) else {
+                throw .usage("\(option) is a number from 0.01 to 1000, not \"\(text)\"")
+            }
+            return Int(gibibytes * Double(1 << 30))
+        }
         switch option {
         case "--messages": messages = try number(in: 1_000...1_000_000_000)
         case "--chats": chats = try number(in: 1...10_000_000)
         case "--seconds": seconds = try number(in: 1...3_600)
         case "--no-join" where measuresLoad: joinBytes = nil
-        case "--join" where joinBytes != nil:
-            let text = try Invocation.value(of: option, &rest)
-            guard let gibibytes = Double(text), (0.01...1_000).contains(gibibytes) else {
-                throw .usage("--join is a number from 0.01 to 1000, not \"\(text)\"")
-            }
-            (joinBytes, measuresLoad) = (Int(gibibytes * Double(1 << 30)), false)
+        case "--join" where joinBytes != nil: (joinBytes, measuresLoad) = (try bytes(), false)
+        case "--catch-up" where measuresLoad && joinBytes != nil:
+            (catchUpBytes, joinBytes, measuresLoad) = (try bytes(), nil, false)
+        case "--catch-up",
+            "--join" where catchUpBytes != nil,
+            "--no-join" where catchUpBytes != nil:
+            throw .usage("--catch-up excludes --join, --no-join and a second --catch-up")
         case "--join", "--no-join": throw .usage("--join and --no-join exclude each other")
         default: throw .usage("unknown option \"\(option)\"\n\n\(HelpTopic.history.text)")
         }

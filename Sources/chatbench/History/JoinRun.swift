@@ -8,13 +8,13 @@ import SystemIO
 struct JoinRun {
     private static let textBytes = 10_000
     /// A fixed rate: a closed loop would send nothing during a stall, and so hide it.
-    private static let sendInterval: Duration = .milliseconds(1)
+    static let sendInterval: Duration = .milliseconds(1)
 
-    private let own: OwnNodes
-    private let table: HistoryTable
-    private let group: ReplicaGroupID
-    private let leader: NodeConfiguration
-    private let follower: NodeConfiguration
+    let own: OwnNodes
+    let table: HistoryTable
+    let group: ReplicaGroupID
+    let leader: NodeConfiguration
+    let follower: NodeConfiguration
 
     init(_ own: OwnNodes, _ table: HistoryTable) throws(BenchFailure) {
         guard let leading = try own.leaders().first(where: { $0.kind == .messages }),
@@ -28,23 +28,43 @@ struct JoinRun {
     }
 
     func measure(bytes: Int, normalSeconds: Int) throws(BenchFailure) {
+        var filling = try prepareFilling()
+        try filling.connect()
+        try fill(&filling, through: bytes)
+        table.note("waiting for the merges")
+        _ = try own.awaitMerges(limit: .seconds(45))
+        var sending = try prepareSending()
+        try sending.connect()
+        try measureSends(&sending, bytes: bytes, normalSeconds: normalSeconds)
+        try checkPages(long: filling, short: sending)
+    }
+
+    func prepareFilling() throws(BenchFailure) -> LoadRun {
         var shape = LoadSettings()
         // Over HTTP, no text comes back as a push.
         (shape.connections, shape.transport, shape.textBytes) = (64, .http, Self.textBytes)
-        var filling = try prepare(shape, chatsCount: 1_024)
+        return try prepare(shape, chatsCount: 1_024)
+    }
+
+    func prepareSending() throws(BenchFailure) -> LoadRun {
+        var shape = LoadSettings()
+        shape.connections = 4
+        return try prepare(shape, chatsCount: 64)
+    }
+
+    /// Sends long texts until they have so many bytes in all.
+    func fill(_ filling: inout LoadRun, through bytes: Int) throws(BenchFailure) {
+        let (first, last) = (filling.ledger.count, bytes / Self.textBytes)
         for tenth in 1...10 {
-            let rate = try filling.load(through: bytes / Self.textBytes * tenth / 10, on: own)
+            let rate = try filling.load(through: first + (last - first) * tenth / 10, on: own)
             table.note("\(filling.ledger.count) long texts in \(group), \(Int(rate))/s")
         }
         try filling.drainAll()
-        table.note("waiting for the merges")
-        _ = try own.awaitMerges(limit: .seconds(45))
+    }
 
-        shape = LoadSettings()
-        shape.connections = 4
-        var sending = try prepare(shape, chatsCount: 64)
-        try measureSends(&sending, bytes: bytes, normalSeconds: normalSeconds)
-
+    func checkPages(long filling: borrowing LoadRun, short sending: borrowing LoadRun)
+        throws(BenchFailure)
+    {
         // Only a leader reads its own runs for clients.
         let transfer = try own.cluster.call(
             AdminRoutes.changeGroup(group, GroupChange(.transfer, follower.id)),
@@ -63,7 +83,7 @@ struct JoinRun {
             "all \(long.checkedCount + short.checkedCount)", .init("all", isMet: true))
     }
 
-    /// Connects senders to the leader, with about `chatsCount` chats in its group.
+    /// Senders for the leader, with about `chatsCount` chats in its group.
     private func prepare(_ shape: LoadSettings, chatsCount: Int) throws(BenchFailure) -> LoadRun {
         let (seed, partitions) = (SystemRandom.seed(), own.cluster.configuration.partitions)
         var shape = shape
@@ -71,9 +91,7 @@ struct JoinRun {
         var builder = try PopulationBuilder(own.cluster, shape, seed: seed)
         var population = try builder.populatePairs()
         population.conversations.removeAll { partitions.group(of: $0.chat) != group }
-        var run = try LoadRun.prepare(own.cluster, shape, population, seed: seed)
-        try run.connect()
-        return run
+        return try LoadRun.prepare(own.cluster, shape, population, seed: seed)
     }
 
     private func measureSends(
@@ -111,7 +129,7 @@ struct JoinRun {
     }
 
     /// Whether the new replica votes, has applied `commit` and lacks no run.
-    private func hasJoined(
+    func hasJoined(
         through commit: LogIndex, meanwhile work: OwnNodes.Work
     ) throws(BenchFailure) -> Bool {
         let replicas = try own.status(of: follower, meanwhile: work).groups

@@ -1,0 +1,82 @@
+import AdminWire
+import Base
+import Configuration
+import SystemIO
+
+/// A follower's node is away while one group grows. Measures how it catches up beside sends.
+extension JoinRun {
+    /// The follower has history of its own, which the others merge with what it misses.
+    private static var ownShare: (numerator: Int, denominator: Int) { (3, 8) }
+
+    func measureCatchUp(bytes: Int) throws(BenchFailure) {
+        // Accounts and chats are made while all nodes run.
+        var filling = try prepareFilling()
+        var sending = try prepareSending()
+        let ownBytes = bytes * Self.ownShare.numerator / Self.ownShare.denominator
+        try filling.connect()
+        try fill(&filling, through: ownBytes)
+        table.note("stopping \(follower.id)")
+        _ = try own.awaitMerges(limit: .zero)
+        let before = try runBytes(on: follower, meanwhile: own.idle)
+        try own.stop(follower, meanwhile: own.idle)
+        try fill(&filling, through: ownBytes + bytes)
+
+        try sending.connect()
+        var dueAt = SystemClock.instant()
+        func work() throws(BenchFailure) {
+            try sending.pace(every: Self.sendInterval, next: &dueAt)
+        }
+        let start = SystemClock.instant()
+        dueAt = start
+        table.note("starting \(follower.id)")
+        try own.start(follower)
+        try own.wait(
+            for: "\(follower.id) to catch up", timeout: .seconds(120 + bytes >> 23),
+            interval: .milliseconds(200), meanwhile: work
+        ) { () throws(BenchFailure) in
+            try isCurrent(meanwhile: work)
+        }
+        let (span, latencies) = (SystemClock.instant() - start, sending.tally.latencies)
+        try sending.drainAll()
+        let fetched = try own.storage(of: follower, meanwhile: own.idle)?.fetchedBytes ?? 0
+        let missed = try runBytes(on: leader, meanwhile: own.idle) - before
+        report(missed: missed, fetched: Int(fetched), span: span, latencies: latencies)
+        try checkPages(long: filling, short: sending)
+    }
+
+    /// Whether the follower lacks no run, and is at most 100 ms behind the leader.
+    private func isCurrent(meanwhile work: OwnNodes.Work) throws(BenchFailure) -> Bool {
+        let leading = try own.status(of: leader, meanwhile: work).groups
+        let end = SystemClock.instant() + .milliseconds(100)
+        while SystemClock.instant() < end { try work() }
+        let commit = leading.first { $0.group == group }?.commit ?? .zero
+        return try hasJoined(through: commit, meanwhile: work)
+    }
+
+    private func runBytes(
+        on node: NodeConfiguration, meanwhile work: OwnNodes.Work
+    ) throws(BenchFailure) -> Int {
+        let groups = try own.storage(of: node, meanwhile: work)?.groups ?? []
+        return groups.reduce(0) { $0 + Int($1.runBytes) }
+    }
+
+    private func report(missed: Int, fetched: Int, span: Duration, latencies: Histogram) {
+        let seconds = BenchProgram.seconds(span)
+        let (ratio, rate) = (
+            Double(fetched) / Double(max(missed, 1)), Double(latencies.count) / seconds
+        )
+        table.values["missed_bytes"] = Double(missed)
+        table.values["fetched_bytes"] = Double(fetched)
+        table.values["catch_up_us"] = seconds * 1e6
+        table.values["catch_up_ops_s"] = rate
+        table.add("runs that the node missed", "\(missed) bytes")
+        table.add(
+            "runs that it fetched", "\(fetched) bytes, \(Figure.hundredths(ratio)) times as much",
+            .init("at most 1.2 times", isMet: ratio <= 1.2))
+        table.add("time until it has caught up", Figure.duration(span))
+        table.add(
+            "sends that were accepted meanwhile",
+            "\(Int(rate))/s, \(table.percentiles(of: latencies, named: "catch_up"))",
+            .init("1000/s, within 2 %", isMet: rate >= 980))
+    }
+}
