@@ -60,6 +60,12 @@ extension PlantedFault {
         case .runRemovedDuringRead: (.history, "a reading outlasts a merge")
         case .holeTakenForEmpty: (.history, "a missing run is not an empty one")
         case .otherLineageAccepted: (.history, "runs of another history are never read")
+        case .fetchedRunsDiscarded: (.history, "a newer snapshot keeps what was fetched")
+        case .mergedRunFetchedWhole: (.history, "a replica fetches only what it lacks")
+        case .lentRunRemoved: (.history, "a run stays while a replica fetches it")
+        case .silentSourceAskedAgain: (.history, "a silent replica delays a fetch only once")
+        case .logCutUnderTransfer:
+            (.plan("long_absences"), "a snapshot that has begun to travel is the last one needed")
         case .sealedIDsForgotten:
             (.plan("history"), "the leader looks for a repeated id among sealed entries")
         case .aheadIgnored:

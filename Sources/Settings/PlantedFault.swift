@@ -57,6 +57,14 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case holeTakenForEmpty
     /// Runs that a snapshot does not cover are trusted, whatever history they are of.
     case otherLineageAccepted
+    /// A newer snapshot removes a fetched run that begins within the replica's own seals.
+    case fetchedRunsDiscarded
+    /// A replica fetches all of a merged run, although it has most of it in smaller ones.
+    case mergedRunFetchedWhole
+    /// A merge removes a run that another replica is fetching.
+    case lentRunRemoved
+    /// Each fetch begins with the same replica, even if that one stays silent.
+    case silentSourceAskedAgain
 
     // MARK: Message groups
 
@@ -107,6 +115,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case installedWithoutRuns
     /// A received snapshot is installed before its attachments are here.
     case installedWithoutParts
+    /// A leader cuts the log behind a snapshot that a follower is still getting.
+    case logCutUnderTransfer
 
     // MARK: The request router
 

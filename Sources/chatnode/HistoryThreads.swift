@@ -80,8 +80,24 @@ private final class HistoryThread: ThreadBody {
 }
 
 /// Opens a file for each read. So no descriptor keeps a removed run on the disk.
-private struct FolderFiles: RunFiles, Sendable {
+private struct FolderFiles: ListedRunFiles, Sendable {
     let folder: Folder
+
+    func fileNames() throws(UnreadableFile) -> [FileName] {
+        do throws(SystemCallFailure) {
+            return try folder.names().compactMap { FileName($0) }
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
+    }
+
+    func byteCount(of file: FileName) throws(UnreadableFile) -> Int {
+        do throws(SystemCallFailure) {
+            return try OpenFile(folder.path(of: file.text), .read).byteCount
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
+    }
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
         do throws(SystemCallFailure) {
