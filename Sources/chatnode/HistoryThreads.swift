@@ -82,7 +82,7 @@ private final class HistoryThread: ThreadBody {
 }
 
 /// Opens a file for each read. So no descriptor keeps a removed run on the disk.
-private final class FolderFiles: RunFiles {
+private final class FolderFiles: ListedRunFiles {
     /// What the reads are for. They are its progress.
     var work: WorkID?
     private let folder: Folder
@@ -92,6 +92,22 @@ private final class FolderFiles: RunFiles {
     init(folder: Folder, results: Mailbox<ShellMessage>) {
         self.folder = folder
         self.results = results
+    }
+
+    func fileNames() throws(UnreadableFile) -> [FileName] {
+        do throws(SystemCallFailure) {
+            return try folder.names().compactMap { FileName($0) }
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
+    }
+
+    func byteCount(of file: FileName) throws(UnreadableFile) -> Int {
+        do throws(SystemCallFailure) {
+            return try OpenFile(folder.path(of: file.text), .read).byteCount
+        } catch {
+            throw UnreadableFile("\(error)")
+        }
     }
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
