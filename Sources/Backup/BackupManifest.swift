@@ -3,10 +3,11 @@ public import HistoryStorage
 public import LogStorage
 import Placement
 import Replication
+import Settings
 
 /// The files of a complete backup.
 ///
-///     magic | version | cluster | time | groups | the parts of each group | CRC-32C
+///     magic | version | cluster | time | groups | each group's parts and timeline | CRC-32C
 public struct BackupManifest: Hashable, Sendable {
     /// The state of one group, and the runs and parts that it needs.
     public struct Group: Hashable, Sendable {
@@ -18,6 +19,8 @@ public struct BackupManifest: Hashable, Sendable {
         public let stateBytes: Int
         public var runs: [Run] = []
         public internal(set) var parts: [AttachmentPart] = []
+        /// The one that `index` is of.
+        var timeline = TimelineID.unnamed
 
         init(_ id: ReplicaGroupID, at index: LogIndex, seal: Seal, state: Bytes) {
             self.id = id
@@ -62,8 +65,9 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    /// Version 1 has no parts.
-    private static let version: UInt8 = 2
+    /// Version 1 has no parts, and version 2 no timelines. A backup without timelines is written in
+    /// version 2, which programs of format 2 read.
+    private static let newestVersion: UInt8 = 3
 
     public let cluster: String
     /// The backup has everything that was acknowledged before.
@@ -110,7 +114,8 @@ public struct BackupManifest: Hashable, Sendable {
         }
     }
 
-    /// Refuses to give this backup up for that of a group which has begun anew or gone back.
+    /// Refuses to give this backup up for that of a group which has begun anew or gone back, as far
+    /// as a capture shows that before its state is read.
     public func expectContinuation(
         of group: ReplicaGroupID, at index: LogIndex, lineage: UInt64
     ) throws(BackupFailure) {
@@ -119,16 +124,30 @@ public struct BackupManifest: Hashable, Sendable {
         else { throw .otherHistory(group) }
     }
 
+    /// The same for a state: its timelines must lead through this backup.
+    func expectContinuation(
+        of group: ReplicaGroupID, at index: LogIndex, timelines: Timelines
+    ) throws(BackupFailure) {
+        guard let known = groups.first(where: { $0.id == group }),
+            timelines.contain(known.index, of: known.timeline, at: index)
+                || isPlanted(.otherTimelineOverwritten)
+        else { throw .otherHistory(group) }
+    }
+
     // MARK: Bytes
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 4_096)
         writer.write(Self.magic)
-        writer.write(Self.version)
+        let hasTimelines = groups.contains { $0.timeline != .unnamed }
+        writer.write(hasTimelines ? Self.newestVersion : 2)
         writer.writeCounted(cluster)
         writer.write(time)
         writer.write(list: groups)
-        for group in groups { writer.write(list: group.parts) }
+        for group in groups {
+            writer.write(list: group.parts)
+            if hasTimelines { writer.write(group.timeline) }
+        }
         writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
         return writer.take()
     }
@@ -145,13 +164,14 @@ public struct BackupManifest: Hashable, Sendable {
             let (magic, version): (UInt64, UInt8) = (try reader.read(), try reader.read())
             try reader.expect(magic == Self.magic, "another magic number")
             try reader.expect(
-                (1...Self.version).contains(version), "a backup of version \(version)")
+                (1...Self.newestVersion).contains(version), "a backup of version \(version)")
             let (cluster, time): (String, WallTime) = (
                 try reader.readCountedText(), try reader.read()
             )
             var groups: [Group] = try reader.readList()
             for index in groups.indices where version > 1 {
                 groups[index].parts = try reader.readList()
+                if version > 2 { groups[index].timeline = try reader.read() }
             }
             self.init(cluster: cluster, time: time, groups: groups)
             try reader.expectEnd()

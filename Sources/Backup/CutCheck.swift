@@ -16,10 +16,16 @@ public struct CutCheck: Sendable {
     }
 
     private let partitions: PartitionMap
+    private let previous: BackupManifest?
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
 
-    public init(shardsCount: Int) { partitions = .balanced(shardsCount: shardsCount) }
+    /// - Parameter previous: the backup that the new one will replace. `add` refuses a state that
+    ///   does not continue it.
+    public init(shardsCount: Int, continuing previous: BackupManifest? = nil) {
+        partitions = .balanced(shardsCount: shardsCount)
+        self.previous = previous
+    }
 
     /// Returns the group for the manifest, still without its runs.
     ///
@@ -29,10 +35,13 @@ public struct CutCheck: Sendable {
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
         let group = BackupManifest.Group(id, at: index, seal: .none, state: state)
-        let messages = try messages(of: group, state: state)
+        let image = try group.image(in: state)
+        try previous?.expectContinuation(of: id, at: index, timelines: image.rules.timelines)
+        let messages = try messages(of: group, in: image)
         var added = BackupManifest.Group(
             id, at: index, seal: messages?.lastSeal ?? .none, state: state)
         added.parts = messages?.sealedContents.parts ?? []
+        added.timeline = image.rules.timelines.current?.id ?? .unnamed
         return added
     }
 
@@ -41,14 +50,13 @@ public struct CutCheck: Sendable {
     public mutating func open(
         _ group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> Seal {
-        try messages(of: group, state: state)?.lastSeal ?? .none
+        try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
     }
 
     /// Nil for the membership group.
     private mutating func messages(
-        of group: BackupManifest.Group, state: Bytes
+        of group: BackupManifest.Group, in image: StateImage
     ) throws(BackupFailure) -> MessageMachine? {
-        let image = try group.image(in: state)
         guard group.id != GroupNumbers.membership else {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             accounts.forEachChat { chat, versions in

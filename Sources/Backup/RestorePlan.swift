@@ -1,7 +1,6 @@
 public import Base
 import Coordination
 public import LogStorage
-import Membership
 import Placement
 import Raft
 import Replication
@@ -9,6 +8,10 @@ public import Settings
 
 /// Makes the data directories of a new cluster from the states of a backup. Each voter gets a
 /// snapshot of its group, and a log that names it.
+///
+/// The files follow from the backup and the configuration alone. So the directories of several
+/// calls fit together. What must differ between two restores comes from the groups' first leaders,
+/// which begin timelines.
 public struct RestorePlan: Sendable {
     private struct Seeded: Sendable {
         let group: ReplicaGroupID
@@ -20,18 +23,16 @@ public struct RestorePlan: Sendable {
 
     private let cluster: UInt64
     private let groups: [GroupPlan]
-    private let now: WallTime
-    private var random: SeededRandom
+    /// Of all states so far. The ids of replicas follow from it.
+    private var statesHash: UInt64 = 0
     private var seeded: [Seeded] = []
     /// The newest of all states so far.
     private var rules = MachineRules()
 
     /// - Parameter groups: those of the new cluster's configuration.
-    public init(cluster: String, groups: [GroupPlan], at now: WallTime, random: SeededRandom) {
+    public init(cluster: String, groups: [GroupPlan]) {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
         self.groups = groups
-        self.now = now
-        self.random = random
     }
 
     public func voters(of group: ReplicaGroupID) -> [NodeID] {
@@ -42,20 +43,20 @@ public struct RestorePlan: Sendable {
     public mutating func snapshot(
         of group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> SnapshotFile {
-        var (image, index) = (try group.image(in: state), group.index)
-        if group.id == GroupNumbers.membership {
-            var accounts = try group.machine(MembershipMachine.self, in: image)
-            index = accounts.resume(after: index, at: now)
-            image.machine = accounts.snapshot.encode()
-        }
+        var image = try group.image(in: state)
+        // A restored cluster is a new one, so it begins with format 3.
+        image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
-        return seed(group.id, with: image, at: index)
+        image.rules.timelines.markRestored(at: group.index)
+        statesHash = XXH64.hash(group.stateHash, seed: statesHash)
+        return seed(group.id, with: image, at: group.index)
     }
 
     /// An empty tree with the rules of the other groups, from which the controller takes the
     /// cluster's limits. Call it after those groups.
     public mutating func coordinationSnapshot() -> SnapshotFile {
         let tree = CoordinationMachine(group: GroupNumbers.coordination).snapshot.encode()
+        rules.timelines = Timelines()
         let image = StateImage(time: WallTime(milliseconds: 0), rules: rules, machine: tree)
         return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
     }
@@ -63,13 +64,17 @@ public struct RestorePlan: Sendable {
     private mutating func seed(
         _ group: ReplicaGroupID, with image: StateImage, at index: LogIndex
     ) -> SnapshotFile {
-        var members: [RaftMember] = []
-        for node in voters(of: group) {
-            members.append(RaftMember(node: node, replica: ReplicaID(max(1, random.next()))))
+        let nodes = voters(of: group).sorted()
+        let words = [UInt64(group.rawValue)] + nodes.map { UInt64($0.rawValue) }
+        let hash = words.reduce(statesHash) { XXH64.hash($1, seed: $0) }
+        let members = nodes.map { node in
+            let id = XXH64.hash(UInt64(node.rawValue), seed: hash)
+            return RaftMember(node: node, replica: ReplicaID(max(1, id)))
         }
         seeded.append(Seeded(group: group, voters: members, index: index))
         return SnapshotFile(
-            format: .rules, cluster: cluster, group: group, index: index, term: Self.term,
+            format: image.rules.format, cluster: cluster, group: group, index: index,
+            term: Self.term,
             configuration: RaftConfiguration(voters: members).encoded(), body: image.body)
     }
 
@@ -101,12 +106,9 @@ public struct RestorePlan: Sendable {
         var settings = LogStorageSettings()
         (settings.segmentBytes, settings.batchBytesMaximum) = (2 << 20, 1 << 20)
         let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
-        do throws(LogStorageFailure) {
-            return try WriteAheadLog.recover(
-                from: StoredFiles(), identity: identity, settings: settings, random: random)
-        } catch {
-            unreachable("an empty directory has nothing to refuse: \(error)")
-        }
+        // An older program must not take the snapshots for damaged ones.
+        return WriteAheadLog.begin(
+            StoredFiles(), identity: identity, settings: settings, format: rules.format)
     }
 
     /// Carries the directives out in memory, so that a log reaches the disk whole or not at all.

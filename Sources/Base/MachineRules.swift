@@ -4,7 +4,7 @@
 public struct MachineRules: Hashable, Sendable {
     /// The rules of commit 66b1e09.
     public static let firstVersion: UInt32 = 1
-    /// The rules of format 3.
+    /// The rules of format 3: groups have timelines.
     public static let secondVersion: UInt32 = 2
 
     public var version: UInt32
@@ -15,6 +15,8 @@ public struct MachineRules: Hashable, Sendable {
     /// does not say it.
     public var shardsCount: UInt16
     public var limits: MachineLimits
+    /// Each group has its own. There are none before the second version.
+    public var timelines = Timelines()
 
     public init(
         version: UInt32 = firstVersion, revision: UInt64 = 0, shardsCount: UInt16 = 0,
@@ -31,12 +33,17 @@ public struct MachineRules: Hashable, Sendable {
         format >= .third ? secondVersion : firstVersion
     }
 
+    /// The oldest format that can express these rules.
+    public var format: ClusterFormat { version >= Self.secondVersion ? .third : .rules }
+
     /// Whether these rules may follow `present` in a log. A leader that has not heard of the latest
     /// change must not undo it.
     public func supersede(_ present: MachineRules?) -> Bool {
         guard let present else { return true }
         return version >= present.version && revision >= present.revision
-            && (version, revision) != (present.version, present.revision)
+            && timelines.count >= present.timelines.count
+            && (version, revision, timelines.count)
+                != (present.version, present.revision, present.timelines.count)
     }
 }
 
@@ -48,6 +55,7 @@ extension MachineRules: ByteCodable {
         writer.write(revision)
         writer.write(shardsCount)
         for limit in MachineLimits.all { writer.write(limits[limit]) }
+        if version >= Self.secondVersion { writer.write(timelines) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -63,5 +71,6 @@ extension MachineRules: ByteCodable {
             try reader.expect(value >= 0, "\(limit.key) of \(value)")
             limits[limit] = value
         }
+        if version >= Self.secondVersion { timelines = try reader.read() }
     }
 }

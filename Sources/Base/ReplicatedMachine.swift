@@ -23,6 +23,9 @@ public protocol ReplicatedMachine: Sendable {
     /// restore, because the bytes of the state do not contain them.
     mutating func follow(_ rules: MachineRules)
 
+    /// Whether the rules tell it of each timeline, before the first command or query there.
+    static var followsTimelines: Bool { get }
+
     /// Answers a query about the present state. Total, like `apply`.
     func answer(_ query: Bytes) -> Bytes
 
@@ -74,6 +77,8 @@ public protocol ReplicatedMachine: Sendable {
 extension ReplicatedMachine {
     /// Most state machines need the rules only for commands, and get them with each.
     public mutating func follow(_ rules: MachineRules) {}
+
+    public static var followsTimelines: Bool { false }
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
 

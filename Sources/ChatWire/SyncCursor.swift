@@ -3,13 +3,17 @@ public import Base
 /// Which changes a device knows: a log index for each message group, and a position in the changes
 /// of the user's chat list. A missing group counts as 0, so an empty cursor means a full sync.
 ///
-/// For clients it is an opaque base64url text, which they return unchanged.
+/// For clients it is an opaque base64url text, which they return unchanged. A cursor that names a
+/// timeline has version 2. Its numbers are varints, so it is no longer than one of version 1.
 public struct SyncCursor: Hashable, Sendable {
     public struct GroupPosition: Hashable, Sendable {
         public let group: ReplicaGroupID
         public let index: LogIndex
+        /// In any other timeline the index means nothing.
+        public let timeline: TimelineID
 
-        public init(group: ReplicaGroupID, index: LogIndex) {
+        public init(group: ReplicaGroupID, index: LogIndex, timeline: TimelineID = .unnamed) {
+            self.timeline = timeline
             self.group = group
             self.index = index
         }
@@ -38,7 +42,8 @@ public struct SyncCursor: Hashable, Sendable {
     public var stream: UInt64 = 0
     public var unfinished: Unfinished?
 
-    private static let version: UInt8 = 1
+    private enum Version: UInt8, ByteCodable { case indexes = 1, timelines = 2 }
+
     /// Longer texts are no cursors.
     private static let textBytesMaximum = 64 << 10
 
@@ -57,10 +62,12 @@ public struct SyncCursor: Hashable, Sendable {
     /// The cursor as text for clients.
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 64 + 12 * groups.count)
-        writer.write(Self.version)
-        Self.write(groups, stream, into: &writer)
+        let all = groups + (unfinished?.groups ?? [])
+        let version: Version = all.allSatisfy { $0.timeline == .unnamed } ? .indexes : .timelines
+        writer.write(version)
+        Self.write(groups, stream, as: version, into: &writer)
         writer.writeOptional(unfinished) { writer, unfinished in
-            Self.write(unfinished.groups, unfinished.stream, into: &writer)
+            Self.write(unfinished.groups, unfinished.stream, as: version, into: &writer)
             writer.write(unfinished.time.milliseconds)
             writer.write(unfinished.chat.rawValue)
         }
@@ -77,12 +84,11 @@ public struct SyncCursor: Hashable, Sendable {
         var reader = ByteReader(body)
         var trailer = ByteReader(bytes.suffix(from: body.count))
         do throws(DecodeFailure) {
-            guard try trailer.read(UInt32.self) == CRC32C.checksum(of: body),
-                try reader.read(UInt8.self) == Self.version
-            else { return nil }
-            (groups, stream) = try Self.read(from: &reader)
+            guard try trailer.read(UInt32.self) == CRC32C.checksum(of: body) else { return nil }
+            let version: Version = try reader.read()
+            (groups, stream) = try Self.read(version, from: &reader)
             unfinished = try reader.readOptional { reader throws(DecodeFailure) in
-                let (groups, stream) = try Self.read(from: &reader)
+                let (groups, stream) = try Self.read(version, from: &reader)
                 return Unfinished(
                     groups: groups, stream: stream,
                     time: WallTime(milliseconds: try reader.read()), chat: ChatID(try reader.read())
@@ -95,21 +101,33 @@ public struct SyncCursor: Hashable, Sendable {
     }
 
     private static func write(
-        _ groups: [GroupPosition], _ stream: UInt64, into writer: inout ByteWriter
+        _ groups: [GroupPosition], _ stream: UInt64, as version: Version,
+        into writer: inout ByteWriter
     ) {
         writer.writeList(groups) { writer, position in
-            writer.write(position.group.rawValue)
-            writer.write(position.index.rawValue)
+            guard version == .timelines else {
+                return writer.write(position.group.rawValue, position.index)
+            }
+            writer.writeVarint(UInt64(position.group.rawValue))
+            writer.writeVarint(position.index.rawValue)
+            writer.write(position.timeline)
         }
         writer.write(stream)
     }
 
     private static func read(
-        from reader: inout ByteReader
+        _ version: Version, from reader: inout ByteReader
     ) throws(DecodeFailure) -> ([GroupPosition], UInt64) {
         let groups = try reader.readList { reader throws(DecodeFailure) in
-            GroupPosition(
-                group: ReplicaGroupID(try reader.read()), index: LogIndex(try reader.read()))
+            guard version == .timelines else {
+                return GroupPosition(
+                    group: ReplicaGroupID(try reader.read()), index: LogIndex(try reader.read()))
+            }
+            let group = try reader.readVarint()
+            try reader.expect(group <= UInt32.max, "group \(group)")
+            return GroupPosition(
+                group: ReplicaGroupID(UInt32(group)),
+                index: LogIndex(try reader.readVarint()), timeline: try reader.read())
         }
         return (groups, try reader.read())
     }

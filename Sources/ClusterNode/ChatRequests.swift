@@ -4,6 +4,7 @@ import Membership
 import Messages
 import Placement
 import Replication
+import Settings
 
 /// Requests of the gateway that concern several message groups, or several requests to one group.
 ///
@@ -32,7 +33,7 @@ package struct ChatRequests: Sendable {
         var stream: UInt64 = 0
         /// What the membership group said; nil in format 1.
         var account: UserChatList?
-        var positions: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
+        var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         var heads: [ChatHead] = []
         /// The last place of each group that has more, and whether only its share has ended it.
         var ends: SortedMap<ReplicaGroupID, (place: ListPlace, isShare: Bool)> = SortedMap()
@@ -174,13 +175,12 @@ package struct ChatRequests: Sendable {
         pending.update(request) { list in
             switch answer {
             case .page(.list(let index, let heads, let isDone, let totals)):
-                let isFirst = list.positions[group] == nil
-                if isFirst { list.totals = list.totals + totals }
-                list.add(heads, of: group, at: index)
-                list.ends[group] =
-                    isDone
-                    ? nil : heads.last.map { ($0.place, isFirst && heads.count == list.share) }
-            case .page(.heads(let index, let heads)): list.add(heads, of: group, at: index)
+                list.add(heads, isDone, totals, at: HeadsPosition(group: group, index: index))
+            case .page(.listIn(let timeline, let index, let heads, let isDone, let totals)):
+                let position = HeadsPosition(group: group, index: index, timeline: timeline)
+                list.add(heads, isDone, totals, at: position)
+            case .page(.heads(let index, let heads)):
+                list.add(heads, at: HeadsPosition(group: group, index: index))
             // The group remains unanswered.
             case .page, .failed, .membership, .found, .message, .list, .treeIndex:
                 list.failed.insert(group)
@@ -227,12 +227,35 @@ extension ListRequest {
 
 extension ChatRequests.PendingList {
     fileprivate mutating func add(
-        _ some: [ChatHead], of group: ReplicaGroupID, at index: LogIndex
+        _ some: [ChatHead], _ isDone: Bool, _ counted: UnreadTotals, at position: HeadsPosition
     ) {
-        // The answers of a group may be of different log indexes. The lowest holds for all.
-        positions[group] = min(positions[group] ?? index, index)
+        let isFirst = positions[position.group] == nil
+        if isFirst { totals = totals + counted }
+        add(some, at: position)
+        ends[position.group] =
+            isDone ? nil : some.last.map { ($0.place, isFirst && some.count == share) }
+    }
+
+    fileprivate mutating func add(_ some: [ChatHead], at position: HeadsPosition) {
+        // The answers of a group may be of different log indexes. The lowest holds for all, and
+        // so does the first timeline.
+        let first = positions[position.group] ?? position
+        positions[position.group] =
+            first.timeline == position.timeline ? min(first, position) : first
         heads.reserveCapacity(2 * wanted.limit)
         heads += some
+    }
+
+    /// Whether the client may have stored something that a group has lost.
+    private func followsLoss(_ present: [HeadsPosition], _ accountsGroup: ReplicaGroupID) -> Bool {
+        guard !isPlanted(.staleCursorAccepted) else { return false }
+        // The cursor lacks a group if the user's first chats there came later, as pushes.
+        let isBeforeRecovery =
+            wanted.position(of: accountsGroup).map { $0 < account?.lastRecovery ?? .zero } ?? false
+        return present.contains { position in
+            let known = wanted.since.first { $0.group == position.group }
+            return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
+        }
     }
 
     /// The last place that all answers reach. Below it, chats may be missing.
@@ -253,8 +276,7 @@ extension ChatRequests.PendingList {
     fileprivate func page(_ accountsGroup: ReplicaGroupID?) -> ListedChats {
         var page = ListedChats(
             user: wanted.user, stream: stream,
-            positions: positions.filter { unanswered[$0.key] == nil }
-                .map { HeadsPosition(group: $0.key, index: $0.value) },
+            positions: positions.values.filter { unanswered[$0.group] == nil },
             heads: [], isDone: false)
         page.missing = unanswered.keys.map {
             HeadsPosition(group: $0, index: wanted.since($0))
@@ -268,10 +290,13 @@ extension ChatRequests.PendingList {
         page.isDone = end == nil && rows.count <= wanted.limit
         if let account, let accountsGroup {
             page.positions.append(
-                HeadsPosition(group: accountsGroup, index: account.updates.through))
+                HeadsPosition(
+                    group: accountsGroup, index: account.updates.through,
+                    timeline: account.timeline))
             if unanswered.isEmpty { page.totals = totals }
             page.updates = account.updates.updates
-            page.isOutdated = !account.updates.isComplete
+            page.isOutdated =
+                !account.updates.isComplete || followsLoss(page.positions, accountsGroup)
             for (chat, settings) in zip(account.settings, account.values) {
                 page.settings[chat] = settings
             }

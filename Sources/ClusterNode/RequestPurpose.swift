@@ -37,6 +37,8 @@ enum RequestPurpose: Sendable {
     case barrier(CoordinationBarrier)
     /// A question of the `AttachmentSweep`.
     case sweep
+    /// A step of the `ChatReconciler`.
+    case reconciliation
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
 }

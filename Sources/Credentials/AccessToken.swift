@@ -10,10 +10,12 @@ public struct AccessToken: Hashable, Sendable {
     /// The token is invalid from this time on.
     public let expires: WallTime
     public let nonce: TokenNonce
+    /// Nil for claims that are never signed, such as those of a server key.
+    public var epoch: TokenEpoch?
 
     public init(
         user: UserID, device: DeviceID, generation: UInt32 = 0, issued: WallTime,
-        expires: WallTime, nonce: TokenNonce
+        expires: WallTime, nonce: TokenNonce, epoch: TokenEpoch? = .first
     ) {
         self.user = user
         self.device = device
@@ -21,6 +23,7 @@ public struct AccessToken: Hashable, Sendable {
         self.issued = issued
         self.expires = expires
         self.nonce = nonce
+        self.epoch = epoch
     }
 }
 
@@ -39,11 +42,13 @@ public struct RefreshToken: Hashable, Sendable {
     public let issued: WallTime
     /// The token is invalid from this time on.
     public let expires: WallTime
+    public let epoch: TokenEpoch
 
     public init(
         user: UserID, device: DeviceID, generation: UInt32, logIn: UInt64, serial: UInt32,
-        issued: WallTime, expires: WallTime
+        issued: WallTime, expires: WallTime, epoch: TokenEpoch = .first
     ) {
+        self.epoch = epoch
         self.user = user
         self.device = device
         self.generation = generation

@@ -15,8 +15,9 @@ public import Base
 /// | 129, refresh as commit 66b1e09 issued it | random 16, of which the first 8 name the log-in |
 /// | 130, refresh | log-in 8, generation 4, serial number 4 |
 ///
-/// Numbers are big-endian, and the HMAC covers everything before it. `verify` checks it before it
-/// uses any other field except the key id, which selects the key.
+/// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
+/// `TokenEpoch`, unless that is the first. `verify` checks it before it uses any other field except
+/// the key id, which selects the key.
 ///
 /// Several keys may be valid. One signs new tokens; tokens of the others are accepted as well, so
 /// that a change of keys logs nobody out.
@@ -76,7 +77,7 @@ public struct TokenSigner: Sendable {
             isFirst ? .access : .laterAccess,
             Claims(
                 user: token.user, device: token.device, issued: token.issued,
-                expires: token.expires, rest: rest))
+                expires: token.expires, rest: rest), in: token.epoch ?? .first)
     }
 
     public func issue(_ token: RefreshToken) -> String {
@@ -86,12 +87,15 @@ public struct TokenSigner: Sendable {
                 user: token.user, device: token.device, issued: token.issued,
                 expires: token.expires,
                 rest: TokenNonce(
-                    high: token.logIn, low: UInt64(token.generation) << 32 | UInt64(token.serial))))
+                    high: token.logIn, low: UInt64(token.generation) << 32 | UInt64(token.serial))),
+            in: token.epoch)
     }
 
     /// Verifies an access token and returns its claims.
-    public func verify(_ text: String, at now: WallTime) throws(TokenFailure) -> AccessToken {
-        let (kind, claims) = try check(text, [.access, .laterAccess], at: now)
+    public func verify(
+        _ text: String, in epoch: TokenEpoch = .first, at now: WallTime
+    ) throws(TokenFailure) -> AccessToken {
+        let (kind, claims) = try check(text, [.access, .laterAccess], in: epoch, at: now)
         let isFirst = kind == .access
         return AccessToken(
             user: claims.user, device: claims.device,
@@ -99,18 +103,19 @@ public struct TokenSigner: Sendable {
             expires: claims.expires,
             nonce: TokenNonce(
                 high: isFirst ? claims.rest.high : claims.rest.high & 0xFFFF_FFFF,
-                low: claims.rest.low))
+                low: claims.rest.low), epoch: epoch)
     }
 
     /// Verifies a refresh token and returns its claims.
-    public func verifyRefresh(_ text: String, at now: WallTime) throws(TokenFailure) -> RefreshToken
-    {
-        let (kind, claims) = try check(text, [.firstRefresh, .refresh], at: now)
+    public func verifyRefresh(
+        _ text: String, in epoch: TokenEpoch = .first, at now: WallTime
+    ) throws(TokenFailure) -> RefreshToken {
+        let (kind, claims) = try check(text, [.firstRefresh, .refresh], in: epoch, at: now)
         let numbers = kind == .refresh ? claims.rest.low : 0
         return RefreshToken(
             user: claims.user, device: claims.device, generation: UInt32(numbers >> 32),
             logIn: claims.rest.high, serial: UInt32(truncatingIfNeeded: numbers),
-            issued: claims.issued, expires: claims.expires)
+            issued: claims.issued, expires: claims.expires, epoch: epoch)
     }
 
     /// 128 bits that nobody without the key can calculate, even from the nonce.
@@ -125,7 +130,7 @@ public struct TokenSigner: Sendable {
         }
     }
 
-    private func sign(_ kind: Kind, _ claims: Claims) -> String {
+    private func sign(_ kind: Kind, _ claims: Claims, in epoch: TokenEpoch) -> String {
         var writer = ByteWriter(reserving: Self.tokenBytes)
         writer.write(kind.rawValue)
         writer.write(current.id)
@@ -136,25 +141,35 @@ public struct TokenSigner: Sendable {
         claims.rest.encode(into: &writer)
         let message = writer.take()
         writer.writeRaw(message)
-        writer.writeRaw(current.code.code(for: message))
+        writer.writeRaw(current.code.code(for: Self.signed(message, in: epoch)))
         return Base64URL.encode(writer.take())
     }
 
     private func check(
-        _ text: String, _ kinds: [Kind], at now: WallTime
+        _ text: String, _ kinds: [Kind], in epoch: TokenEpoch, at now: WallTime
     ) throws(TokenFailure) -> (Kind, Claims) {
         guard text.utf8.count == Self.textBytes, let bytes = Base64URL.decode(text),
             bytes.count == Self.tokenBytes
         else { throw .malformed }
         let message = bytes.slice(0..<Self.claimsBytes)
         let code = bytes.suffix(from: Self.claimsBytes)
-        guard signs(current, message, code) || others.contains(where: { signs($0, message, code) })
+        let signed = Self.signed(message, in: epoch)
+        guard signs(current, signed, code) || others.contains(where: { signs($0, signed, code) })
         else { throw .forged }
         guard let kind = Kind(rawValue: message[0]), kinds.contains(kind),
             let claims = Self.claims(in: message)
         else { throw .malformed }
         guard now < claims.expires else { throw .expired(at: claims.expires) }
         return (kind, claims)
+    }
+
+    /// What the HMAC covers.
+    private static func signed(_ claims: Bytes, in epoch: TokenEpoch) -> Bytes {
+        guard epoch != .first else { return claims }
+        var writer = ByteWriter(reserving: claimsBytes + 8)
+        writer.writeRaw(claims)
+        writer.writeBigEndian(epoch.rawValue)
+        return writer.take()
     }
 
     private func signs(_ key: Key, _ message: Bytes, _ code: Bytes) -> Bool {

@@ -96,15 +96,19 @@ struct ChatList: Sendable {
 
 extension SyncCursor {
     var headsPositions: [HeadsPosition] {
-        groups.map { HeadsPosition(group: $0.group, index: $0.index) }
+        groups.map { HeadsPosition(group: $0.group, index: $0.index, timeline: $0.timeline) }
     }
 
-    /// The cursor's positions and the new ones. The higher one counts for each group.
+    /// The cursor's positions and the new ones. The higher one counts for each group. A position of
+    /// another timeline stays, so that it leads to a `reset`.
     func raised(to positions: [HeadsPosition]) -> [GroupPosition] {
-        var merged: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
-        for known in headsPositions + positions {
-            merged[known.group] = max(merged[known.group] ?? .zero, known.index)
+        var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
+        for next in headsPositions + positions {
+            let known = merged[next.group] ?? next
+            merged[next.group] = known.timeline == next.timeline ? max(known, next) : known
         }
-        return merged.map { GroupPosition(group: $0.key, index: $0.value) }
+        return merged.values.map {
+            GroupPosition(group: $0.group, index: $0.index, timeline: $0.timeline)
+        }
     }
 }

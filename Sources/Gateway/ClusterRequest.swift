@@ -64,7 +64,8 @@ public struct ListedChats: Hashable, Sendable {
     public var settings: [ChatID: ChatSettings] = [:]
     /// What has changed for the user besides the chats.
     public var updates: [UserUpdate] = []
-    /// Some updates may be missing, because the position of the membership group is too old.
+    /// The client must read everything again: a position is of another timeline, or that of the
+    /// membership group is too old.
     public var isOutdated = false
     /// Nil if a group is missing, and in format 1.
     public var totals: UnreadTotals?
@@ -84,10 +85,12 @@ public struct ListedChats: Hashable, Sendable {
 public struct HeadsPosition: Hashable, Comparable, Sendable {
     public var group: ReplicaGroupID
     public var index: LogIndex
+    public var timeline: TimelineID
 
-    public init(group: ReplicaGroupID, index: LogIndex) {
+    public init(group: ReplicaGroupID, index: LogIndex, timeline: TimelineID = .unnamed) {
         self.group = group
         self.index = index
+        self.timeline = timeline
     }
 
     public static func < (left: Self, right: Self) -> Bool {

@@ -72,11 +72,12 @@ extension WriteAheadLog {
     }
 
     /// A log in an empty directory.
-    private static func begin(
-        _ stored: StoredFiles, identity: LogIdentity, settings: LogStorageSettings
+    public static func begin(
+        _ stored: StoredFiles, identity: LogIdentity, settings: LogStorageSettings,
+        format: ClusterFormat = .first
     ) -> Recovery {
         var log = WriteAheadLog(
-            settings: settings, identity: identity, position: .start, format: .first)
+            settings: settings, identity: identity, position: .start, format: format)
         log.freeBytes = stored.freeBytes ?? .max
         var directives: [StorageDirective] = []
         log.adoptSpares(of: stored, into: &directives)

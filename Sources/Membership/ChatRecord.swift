@@ -83,6 +83,13 @@ struct ChatRecord: Sendable {
         delivered.append(seq)
     }
 
+    /// The message group has versions that this group has lost.
+    ///
+    /// - Precondition: no change is pending.
+    mutating func skip(versionsCount: Int, at seq: SequenceNumber) {
+        delivered += repeatElement(seq, count: versionsCount)
+    }
+
     /// The version of the pending change by which `user`, who is no member now, left.
     func pendingLeave(of user: UserID) -> UInt64? {
         for (offset, change) in pending.enumerated().reversed() {

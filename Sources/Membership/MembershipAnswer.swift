@@ -18,6 +18,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// `through` is the log index of which the answer knows everything, or the last revocation if
     /// there are more.
     case revocations(through: LogIndex, isDone: Bool, [Revocation])
+    /// Instead of the last part of `revocations`, unless the epoch is the first. Since format 3.
+    case lastRevocations(through: LogIndex, TokenEpoch, [Revocation])
     case devices([DeviceDescription])
     case friends([UserID], [FriendRelation], [Profile])
     case blocked([UserID])
@@ -44,6 +46,10 @@ public struct UserChatList: Hashable, Sendable {
     /// In the same order.
     public var values: [ChatSettings]
     public var updates: UserUpdateList
+    /// Of the log indexes in this answer, as cursors name it.
+    public var timeline = TimelineID.unnamed
+    /// The log index at which the group learned of the last recovery of a message group.
+    public var lastRecovery = LogIndex.zero
 
     public init(
         position: UInt64, count: UInt64, partitions: [PartitionID], settings: [ChatID] = [],
@@ -162,7 +168,11 @@ extension MembershipAnswer: ByteCodable {
             writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
         case .refused(let refusal): writer.write(tag: 5, refusal)
+        case .chatList(let list) where list.timeline != .unnamed || list.lastRecovery > .zero:
+            writer.write(tag: 96, list, list.timeline, list.lastRecovery)
         case .chatList(let list): writer.write(tag: 6, list)
+        case .lastRevocations(let through, let epoch, let revocations):
+            writer.write(tag: 97, through, epoch, revocations)
         case .revocations(let through, let isDone, let revocations):
             writer.write(tag: 7, through, isDone, revocations)
         case .devices(let devices): writer.write(tag: 8, devices)
@@ -200,7 +210,12 @@ extension MembershipAnswer: ByteCodable {
         case 4: self = try reader.readCase(Self.counts)
         case 5: self = .refused(try reader.read())
         case 6: self = .chatList(try reader.read())
+        case 96:
+            var list: UserChatList = try reader.read()
+            (list.timeline, list.lastRecovery) = try reader.readFields()
+            self = .chatList(list)
         case 7: self = try reader.readCase(Self.revocations)
+        case 97: self = try reader.readCase(Self.lastRevocations)
         case 8: self = .devices(try reader.readList())
         case 9: self = try reader.readCase(Self.friends)
         case 10: self = .blocked(try reader.readList())

@@ -4,6 +4,7 @@ public import Base
 extension MembershipCommand {
     /// The command in a format that all nodes read; nil if they cannot read it.
     public func command(in format: ClusterFormat) -> MembershipCommand? {
+        if case .timeline = self, format < .third { return nil }
         guard format < .rules else { return self }
         if case .group = self { return nil }
         if case .app = self { return nil }
@@ -18,6 +19,8 @@ extension MembershipCommand {
         switch self {
         case .app(let command): command.isRepeatable
         case .createDirect, .delivered: true
+        // A late repeat would end log-ins that were made since.
+        case .timeline(let command): command != .voidTokens
         case .createGroup(let creation): !creation.key.isEmpty
         case .group(let command):
             if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }

@@ -12,4 +12,6 @@ public enum MembershipEffect: Hashable, Sendable {
     case updated(UserID, UserUpdate)
     /// Tokens are invalid. All nodes must know it before the caller is answered.
     case revoked(Revocation)
+    /// The same for all tokens.
+    case tokensVoided
 }

@@ -7,11 +7,13 @@ public enum MembershipEvent: Hashable, Sendable {
     case updated(UserID, UserUpdate)
     /// For every node.
     case revoked(Revocation)
+    /// For every node, which then reads the new epoch with the revocations. Since format 3.
+    case tokensVoided
 
     /// Roughly the number of bytes that `encode(into:)` writes.
     public var encodedBytesEstimate: Int {
         switch self {
-        case .updated: 128
+        case .updated, .tokensVoided: 128
         case .revoked(let revocation): 64 + revocation.valid.count * 12
         }
     }
@@ -27,6 +29,7 @@ extension MembershipMachine {
             .updated(user, .friend(other, change))
         case .updated(let user, let update): isHere(user) ? .updated(user, update) : nil
         case .revoked(let revocation): .revoked(revocation)
+        case .tokensVoided: .tokensVoided
         case .outbox, .listChanged: nil
         }
     }
@@ -46,6 +49,7 @@ extension MembershipEvent: ByteCodable {
         switch self {
         case .updated(let user, let update): writer.write(tag: 0, user, update)
         case .revoked(let revocation): writer.write(tag: 1, revocation)
+        case .tokensVoided: writer.write(tag: 96)
         }
     }
 
@@ -53,6 +57,7 @@ extension MembershipEvent: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 0: self = try reader.readCase(Self.updated)
         case 1: self = .revoked(try reader.read())
+        case 96: self = .tokensVoided
         case let tag: throw reader.unknown("membership event", tag: tag)
         }
     }

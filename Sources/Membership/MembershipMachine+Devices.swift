@@ -136,6 +136,8 @@ extension MembershipMachine {
                 return .revocations(through: entry.index, isDone: false, found)
             }
         }
-        return .revocations(through: applied.index, isDone: true, found)
+        return restores.tokenEpoch == .first
+            ? .revocations(through: applied.index, isDone: true, found)
+            : .lastRevocations(through: applied.index, restores.tokenEpoch, found)
     }
 }

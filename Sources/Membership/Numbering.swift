@@ -1,7 +1,7 @@
 internal import Base
 
-/// The ids of users, or of chats, by their places in the state. They count from 1, and jump at each
-/// restore of a backup.
+/// The ids of users, or of chats, by their places in the state. They count from 1, and jump after
+/// each restore or recovery.
 struct Numbering: Sendable {
     private struct Jump: Sendable {
         let place: Int

@@ -23,6 +23,8 @@ extension ChatState {
             let start = AppliedPosition(
                 index: position.index, time: min(time ?? position.time, position.time))
             return join(members, by: change.actor, at: start, into: &effects)
+        // The state machine turns it into other changes.
+        case .repair: return .refused(.invalidField("action"))
         case .join(let members):
             return join(members, by: change.actor, at: position, into: &effects)
         case .leave(let user):

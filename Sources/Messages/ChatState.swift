@@ -8,8 +8,8 @@ struct ChatState: Sendable {
     static let formerMembersMaximum = 1_024
 
     let chat: ChatID
-    let kind: ChatKind
-    let history: HistoryAccess
+    var kind: ChatKind
+    var history: HistoryAccess
     var title: String
     /// One element, or none while a chat has never had settings or silences.
     var groupRules: [GroupRules] = []

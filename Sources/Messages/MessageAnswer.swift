@@ -28,6 +28,10 @@ public enum MessageAnswer: Hashable, Sendable {
     case entries([FoundEntry])
     case unread([UnreadMessage])
     case attachment(AttachmentAnswer)
+    /// Since format 3.
+    case surveyed(SurveyedChats)
+    /// Instead of `list`, where its index is of a timeline that cursors name. Since format 3.
+    case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
 }
 
 /// A chat as one user's chat list shows it.
@@ -103,10 +107,14 @@ extension MessageAnswer: ByteCodable {
         case .refused(let refusal): writer.write(tag: 5, refusal)
         case .positions(let positions): writer.write(tag: 6, positions)
         case .list(let index, let heads, let isDone, let totals):
-            writer.expect(heads.count * 256)
             writer.write(tag: 7, index)
-            writer.writeList(heads) { $0.write($1, $1.details) }
+            writer.writeRows(heads)
             writer.write(isDone, totals)
+        case .listIn(let timeline, let index, let heads, let isDone, let totals):
+            writer.write(tag: 97, timeline, index)
+            writer.writeRows(heads)
+            writer.write(isDone, totals)
+        case .surveyed(let chats): writer.write(tag: 96, chats)
         case .updates(let updates, let isDone): writer.write(tag: 8, updates, isDone)
         case .recipients(let users): writer.write(tag: 9, users)
         case .start(let seq, let digest): writer.write(tag: 10, seq, digest)
@@ -130,12 +138,13 @@ extension MessageAnswer: ByteCodable {
         case 6: self = .positions(try reader.readList())
         case 7:
             self = .list(
-                index: try reader.read(),
-                try reader.readList { (reader) throws(DecodeFailure) in
-                    var head: ChatHead = try reader.read()
-                    head.details = try reader.readOptional()
-                    return head
-                }, isDone: try reader.readBool(), totals: try reader.read())
+                index: try reader.read(), try reader.readRows(), isDone: try reader.readBool(),
+                totals: try reader.read())
+        case 97:
+            self = .listIn(
+                try reader.read(), index: try reader.read(), try reader.readRows(),
+                isDone: try reader.readBool(), totals: try reader.read())
+        case 96: self = .surveyed(try reader.read())
         case 8: self = try reader.readCase(Self.updates)
         case 9: self = .recipients(try reader.readList())
         case 10: self = try reader.readCase(Self.start)
@@ -147,6 +156,23 @@ extension MessageAnswer: ByteCodable {
         case 16: self = .attachment(try reader.read())
         case 64: self = .silencedMembers(try reader.read())
         case let tag: throw reader.unknown("message answer", tag: tag)
+        }
+    }
+}
+
+extension ByteWriter {
+    fileprivate mutating func writeRows(_ heads: [ChatHead]) {
+        expect(heads.count * 256)
+        writeList(heads) { $0.write($1, $1.details) }
+    }
+}
+
+extension ByteReader {
+    fileprivate mutating func readRows() throws(DecodeFailure) -> [ChatHead] {
+        try readList { (reader) throws(DecodeFailure) in
+            var head: ChatHead = try reader.read()
+            head.details = try reader.readOptional()
+            return head
         }
     }
 }

@@ -1,8 +1,13 @@
 public import Base
+internal import ChatTypes
 
 extension MessageCommand {
     /// Whether all nodes can read the command while the cluster writes this format.
-    public func fits(_ format: ClusterFormat) -> Bool { format >= .rules || isOfFirstFormat }
+    public func fits(_ format: ClusterFormat) -> Bool {
+        if format >= .third { return true }
+        if case .change(let change) = self, case .repair = change.action { return false }
+        return format >= .rules || isOfFirstFormat
+    }
 
     private var isOfFirstFormat: Bool {
         switch self {

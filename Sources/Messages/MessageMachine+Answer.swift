@@ -91,6 +91,7 @@ extension MessageMachine {
         case .describe(let chat):
             return chats.withChat(chat) { state, _ in .now(.description(state.description)) }
         case .counts: return .now(countsAnswer)
+        case .survey(let survey): return .now(.surveyed(answer(survey: survey)))
         case .attachment(let query): return response(to: query)
         }
     }

@@ -19,6 +19,7 @@ extension MessageMachine {
         places.reverse()
         places.sort(by: >)
         var reading = HeadsReading(of: self, list: (places.count, totals))
+        reading.timeline = timeline?.cursorID ?? .unnamed
         for place in places.prefix(limit) {
             withChat(place.chat, of: chats.user) { state, member in
                 reading.add(state.row(for: member), history: self.chats.history(of: state))

@@ -25,6 +25,8 @@ public struct MessageMachine: ReplicatedMachine {
     /// them.
     private var ownPartitions = 0..<Limits.partitionsCount
     private(set) var hasLoggedRules = false
+    /// As the rules say; nil before their second version.
+    private(set) var timeline: Timeline?
     var chats = ChatTable()
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
@@ -86,7 +88,10 @@ public struct MessageMachine: ReplicatedMachine {
         return outcome
     }
 
+    public static var followsTimelines: Bool { true }
+
     public mutating func follow(_ rules: MachineRules) {
+        timeline = rules.timelines.current
         guard rules.shardsCount > 0 else { return }
         hasLoggedRules = true
         ownPartitions = PartitionMap.balancedShare(
@@ -215,7 +220,10 @@ public struct MessageMachine: ReplicatedMachine {
             return carryOut(post, knowing: findings, into: &effects)
         case .change(let change):
             guard isHere(change.chat) else { return .refused(.notHere) }
-            return MessageOutcome(carryOut(change, into: &effects))
+            guard case .repair(let image) = change.action else {
+                return MessageOutcome(carryOut(change, into: &effects))
+            }
+            return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
             var hasMember = false
             for mark in marks where carryOut(mark, knowing: findings, into: &effects) {
@@ -296,7 +304,7 @@ public struct MessageMachine: ReplicatedMachine {
         return growth > 0
     }
 
-    private mutating func carryOut(
+    mutating func carryOut(
         _ change: MembershipChange, into effects: inout [AppliedChange]
     ) -> MessageReply {
         let partition = ChatTable.partition(of: change.chat)
@@ -379,7 +387,7 @@ extension MembershipChange.Action {
         switch self {
         case .create(_, _, _, let members, _), .join(let members): members.map(\.user)
         case .leave(let user), .ban(let user): [user]
-        case .role, .mayWrite, .title, .settings, .silence: []
+        case .role, .mayWrite, .title, .settings, .silence, .repair: []
         }
     }
 }

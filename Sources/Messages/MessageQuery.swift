@@ -34,6 +34,8 @@ public enum MessageQuery: Hashable, Sendable {
     case entries([ChatSpan])
     case unread([ChatSpan])
     case attachment(AttachmentQuery)
+    /// Since format 3.
+    case survey(ChatSurvey)
 }
 
 extension MessageQuery {
@@ -46,7 +48,7 @@ extension MessageQuery {
             chat
         case .search(let search): search.chat
         case .attachment(let query): query.chat
-        case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread: nil
+        case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
         }
     }
 }
@@ -83,6 +85,7 @@ extension MessageQuery: ByteCodable {
         case .entries(let spans): writer.write(tag: 14, spans)
         case .unread(let spans): writer.write(tag: 15, spans)
         case .attachment(let query): writer.write(tag: 16, query)
+        case .survey(let survey): writer.write(tag: 96, survey)
         }
     }
 
@@ -105,6 +108,7 @@ extension MessageQuery: ByteCodable {
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
         case 16: self = .attachment(try reader.read())
+        case 96: self = .survey(try reader.read())
         case let tag: throw reader.unknown("message query", tag: tag)
         }
     }

@@ -49,13 +49,25 @@ extension ReplicaInstance {
         proposeRulesIfDue(at: now, into: &directives)
     }
 
+    /// The wanted rules with the group's own timelines; nil unless they supersede those in the log.
+    var newerRules: MachineRules? {
+        guard var next = wantedRules else { return nil }
+        if let loggedRules { next.timelines = loggedRules.timelines }
+        return next.supersede(loggedRules) ? next : nil
+    }
+
     mutating func proposeRulesIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
-        guard let wantedRules, isLeader, appliedTerm == term,
-            wantedRules.supersede(loggedRules),
-            proposedRules?.term != term || proposedRules?.rules != wantedRules,
-            propose(RulesEntry(wantedRules), at: now)
+        guard isLeader, let next = newerRules, appliedTerm == term, !isBeginningTimeline,
+            proposedRules?.term != term || proposedRules?.rules != next
         else { return }
-        proposedRules = (term, wantedRules)
+        propose(next, at: now, into: &directives)
+    }
+
+    mutating func propose(
+        _ next: MachineRules, at now: Instant, into directives: inout [ReplicaDirective]
+    ) {
+        guard propose(RulesEntry(next), at: now) else { return }
+        proposedRules = (term, next)
         translate(at: now, into: &directives)
     }
 

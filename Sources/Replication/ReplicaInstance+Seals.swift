@@ -48,7 +48,7 @@ extension ReplicaInstance {
     /// Seals belong to format 2, so they wait for the first rules.
     mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
-            isLeader, applied >= seals.barrier, loggedRules != nil
+            isLeader, applied >= seals.barrier, loggedRules != nil, !awaitsTimeline
         else { return }
         let time = stamped
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]

@@ -186,13 +186,14 @@ struct RestorePlanTests {
                 GroupPlan(
                     id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: [one, two]),
                 GroupPlan(id: ReplicaGroupID(100), kind: .messages, shard: nil, voters: [two]),
-            ], at: Groups.now, random: SeededRandom(seed: 1))
+            ])
         var snapshots: [SnapshotFile] = []
         for (group, state) in zip(cut.manifest.groups, cut.states) {
             snapshots.append(try plan.snapshot(of: group, state: state))
         }
         snapshots.append(plan.coordinationSnapshot())
-        #expect(snapshots.map(\.index.rawValue) == [1_800_000_000_000_000, 50, 1])
+        #expect(snapshots.map(\.index.rawValue) == [50, 50, 1])
+        #expect(snapshots.allSatisfy { $0.format == .third })
         #expect(plan.log(of: NodeID(3)).isEmpty)
         for (node, expected) in [(one, [0, 1] as [UInt32]), (two, [1, 100])] {
             let files = plan.log(of: node)
@@ -203,6 +204,7 @@ struct RestorePlanTests {
                     cluster: LogIdentity.hash(ofClusterName: "harbor"), node: node,
                     incarnation: Incarnation(1)), settings: LogStorageSettings(),
                 random: SeededRandom(seed: 2))
+            #expect(recovery.log.format == .third)
             #expect(recovery.damage.isEmpty && recovery.groups.keys.map(\.rawValue) == expected)
             for snapshot in snapshots {
                 guard let group = recovery.groups[snapshot.group] else { continue }
@@ -211,5 +213,83 @@ struct RestorePlanTests {
                 #expect(configuration.isVoter(RaftMember(node: node, replica: group.replica)))
             }
         }
+    }
+}
+
+struct ContinuationTests {
+    /// A backup of both groups at one log index.
+    private func backUp(
+        at index: UInt64, _ timelines: [Timeline], over previous: BackupManifest? = nil
+    ) throws -> BackupManifest {
+        var rules = MachineRules(version: timelines.isEmpty ? 1 : 2, revision: 3, shardsCount: 1)
+        for timeline in timelines { rules.timelines.begin(timeline) }
+        let (index, groups) = (LogIndex(index), Groups())
+        var check = CutCheck(shardsCount: 1, continuing: previous)
+        let states = [
+            CapturedState(of: groups.accounts, at: index, time: Groups.now, rules: rules),
+            CapturedState(of: groups.messages, at: index, time: Groups.now, rules: rules),
+        ]
+        let listed = try zip(BackupManifest.groups(shardsCount: 1), states).map {
+            try check.add($0, at: index, state: $1.encode())
+        }
+        let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)
+        return try BackupManifest(decoding: manifest.encoded())
+    }
+
+    private func timeline(_ id: UInt32, _ cause: Timeline.Cause, after index: UInt64) -> Timeline {
+        Timeline(
+            id: TimelineID(id), cause: cause, era: .first, shared: LogIndex(index), time: Groups.now
+        )
+    }
+
+    @Test("a restored cluster continues its own backup, and not a later one", arguments: [0, 1])
+    func restored(earlierTimelines: Int) throws {
+        let before = Array([timeline(7, .creation, after: 0)].prefix(earlierTimelines))
+        let (monday, tuesday) = (try backUp(at: 50, before), try backUp(at: 80, before))
+        let restored = before + [timeline(8, .restore, after: 50)]
+        let wednesday = try backUp(at: 200, restored, over: monday)
+        _ = try backUp(at: 300, restored, over: wednesday)
+        #expect(throws: BackupFailure.self) { try backUp(at: 200, restored, over: tuesday) }
+        let again = before + [timeline(9, .restore, after: 50)]
+        #expect(throws: BackupFailure.self) { try backUp(at: 900, again, over: wednesday) }
+    }
+
+    @Test("an upgraded cluster continues a backup of format 2, and a new one does not")
+    func upgraded() throws {
+        let old = try backUp(at: 50, [])
+        #expect(old.encoded()[8] == 2)
+        _ = try backUp(at: 70, [timeline(7, .upgrade, after: 60)], over: old)
+        #expect(throws: BackupFailure.self) {
+            try backUp(at: 70, [timeline(7, .creation, after: 0)], over: old)
+        }
+    }
+
+    @Test("a backup of a forgotten timeline is kept")
+    func forgotten() throws {
+        let many = (1...UInt32(Timelines.keptMaximum) + 1).map {
+            timeline($0, .recovery, after: 90)
+        }
+        for old in [try backUp(at: 50, []), try backUp(at: 50, [many[0]])] {
+            #expect(throws: BackupFailure.self) { try backUp(at: 99, many, over: old) }
+        }
+        _ = try backUp(at: 99, many, over: try backUp(at: 50, Array(many.prefix(2))))
+    }
+
+    @Test("two restores make the same snapshots, so that each machine can make its own")
+    func machineByMachine() throws {
+        let cut = try Cut()
+        let voters = [NodeID(1), NodeID(2)]
+        let made = try (1...2).map { _ in
+            var plan = RestorePlan(
+                cluster: "harbor",
+                groups: [
+                    GroupPlan(
+                        id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: voters),
+                    GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: voters),
+                ])
+            let accounts = try plan.snapshot(of: cut.manifest.groups[0], state: cut.states[0])
+            return [accounts.encode(), plan.coordinationSnapshot().encode()]
+        }
+        #expect(made[0] == made[1])
     }
 }

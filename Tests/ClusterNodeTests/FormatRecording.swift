@@ -4,6 +4,8 @@ import Testing
 /// Collects what this program writes for samples, to compare it with a file of the corpus.
 struct FormatRecording {
     private var values: [(name: String, bytes: Bytes)] = []
+    /// Those that need samples. The tags of format 3 begin at 96.
+    var tags: ClosedRange<UInt8> = 0...95
 
     /// Adds `bytes` under `name`, or under `name.2` and so on if the name is taken.
     mutating func add(_ name: String, _ bytes: Bytes) {
@@ -27,7 +29,7 @@ struct FormatRecording {
             sampled.insert(bytes[tagOffset])
             add("\(kind).\(bytes[tagOffset])", bytes)
         }
-        let missing = (UInt8.min...UInt8.max).filter {
+        let missing = tags.filter {
             !sampled.contains($0) && Self.knows(Value.self, tag: $0, at: tagOffset)
         }
         #expect(missing.isEmpty, "each tag of \(kind) needs a sample")

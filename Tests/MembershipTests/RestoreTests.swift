@@ -1,16 +1,35 @@
 import Base
+import ChatTypes
 import Membership
 import Testing
 
 extension Registry {
-    /// As a node finds the state after a restore at this time.
-    fileprivate func restored(at milliseconds: Int64) throws -> Registry {
-        var next = self
-        next.index =
-            next.machine.resume(after: LogIndex(index), at: WallTime(milliseconds: milliseconds))
-            .rawValue
+    /// As a node finds the state when a timeline has begun at this time.
+    fileprivate func restored(
+        at milliseconds: Int64, by cause: Timeline.Cause = .restore
+    ) throws -> Registry {
+        var (next, rules) = (self, rules)
+        rules.timelines.begin(
+            Timeline(
+                id: TimelineID(UInt32(truncatingIfNeeded: milliseconds) | 1), cause: cause,
+                era: .first, shared: LogIndex(index), time: WallTime(milliseconds: milliseconds)))
+        next.machine.follow(rules)
         try next.reopen()
+        // Each start tells the state machine its rules again.
+        let digest = next.machine.digest
+        next.machine.follow(rules)
+        #expect(next.machine.digest == digest)
         return next
+    }
+
+    fileprivate var tokenEpoch: TokenEpoch {
+        let answer = machine.answer(.revocations(after: .zero))
+        return if case .lastRevocations(_, let epoch, _) = answer { epoch } else { .first }
+    }
+
+    fileprivate var cursorTimeline: TimelineID? {
+        let answer = machine.answer(.chatList(user: UserID(1), since: .zero))
+        return if case .chatList(let list) = answer { list.timeline } else { nil }
     }
 
     fileprivate mutating func reopen() throws {
@@ -29,7 +48,7 @@ extension Registry {
     }
 }
 
-@Suite("The membership group after a restore")
+@Suite("The membership group in a new timeline")
 struct RestoreTests {
     private static let first: Int64 = 1_800_000_000_000
     private static let id = UInt64(first) - 1_577_836_800_000
@@ -39,6 +58,7 @@ struct RestoreTests {
         var backup = try Registry(users: 2)
         _ = try backup.direct(1, 2)
         var once = try backup.restored(at: Self.first)
+        once.now = Self.first + 2_000_000
         #expect(try once.register("cleo") == .registered(UserID(Self.id)))
         #expect(try once.register("dan") == .registered(UserID(Self.id + 1)))
         let created = MembershipReply.pending(chat: ChatID(Self.id), version: 1, isNew: true)
@@ -64,19 +84,78 @@ struct RestoreTests {
         let backup = try Registry(users: 2)
         var later = try backup.restored(at: Self.first + 60_000)
         #expect(try later.register("cleo") == .registered(UserID(Self.id + 60_000)))
-        var wrong = try backup.restored(at: -1).restored(at: 0)
-        #expect(try wrong.register("cleo") == .registered(UserID(2_000_003)))
+        var ids: [UserID] = []
+        for time in [backup.now - 9_000, backup.now - 5_000, -1] {
+            var wrong = try backup.restored(at: time)
+            if case .registered(let user) = try wrong.register("cleo") { ids.append(user) }
+        }
+        #expect(
+            Set(ids).count == 3 && ids.allSatisfy { (1_000_000..<1 << 40).contains($0.rawValue) })
     }
 
-    @Test("cursors from before and after the backup are outdated, new ones are not")
-    func cursors() throws {
-        let backup = try Registry(users: 2)
-        let restored = try backup.restored(at: Self.first)
-        for old in [1, backup.index, backup.index + 1_000_000] {
-            #expect(restored.updates(since: old)?.isComplete == false)
+    @Test("two restores give other ids, also of a backup from just after a restore")
+    func soonAgain() throws {
+        let backup = try Registry(users: 2).restored(at: Self.first)
+        var one = try backup.restored(at: Self.first + 10_000)
+        var other = try backup.restored(at: Self.first + 30_000, by: .recovery)
+        #expect(try one.register("cleo") == .registered(UserID(Self.id + 1_010_000)))
+        #expect(try other.register("cleo") == .registered(UserID(Self.id + 1_030_000)))
+    }
+
+    @Test("the numbers of audit entries jump too")
+    func audit() throws {
+        var registry = try Registry(users: 1).restored(at: Self.first)
+        let entry = AuditEntry(
+            AuditActor.allCases[0], action: "a", result: "b", at: WallTime(milliseconds: 1))
+        let batch = AuditBatch(
+            node: NodeID(1), incarnation: Incarnation(1), serial: 1, entries: [entry])
+        _ = try registry.apply(.app(.audit(batch)))
+        var numbered = entry
+        numbered.number = Self.id + 1
+        #expect(
+            try registry.ask(.app(.audit(of: nil, before: .max, limit: 9)))
+                == .app(.audit([numbered])))
+    }
+
+    @Test("a new group counts from 1 in an epoch of its own, and an upgrade changes nothing")
+    func beginnings() throws {
+        var new = try Registry().restored(at: Self.first, by: .creation)
+        let other = try Registry().restored(at: Self.first + 2, by: .creation)
+        #expect(Set([new.tokenEpoch, other.tokenEpoch, .first]).count == 3)
+        #expect(try new.register("anna") == .registered(UserID(1)))
+        #expect(new.cursorTimeline != .unnamed)
+
+        var upgraded = try Registry(users: 1).restored(at: Self.first, by: .upgrade)
+        #expect(upgraded.tokenEpoch == .first && upgraded.cursorTimeline == .unnamed)
+        #expect(try upgraded.register("ben") == .registered(UserID(2)))
+    }
+
+    @Test("voiding begins another epoch each time, once the group has a timeline")
+    func voiding() throws {
+        var old = try Registry(users: 1)
+        #expect(try old.apply(.timeline(.voidTokens)) == .refused(.undecodable))
+        var registry = try old.restored(at: Self.first, by: .upgrade)
+        var epochs = [registry.tokenEpoch]
+        for _ in 1...2 {
+            let reply = try registry.apply(.timeline(.voidTokens))
+            #expect(reply == .revoked(at: LogIndex(registry.index)))
+            #expect(registry.effects == [.tokensVoided])
+            try registry.reopen()
+            epochs.append(registry.tokenEpoch)
         }
-        let fresh = try #require(restored.updates(since: .max)).through
-        #expect(restored.updates(since: fresh.rawValue)?.isComplete == true)
+        #expect(Set(epochs).count == 3)
+    }
+
+    @Test("after a restore of format 2, cursors below its log index are outdated")
+    func cursors() throws {
+        var restored = try Registry(users: 2)
+        var writer = ByteWriter()
+        writer.write(UInt8(96), LogIndex(1_000_000_000), UInt32(0), UInt32(0))
+        writer.writeRaw(restored.machine.snapshot.encode())
+        restored.machine = try MembershipMachine(
+            group: restored.machine.group, restoring: writer.take())
+        #expect(restored.updates(since: 1_000_000)?.isComplete == false)
+        #expect(restored.updates(since: 1_000_000_000)?.isComplete == true)
     }
 
     @Test("tokens of an account from after the restore can be revoked")

@@ -4,6 +4,7 @@ public import Base
 /// applies it.
 ///
 /// The versions of one chat are 1, 2, 3, ...; the message group applies each once and in order.
+/// Only `repair` may skip some.
 public struct MembershipChange: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
         /// Creates the chat with its first members. Since format 2, an import can give it an
@@ -24,12 +25,14 @@ public struct MembershipChange: Hashable, Sendable {
         case silence(UserID, until: WallTime)
         /// A member is removed, and cannot return through an invite.
         case ban(UserID)
+        /// The chat becomes like this, whichever changes it has had. Since format 3.
+        indirect case repair(ChatImage)
 
         /// The user who is no member after it.
         public var leaver: UserID? {
             switch self {
             case .leave(let user), .ban(let user): user
-            case .create, .join, .role, .mayWrite, .title, .settings, .silence: nil
+            case .create, .join, .role, .mayWrite, .title, .settings, .silence, .repair: nil
             }
         }
     }
@@ -69,6 +72,7 @@ extension MembershipChange.Action: ByteCodable {
         static let settings: UInt8 = 65
         static let silence: UInt8 = 66
         static let ban: UInt8 = 67
+        static let repair: UInt8 = 96
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -85,6 +89,7 @@ extension MembershipChange.Action: ByteCodable {
         case .settings(let settings): writer.write(tag: Tag.settings, settings)
         case .silence(let user, let time): writer.write(tag: Tag.silence, user, time)
         case .ban(let user): writer.write(tag: Tag.ban, user)
+        case .repair(let image): writer.write(tag: Tag.repair, image)
         }
     }
 
@@ -103,6 +108,7 @@ extension MembershipChange.Action: ByteCodable {
         case Tag.settings: self = .settings(try reader.read())
         case Tag.silence: self = try reader.readCase(Self.silence)
         case Tag.ban: self = .ban(try reader.read())
+        case Tag.repair: self = .repair(try reader.read())
         case let tag: throw reader.unknown("membership change", tag: tag)
         }
     }

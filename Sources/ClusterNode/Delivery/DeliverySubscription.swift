@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// This node's subscription to one message group, wherever that group's leader is.
 ///
@@ -18,6 +19,8 @@ struct DeliverySubscription: Sendable {
         case follows
         /// Deliver its events, and report that this node missed earlier ones after this index.
         case restarts(after: LogIndex)
+        /// Deliver its events, and report that the group has lost earlier ones in a recovery.
+        case recovered
         /// The subscription did not ask for it: ignore it.
         case stray
     }
@@ -27,6 +30,10 @@ struct DeliverySubscription: Sendable {
     private(set) var cursor: LogIndex?
     /// The number of the stream that it asked for last.
     private var stream: UInt32 = 0
+    /// The latest era of the group that the tables have named.
+    private var era = Era.first
+    /// The next batch is the first after a recovery that clients here have lived through.
+    private var followsRecovery = false
     private let silenceMaximum: Duration
 
     init(silenceMaximum: Duration, at now: Instant) {
@@ -61,6 +68,13 @@ struct DeliverySubscription: Sendable {
 
     mutating func stop(retryAt: Instant) { state = .idle(retryAt: retryAt) }
 
+    /// In a later era the cursor means nothing: the group gives its indexes to other entries.
+    mutating func follow(_ era: Era, isServing: Bool, at now: Instant) {
+        guard era > self.era, !isPlanted(.streamOutlivesRecovery) else { return }
+        followsRecovery = followsRecovery || cursor != nil || isServing
+        (self.era, cursor, state) = (era, nil, .idle(retryAt: now))
+    }
+
     mutating func receive<Event>(
         _ batch: DeliveryBatch<Event>, from node: NodeID, at now: Instant
     ) -> Verdict {
@@ -72,6 +86,8 @@ struct DeliverySubscription: Sendable {
         let missedAfter = batch.from == nil ? cursor ?? .zero : nil
         cursor = batch.through
         state = .active(node, deadline: now + silenceMaximum)
+        defer { followsRecovery = false }
+        if followsRecovery { return .recovered }
         return missedAfter.map { .restarts(after: $0) } ?? .follows
     }
 }

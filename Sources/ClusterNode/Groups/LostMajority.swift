@@ -14,6 +14,7 @@ import ZooKeeperWire
 ///    crash it does so when it reads the table again.
 /// 3. All other replicas stand still, and are removed once they hear of the new leader. The leader
 ///    brings the group to its assigned voters, with new replicas.
+/// 4. From format 3 on, the leader begins a timeline before it takes any request.
 ///
 /// Only a registered node leads a group. It has read the table when its registration is confirmed,
 /// so replicas that return later find no leader among themselves.

@@ -18,6 +18,8 @@ package struct RevocationGuard: Sendable {
         /// Ask the membership group for the revocations after this index, and report to `read`.
         case read(after: LogIndex)
         case revoke([Revocation])
+        /// The list is complete, after a recovery or in a new epoch of tokens.
+        case confirm(TokenEpoch)
         /// This node may serve clients now.
         case serve
         /// Tell the leader of the membership group.
@@ -54,6 +56,10 @@ package struct RevocationGuard: Sendable {
     private(set) package var mayServe = false
     private var mustRead = true
     private var isReading = false
+    /// The read under way began before the group was recovered.
+    private var isReadStale = false
+    /// As the gateway was told; nil after a recovery.
+    private var epoch: TokenEpoch? = .first
     private var retryAt: Instant
     /// How far the stream has come since it was interrupted last.
     private var streamed = LogIndex.zero
@@ -93,8 +99,10 @@ package struct RevocationGuard: Sendable {
 
     /// A part of the list has arrived; nil if it has not.
     package mutating func read(_ answer: MembershipAnswer?, at now: Instant) {
-        isReading = false
-        guard case .revocations(let through, let isDone, let list)? = answer else {
+        let isStale = isReadStale
+        (isReading, isReadStale) = (false, false)
+        guard !isStale else { return readIfDue(at: now) }
+        guard let (through, list, epoch) = answer?.revocationsPart else {
             mustRead = true
             retryAt = now + Self.retryDelay
             return
@@ -103,10 +111,12 @@ package struct RevocationGuard: Sendable {
         // A group that was recovered may have begun again further down.
         let isBehind = through < known
         known = isBehind ? .zero : through
-        guard isDone, !isBehind else {
+        guard let epoch, !isBehind else {
             mustRead = true
             return readIfDue(at: now)
         }
+        if epoch != self.epoch { directives.append(.confirm(epoch)) }
+        self.epoch = epoch
         guard !mustRead else { return readIfDue(at: now) }
         known = max(known, streamed)
         directives.append(.acknowledge(known))
@@ -121,6 +131,15 @@ package struct RevocationGuard: Sendable {
         mustRead = true
         streamed = .zero
     }
+
+    /// The membership group was recovered: what this node knows is of a lost history.
+    package mutating func groupRecovered() {
+        streamInterrupted()
+        (known, epoch, isReadStale) = (.zero, nil, isReading)
+    }
+
+    /// The next read brings the new epoch. Nothing is acknowledged before.
+    package mutating func tokensVoided() { mustRead = true }
 
     package mutating func arrived(_ revocation: Revocation, at now: Instant) {
         directives.append(.revoke([revocation]))
@@ -196,5 +215,16 @@ package struct RevocationGuard: Sendable {
         guard !calls.isEmpty else { return readAt }
         let settleAt = settledAt + Self.settleInterval
         return min(readAt ?? settleAt, settleAt)
+    }
+}
+
+extension MembershipAnswer {
+    /// A part of the list of revocations. Only the last one has an epoch.
+    var revocationsPart: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
+        if case .lastRevocations(let through, let epoch, let list) = self {
+            return (through, list, epoch)
+        }
+        guard case .revocations(let through, let isDone, let list) = self else { return nil }
+        return (through, list, isDone ? .first : nil)
     }
 }

@@ -156,6 +156,6 @@ extension AccessToken {
     fileprivate init(_ key: ServerKey) {
         self.init(
             user: key.bot, device: key.id, issued: key.created,
-            expires: WallTime(milliseconds: .max), nonce: TokenNonce(high: 0, low: 0))
+            expires: WallTime(milliseconds: .max), nonce: TokenNonce(high: 0, low: 0), epoch: nil)
     }
 }

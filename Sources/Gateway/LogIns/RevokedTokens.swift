@@ -9,6 +9,8 @@ struct RevokedTokens: Sendable {
     private var front = 0
     /// How many have arrived. Whoever remembers that a token was valid also remembers this.
     private(set) var count: UInt64 = 0
+    /// Tokens of all others are void.
+    private(set) var epoch = TokenEpoch.first
 
     /// Longer than any token is valid.
     private static let lifetime: Duration = .seconds(26 * 3_600)
@@ -21,6 +23,21 @@ struct RevokedTokens: Sendable {
         count += 1
         forget(at: now)
         return true
+    }
+
+    /// The membership group was recovered, so its indexes begin again further down. The
+    /// revocations hold until `confirm`, unless the group tells others.
+    mutating func doubt() {
+        for user in byUser.sortedKeys() { byUser[user]?.index = .zero }
+    }
+
+    /// The whole list was read: drops what the group has lost.
+    mutating func confirm(in epoch: TokenEpoch) {
+        self.epoch = epoch
+        count += 1
+        for user in byUser.sortedKeys() where byUser[user]?.index == .zero {
+            byUser.removeValue(forKey: user)
+        }
     }
 
     func accepts(_ identity: Identity) -> Bool {

@@ -6,7 +6,7 @@ struct AuditLog: Sendable {
     /// By the raw value of the actor, ascending by number. Only the `latest` count: older ones go
     /// in bulk, because that moves all others.
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
-    private var count: UInt64 = 0
+    private(set) var count: UInt64 = 0
     /// The last batch of each node, without its entries.
     private var batches: SortedMap<NodeID, AuditBatch> = SortedMap()
 
@@ -31,6 +31,12 @@ struct AuditLog: Sendable {
         for kind in entries.indices where entries[kind].count > maximum + maximum / 4 {
             entries[kind].removeFirst(entries[kind].count - maximum)
         }
+    }
+
+    /// The next entry follows this number. Restored nodes count their incarnations anew.
+    mutating func skip(to number: UInt64) {
+        count = max(count, number)
+        batches = SortedMap()
     }
 
     private func latest(ofKind kind: Int) -> ArraySlice<AuditEntry> {

@@ -16,10 +16,13 @@ struct ReportLog: Sendable {
 
     init() {}
 
-    private var newest: ReportID { reports.last?.id ?? ReportID(0) }
+    var newest: ReportID { reports.last?.id ?? ReportID(0) }
 
     /// A repeat within a day returns the first report.
-    mutating func add(_ report: Report, at now: WallTime) -> MembershipReply {
+    ///
+    /// - Parameter skipped: a new report gets a higher id.
+    mutating func add(_ report: Report, above skipped: UInt64, at now: WallTime) -> MembershipReply
+    {
         if let field = report.refusedField { return .refused(.invalidField(field)) }
         var count = 0
         for index in reports.indices where reports[index].from == report.from {
@@ -31,11 +34,12 @@ struct ReportLog: Sendable {
             }
             count += 1
         }
-        guard count < AppBounds.userReportsMaximum, newest.rawValue < .max else {
+        let last = max(newest.rawValue, skipped)
+        guard count < AppBounds.userReportsMaximum, last < .max else {
             return .refused(.limitReached)
         }
         var stored = report
-        (stored.id, stored.time) = (ReportID(newest.rawValue + 1), now)
+        (stored.id, stored.time) = (ReportID(last + 1), now)
         reports.append(stored)
         bytes += stored.bytes
         while reports.count > AppBounds.reportsMaximum || bytes > AppBounds.reportsBytesMaximum {

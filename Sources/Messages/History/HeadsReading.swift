@@ -9,6 +9,8 @@ struct HeadsReading: EntryReading {
     let index: LogIndex
     /// Nil for the answer `heads`, which is never cut.
     let list: (chatsCount: Int, totals: UnreadTotals)?
+    /// Of `index`, where a cursor is made of it.
+    var timeline = TimelineID.unnamed
     private let erased: SortedMap<UserID, UInt64>
     private var heads: [ChatHead] = []
     /// Of the heads without `last`, in their order.
@@ -47,6 +49,9 @@ struct HeadsReading: EntryReading {
             }
         }
         guard let (count, totals) = list else { return .heads(index: index, heads) }
-        return .list(index: index, heads, isDone: heads.count == count, totals: totals)
+        let isDone = heads.count == count
+        return timeline == .unnamed
+            ? .list(index: index, heads, isDone: isDone, totals: totals)
+            : .listIn(timeline, index: index, heads, isDone: isDone, totals: totals)
     }
 }

@@ -95,6 +95,12 @@ struct ChatTable: Sendable {
 
     // MARK: Reading
 
+    /// All chats of a partition, ascending.
+    func ids(in partition: Int) -> [ChatID] {
+        let unpacked = held.map { $0.partitions[partition] } + [open[partition]]
+        return Set(sheets[partition].ids + unpacked.flatMap { $0.chats.map(\.chat) }).sorted()
+    }
+
     private func sealedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
         for table in held.reversed() {
             guard let slot = table.partitions[partition].slot(of: chat) else { continue }

@@ -35,6 +35,8 @@ struct Sheet: Sendable {
     /// The memory that it takes, without large chats.
     var bytesCount: Int { bytes.count + 4 * starts.count }
 
+    var ids: [ChatID] { starts.indices.map(chat(at:)) }
+
     func chat(_ chat: ChatID) -> ChatState? {
         if let state = unpacked[chat] { return state }
         return read(chat) { (row) throws(DecodeFailure) in

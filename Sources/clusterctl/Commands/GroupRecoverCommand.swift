@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Configuration
+import Placement
 
 /// `clusterctl group recover`
 struct GroupRecoverCommand: Command {
@@ -22,8 +23,10 @@ struct GroupRecoverCommand: Command {
             voters from the nodes that are assigned to it.
             Refused while the group has a leader, or voters that can elect one. The coordination
             group comes first: see "chatnode --help".
-            JSON: a list of {group, from, committed, last, missing, outcome}; outcome is null
-            without --accept-loss.
+            From format 3 on, no id is given twice, clients read their chats again, and the groups
+            repair their lists of members. In format 2 the command says what is left to you.
+            JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome is
+            null without --accept-loss, and unprotected is a list of sentences.
             """)
 
     private let group: ReplicaGroupID?
@@ -57,6 +60,8 @@ struct GroupRecoverCommand: Command {
             return responses.status
         }
         var recoveries = try plan(endpoints, responses)
+        let format = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
+        for index in recoveries.indices { recoveries[index].format = format }
         if acceptsLoss {
             for index in recoveries.indices { try carryOut(&recoveries[index], endpoints) }
         }
@@ -161,6 +166,26 @@ private struct PlannedRecovery {
     /// Those of them that answer.
     let nodesWithout: [NodeID]
     var outcome: GroupChanged.Outcome?
+    /// The one in force; nil if no node has said it.
+    var format: ClusterFormat?
+
+    /// What the recovery leaves to the operator.
+    private var unprotected: [String] {
+        let isMembership = group == GroupNumbers.membership
+        guard let format, format < .third else {
+            let advice =
+                "tokens that were revoked in lost entries are valid again:"
+                + " \"clusterctl token void\" ends all"
+            return isMembership ? [advice] : []
+        }
+        let ids =
+            "in format \(format.digits) the ids of lost accounts and chats are given again, so old"
+            + " tokens would open new accounts: replace the secret tokens before anybody registers"
+        let rest =
+            "in format \(format.digits) clients get no reset, and lists of members may differ"
+            + " between the groups, until \"clusterctl upgrade finish\""
+        return isMembership ? [ids, rest] : [rest]
+    }
 
     var text: String {
         let nodes = gone.map { "\($0)" }.joined(separator: ", ")
@@ -173,6 +198,7 @@ private struct PlannedRecovery {
             : "known to be committed up to index \(committed.digits)"
         return start + ", whose log ends at index \(last.digits); \(known);"
             + " lost is what only \(nodes.isEmpty ? "other nodes" : nodes) had after that"
+            + unprotected.map { "\n  \($0)" }.joined()
     }
 
     func write(into json: inout JSONWriter) {
@@ -187,6 +213,10 @@ private struct PlannedRecovery {
         json.endArray()
         json.key("outcome")
         if let outcome { json.value(outcome.rawValue) } else { json.null() }
+        json.key("unprotected")
+        json.beginArray()
+        for sentence in unprotected { json.value(sentence) }
+        json.endArray()
         json.endObject()
     }
 }

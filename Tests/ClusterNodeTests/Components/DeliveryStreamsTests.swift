@@ -61,6 +61,7 @@ struct DeliveryStreamsTests {
                 case .deliver: "deliver"
                 case .deliverAccount: "deliver account"
                 case .interrupted(_, let index): "interrupted after \(index)"
+                case .recovered: "recovered"
                 case .advanced(_, let index): "through \(index)"
                 case .findLeader: "find leader"
                 }

@@ -19,6 +19,7 @@ struct RevocationGuardTests {
                 switch directive {
                 case .read(let index): "read after \(index)"
                 case .revoke(let list): "revoke \(list.count)"
+                case .confirm(let epoch): "confirm \(epoch)"
                 case .serve: "serve"
                 case .acknowledge(let index): "acknowledge \(index)"
                 case .askTreeIndex: "ask for the tree"
@@ -109,6 +110,34 @@ struct RevocationGuardTests {
         #expect(scene.lines() == ["read after i0"])
         scene.list(through: 41)
         #expect(scene.lines() == ["acknowledge i41"])
+    }
+
+    @Test("after a recovery the whole list is read, whatever an earlier read brings")
+    func recoveredDuringRead() {
+        var scene = Scene()
+        scene.tokens.readIfDue(at: scene.now)
+        scene.list(through: 90)
+        scene.tokens.streamInterrupted()
+        scene.tokens.readIfDue(at: scene.now)
+        _ = scene.lines()
+        scene.tokens.groupRecovered()
+        scene.list(through: 95)
+        #expect(scene.lines() == ["read after i0"])
+        scene.list(1, through: 96)
+        #expect(scene.lines() == ["revoke 1", "confirm v0", "acknowledge i96"])
+    }
+
+    @Test("voided tokens are acknowledged only with the new epoch")
+    func voided() {
+        var scene = Scene()
+        scene.tokens.readIfDue(at: scene.now)
+        scene.list(through: 9)
+        _ = scene.lines()
+        scene.tokens.tokensVoided()
+        scene.tokens.advanced(through: LogIndex(10), at: scene.now)
+        scene.tokens.readIfDue(at: scene.now)
+        scene.tokens.read(.lastRevocations(through: LogIndex(10), TokenEpoch(5), []), at: scene.now)
+        #expect(scene.lines() == ["read after i9", "confirm v5", "acknowledge i10"])
     }
 
     // MARK: Calls

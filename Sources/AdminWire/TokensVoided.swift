@@ -1,0 +1,19 @@
+public import Base
+
+/// All nodes reject the tokens that were issued before.
+public struct TokensVoided: AdminShape {
+    /// Of the command in the log of the membership group.
+    public var index: LogIndex
+
+    public init(index: LogIndex) { self.index = index }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("index", index.rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        index = LogIndex(try AdminFields(value, of: "answer").number("index"))
+    }
+}

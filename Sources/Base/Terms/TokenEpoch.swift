@@ -1,0 +1,12 @@
+/// A number that the signature of each token covers. Tokens of other epochs are void.
+///
+/// A new cluster begins with a random one, and `clusterctl token void` draws another. It is no
+/// secret.
+public struct TokenEpoch: Identifier, ByteCodable {
+    public static let symbol = "v"
+    public let rawValue: UInt64
+    public init(rawValue: UInt64) { self.rawValue = rawValue }
+
+    /// Of all tokens from before format 3. An upgrade keeps it.
+    public static let first = TokenEpoch(0)
+}

@@ -1,0 +1,110 @@
+/// Names a timeline. It is random, so no other timeline of the group has it.
+public struct TimelineID: Identifier, ByteCodable {
+    public static let symbol = "l"
+    public let rawValue: UInt32
+    public init(rawValue: UInt32) { self.rawValue = rawValue }
+
+    /// Of all that a group did before format 3.
+    public static let unnamed = TimelineID(0)
+}
+
+/// A part of a group's history in which nothing that was committed got lost.
+public struct Timeline: Hashable, Sendable {
+    public enum Cause: UInt8, Hashable, Sendable, ByteCodable {
+        /// The group is new. An earlier cluster may have had the same secrets and clients.
+        case creation = 0
+        /// The group goes on from an older format, and has lost nothing.
+        case upgrade = 1
+        case recovery = 2
+        case restore = 3
+    }
+
+    public let id: TimelineID
+    public let cause: Cause
+    public let era: Era
+    /// The last log index that it shares with the timeline before.
+    public let shared: LogIndex
+    /// What the clock of its first leader showed.
+    public let time: WallTime
+
+    public init(id: TimelineID, cause: Cause, era: Era, shared: LogIndex, time: WallTime) {
+        self.id = id
+        self.cause = cause
+        self.era = era
+        self.shared = shared
+        self.time = time
+    }
+
+    /// Whether the timeline before may have gone on after `shared`.
+    public var followsLoss: Bool { cause == .recovery || cause == .restore }
+
+    /// What cursors call it. An upgrade keeps them valid.
+    public var cursorID: TimelineID { cause == .upgrade ? .unnamed : id }
+}
+
+/// The latest timelines of a group. Each descends from the one before.
+public struct Timelines: Hashable, Sendable {
+    /// Older ones are forgotten, and their backups count as those of another history.
+    public static let keptMaximum = 64
+
+    /// The oldest first.
+    private var kept: [Timeline] = []
+    /// How many have begun, forgotten ones included.
+    public private(set) var count: UInt32 = 0
+    /// The log index of the backup from which the state comes, until the next timeline begins.
+    public private(set) var restoredAt: LogIndex?
+
+    public init() {}
+
+    /// The one that began last; nil before format 3.
+    public var current: Timeline? { kept.last }
+
+    /// Whether a leader in `era` goes on with the current timeline. Otherwise it must begin one.
+    public func isCurrent(in era: Era) -> Bool { restoredAt == nil && kept.last?.era == era }
+
+    public mutating func begin(_ timeline: Timeline) {
+        kept = kept.suffix(Self.keptMaximum - 1) + [timeline]
+        count = count == .max ? .max : count + 1
+        restoredAt = nil
+    }
+
+    /// The state comes from a backup that was made at `index`.
+    public mutating func markRestored(at index: LogIndex) { restoredAt = restoredAt ?? index }
+
+    /// Whether the group has passed through this index of that timeline.
+    ///
+    /// - Parameter present: the log index of the state that has these timelines.
+    public func contain(_ index: LogIndex, of id: TimelineID, at present: LogIndex) -> Bool {
+        let next: Int
+        if let place = kept.lastIndex(where: { $0.id == id }) {
+            next = place + 1
+        } else if id == .unnamed, kept.count == count {
+            next = 0
+        } else {
+            return false
+        }
+        return index <= (next < kept.count ? kept[next].shared : restoredAt ?? present)
+    }
+}
+
+extension Timeline: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(id, cause, era.rawValue, shared, time)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            id: try reader.read(), cause: try reader.read(), era: Era(try reader.read(UInt32.self)),
+            shared: try reader.read(), time: try reader.read())
+    }
+}
+
+extension Timelines: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(kept, count, restoredAt) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (kept, count, restoredAt) = try reader.readFields()
+        try reader.expect(
+            kept.count <= min(Int(count), Self.keptMaximum), "\(kept.count) of \(count) timelines")
+    }
+}

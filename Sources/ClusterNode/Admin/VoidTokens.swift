@@ -1,0 +1,27 @@
+import AdminWire
+import Base
+import Gateway
+import Membership
+
+/// Answers when all registered nodes reject the tokens that were issued so far.
+struct VoidTokens: AdminOperation {
+    static let route = AdminRoutes.voidTokens
+    let input: NoInput
+
+    var change: AuditedChange.Request? { .voidTokens }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .third else {
+            let message =
+                "the cluster writes format \(node.tables.format.digits), and voiding tokens needs"
+                + " format 3: run \"clusterctl upgrade finish\", or replace the secret tokens"
+            return [.refuse(409, AdminError(code: "old_format", message: message))]
+        }
+        return [.ask(.decide(.timeline(.voidTokens)))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .membership(.revoked(let index)) = response else { return nil }
+        return [.audit, respond(TokensVoided(index: index))]
+    }
+}

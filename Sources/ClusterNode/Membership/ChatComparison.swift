@@ -1,0 +1,125 @@
+import Base
+import ChatTypes
+import Gateway
+import Membership
+import Messages
+import Placement
+
+/// Compares the chats of one message group with those of the membership group, a page at a time,
+/// and repairs what differs.
+///
+///     timeline ──a loss since the last agreement──▶ theirs ──▶ ours ──▶ agree ──▶ done
+///
+/// Every request may be repeated. The membership group is the truth.
+package struct ChatComparison: Sendable {
+    private enum Stage: Sendable {
+        /// Asks only for the group's timeline.
+        case timeline
+        /// Reads the chats that the message group has.
+        case theirs(after: ChatID?)
+        /// Asks which chats it lacks, from this place among those of the membership group on.
+        case ours(from: Int)
+        case agree(Timeline)
+        case done
+    }
+
+    /// Of the membership group, in one step. Most belong to other message groups.
+    private static let scannedChatsMaximum = 8_192
+    /// A step ends with the chat that reaches this many members.
+    private static let membersMaximum = 20_000
+
+    package let group: ReplicaGroupID
+    private var stage = Stage.timeline
+    /// Of the message group, once it is known to need the comparison.
+    package private(set) var timeline: Timeline?
+    /// What the last page has called for. The last one is sent first.
+    private var repairs: [ClusterRequest] = []
+    /// Where the next page of `ours` begins; nil after the last.
+    private var nextPlace: Int?
+
+    package init(of group: ReplicaGroupID) { self.group = group }
+
+    /// The same request until `take` has accepted its answer; nil when all is done.
+    package mutating func request(
+        _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
+    ) -> ClusterRequest? {
+        if let repair = repairs.last { return repair }
+        return switch stage {
+        case .timeline: .groupQuery(.survey(.missing(among: [])), group)
+        case .theirs(let last): .groupQuery(.survey(.all(after: last)), group)
+        case .ours(let place):
+            .groupQuery(.survey(.missing(among: page(from: place, accounts, partitions))), group)
+        case .agree(let timeline): .record(.timeline(.agree(group, timeline)))
+        case .done: nil
+        }
+    }
+
+    /// Returns false if the request must be repeated later.
+    package mutating func take(
+        _ response: ClusterResponse, _ accounts: borrowing MembershipMachine
+    ) -> Bool {
+        if case .page(.surveyed(let found)) = response { return take(found, accounts) }
+        if case .message(.changed) = response { return repairs.popLast() != nil }
+        guard case .membership(.recorded) = response else { return false }
+        if repairs.popLast() == nil { stage = .done }
+        return true
+    }
+
+    private mutating func take(
+        _ found: SurveyedChats, _ accounts: borrowing MembershipMachine
+    ) -> Bool {
+        guard let present = found.timeline else { return false }
+        guard present == timeline else {
+            // This is the first answer, or the group was recovered again.
+            let isDue = accounts.mustCompare(with: group, in: present)
+            (timeline, stage) = isDue ? (present, .theirs(after: nil)) : (nil, .done)
+            return true
+        }
+        planRepairs(of: found.chats, accounts)
+        switch stage {
+        case .theirs: stage = found.chats.last.map { .theirs(after: $0.chat) } ?? .ours(from: 0)
+        case .ours: stage = nextPlace.map { .ours(from: $0) } ?? .agree(present)
+        case .timeline, .agree, .done: break
+        }
+        return true
+    }
+
+    private mutating func planRepairs(
+        of chats: [ChatDigest], _ accounts: borrowing MembershipMachine
+    ) {
+        var different: [ChatDigest] = []
+        for digest in chats {
+            switch accounts.compare(digest) {
+            case .agrees: break
+            case .differs: different.append(digest)
+            case .orphan: repairs.append(Self.emptying(digest))
+            }
+        }
+        if !different.isEmpty { repairs.append(.record(.timeline(.repair(different)))) }
+    }
+
+    /// A lost chat has no outbox, and no other change will ever follow.
+    private static func emptying(_ orphan: ChatDigest) -> ClusterRequest {
+        let empty = ChatImage(kind: .group, history: .joined, title: "", members: [])
+        let change = MembershipChange(
+            chat: orphan.chat, version: orphan.version &+ 1, actor: UserID(0),
+            action: .repair(empty))
+        return .command(.change(change), chat: orphan.chat)
+    }
+
+    private mutating func page(
+        from first: Int, _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
+    ) -> [ChatID] {
+        var (found, membersCount, place) = ([ChatID](), 0, first)
+        while place < first + Self.scannedChatsMaximum, found.count < ChatSurvey.chatsMaximum,
+            membersCount < Self.membersMaximum, let chat = accounts.chat(at: place)
+        {
+            place += 1
+            guard partitions.group(of: chat.id) == group else { continue }
+            found.append(chat.id)
+            membersCount += chat.membersCount
+        }
+        nextPlace = accounts.chat(at: place) == nil ? nil : place
+        return found
+    }
+}

@@ -1,0 +1,76 @@
+public import Base
+public import ChatTypes
+
+// After a loss, a message group may have a chat otherwise than it was decided here.
+extension MembershipMachine {
+    /// What a chat of a message group needs.
+    public enum Finding: Hashable, Sendable {
+        case agrees
+        /// It differs, or changes are under way. `TimelineCommand.repair` settles both.
+        case differs
+        /// This group has lost the chat, and will never give its id again.
+        case orphan
+    }
+
+    /// Whether one of the two groups has lost entries since their chats were compared.
+    public func mustCompare(with group: ReplicaGroupID, in other: Timeline) -> Bool {
+        guard let own = restores.timeline, own.followsLoss || other.followsLoss else {
+            return false
+        }
+        return restores.agreements[group] != Restores.Agreement(own: own.id, other: other.id)
+    }
+
+    public func compare(_ digest: ChatDigest) -> Finding {
+        guard let index = index(of: digest.chat) else {
+            // A replica that is behind does not know the newest chats.
+            return digest.chat < nextChat && digest.membersCount > 0 ? .orphan : .agrees
+        }
+        let record = chats[index]
+        if digest.version == 0, record.delivered.isEmpty { return .agrees }
+        let isSame =
+            record.pending.isEmpty && digest.version == record.version
+            && digest.hash == image(of: record).hash
+        return isSame ? .agrees : .differs
+    }
+
+    /// The chat at a place among all, the oldest first; nil after the last.
+    public func chat(at place: Int) -> (id: ChatID, membersCount: Int)? {
+        place < chats.count ? (chats[place].chat, chats[place].members.count) : nil
+    }
+
+    /// The repair gets a version above all that either group has seen. So no earlier change can
+    /// undo it, and all later ones follow it.
+    mutating func repair(_ digest: ChatDigest, into effects: inout [MembershipEffect]) {
+        guard let index = index(of: digest.chat) else { return }
+        let versions = UInt64(chats[index].delivered.count)...chats[index].version
+        let skipped = digest.version - min(digest.version, versions.upperBound)
+        guard skipped <= ChatImage.skippedVersionsMaximum else { return }
+        if !versions.contains(digest.version) {
+            // The message group would refuse or ignore the pending changes. The repair has them.
+            let seq = chats[index].delivered.last ?? SequenceNumber(1)
+            var told: [MembershipEffect] = []
+            for version in versions.dropFirst() {
+                _ = settle(digest.chat, version: version, at: seq, into: &told)
+            }
+            effects += told.filter { if case .outbox = $0 { false } else { true } }
+            chats[index].skip(versionsCount: Int(skipped), at: seq)
+        }
+        let members = chats[index].members
+        let actor = (members.first { $0.role == .owner } ?? members.first)?.user ?? UserID(0)
+        _ = decide(.repair(image(of: chats[index])), by: actor, in: index, into: &effects)
+    }
+
+    private func image(of record: ChatRecord) -> ChatImage {
+        var image = ChatImage(
+            kind: record.kind, history: record.history, title: record.title,
+            members: record.chatMembers)
+        image.settings = record.extras.settings
+        image.silences = record.extras.silences
+        image.silences.removeAll { user, _ in record.memberIndex(of: user) == nil }
+        if record.kind == .direct {
+            let both = record.members.map(\.user)
+            image.blocked = both.filter { isBlocked($0, byAnyOf: both) }
+        }
+        return image
+    }
+}

@@ -1,0 +1,74 @@
+public import Base
+internal import ChatTypes
+
+// What a new timeline means for ids and tokens.
+extension MembershipMachine {
+    /// What ids skip at least, for lost ones that were given faster than one a millisecond.
+    private static let skippedIDsMinimum: UInt64 = 1_000_000
+
+    public static var followsTimelines: Bool { true }
+
+    public mutating func follow(_ rules: MachineRules) {
+        guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
+        // Without a trace of a command, the state cannot tell which tokens are its own.
+        let isBlank = restores.timeline == nil && applied.index == .zero
+        let latest = max(applied.time, restores.timeline?.time ?? applied.time)
+        restores.timeline = timeline
+        if isBlank { beginTokenEpoch(in: timeline) }
+        if timeline.followsLoss { skipLostIDs(since: latest, at: timeline.time) }
+    }
+
+    mutating func carryOut(
+        _ command: TimelineCommand, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard let timeline = restores.timeline else { return .refused(.undecodable) }
+        switch command {
+        case .voidTokens:
+            beginTokenEpoch(in: timeline)
+            effects.append(.tokensVoided)
+            return .revoked(at: applied.index)
+        case .repair(let digests):
+            for digest in digests { repair(digest, into: &effects) }
+        case .agree(let group, let other):
+            if other.cause == .recovery, restores.agreements[group]?.other != other.id {
+                restores.lastRecovery = applied.index
+            }
+            restores.agreements[group] = Restores.Agreement(own: timeline.id, other: other.id)
+        }
+        return .recorded
+    }
+
+    private mutating func beginTokenEpoch(in timeline: Timeline) {
+        var writer = ByteWriter()
+        writer.write(timeline, applied.index, applied.time)
+        restores.tokenEpoch = TokenEpoch(max(1, XXH64.hash(writer.take())))
+    }
+
+    /// The lost timeline gave out further ids, and so did others that began from the same state.
+    /// So ids go on at the time in milliseconds, which none of those has reached. Two timelines
+    /// from one state lie as far apart as their times, also where the least skip decides.
+    ///
+    /// - Parameter latest: the time of the state.
+    private mutating func skipLostIDs(since latest: WallTime, at now: WallTime) {
+        let (then, now) = (Self.id(at: latest), Self.id(at: now))
+        // A clock that is behind the state must not lead to the same ids twice either.
+        let passed = now >= then ? now - then : (then - now) % (1 << 32)
+        func jump(from id: UInt64) -> UInt64 {
+            max(min(id, 1 << 61) + Self.skippedIDsMinimum, then) + passed
+        }
+        restores.users.jump(to: jump(from: restores.users.id(at: users.count)), at: users.count)
+        restores.chats.jump(to: jump(from: restores.chats.id(at: chats.count)), at: chats.count)
+        devicesCreated = max(devicesCreated, jump(from: devicesCreated))
+        restores.reportsSkipped = jump(
+            from: max(restores.reportsSkipped, apps.reports.newest.rawValue))
+        apps.isUsed = true
+        apps.audit.skip(to: jump(from: apps.audit.count))
+    }
+
+    /// From 2020 on, so that the ids of chats stay below 2^40 and leave room for threads. Clients
+    /// need numbers below 2^53.
+    private static func id(at time: WallTime) -> UInt64 {
+        let milliseconds = min(UInt64(clamping: time.milliseconds), 1 << 43)
+        return milliseconds - min(milliseconds, 1_577_836_800_000)
+    }
+}

@@ -1,0 +1,75 @@
+internal import Base
+
+/// What timelines have left in the state. In a snapshot it stands before the version.
+struct Restores: Sendable {
+    /// The chats of a message group were compared with those here, in these timelines of the two.
+    struct Agreement: Hashable, Sendable {
+        let own: TimelineID
+        let other: TimelineID
+    }
+
+    /// No version of a snapshot has these numbers. Format 2 has only the first.
+    private static let jumpsTag: UInt8 = 96
+    private static let timelineTag: UInt8 = 97
+
+    /// The log index to which a restore of format 2 has jumped, or 0. Lower ones may be of a
+    /// history that was lost.
+    var index = LogIndex.zero
+    var users = Numbering()
+    var chats = Numbering()
+
+    /// The last one that the state has followed. While it is nil, nothing below changes.
+    var timeline: Timeline?
+    var tokenEpoch = TokenEpoch.first
+    /// New reports have higher ids.
+    var reportsSkipped: UInt64 = 0
+    var agreements: SortedMap<ReplicaGroupID, Agreement> = SortedMap()
+    /// The log index at which this group learned of the last recovery of a message group.
+    var lastRecovery = LogIndex.zero
+
+    init() {}
+
+    init(atStartOf reader: inout ByteReader) throws(DecodeFailure) {
+        var rest = reader
+        let tag = try rest.read(UInt8.self)
+        guard tag == Self.jumpsTag || tag == Self.timelineTag else { return }
+        (index, users, chats) = (try rest.read(), try rest.read(), try rest.read())
+        if tag == Self.jumpsTag {
+            try rest.expect(index > .zero, "a restore at index 0")
+        } else {
+            timeline = try Timeline(from: &rest)
+            (tokenEpoch, reportsSkipped, lastRecovery) = try rest.readFields()
+            for _ in 0..<(try rest.read(UInt32.self)) {
+                let group = ReplicaGroupID(try rest.read(UInt32.self))
+                try rest.expect(agreements.last.map { $0.key < group } ?? true, "order of groups")
+                agreements[group] = Agreement(own: try rest.read(), other: try rest.read())
+            }
+        }
+        reader = rest
+    }
+
+    func prefixing(_ state: some MachineSnapshot) -> any MachineSnapshot {
+        guard index > .zero || timeline != nil else { return state }
+        var writer = ByteWriter()
+        writer.write(timeline == nil ? Self.jumpsTag : Self.timelineTag, index, users, chats)
+        if let timeline {
+            writer.write(timeline, tokenEpoch, reportsSkipped, lastRecovery)
+            writer.write(UInt32(agreements.count))
+            for (group, both) in agreements { writer.write(group.rawValue, both.own, both.other) }
+        }
+        return PrefixedSnapshot(prefix: writer.take(), state: state)
+    }
+}
+
+private struct PrefixedSnapshot: MachineSnapshot {
+    let prefix: Bytes
+    let state: any MachineSnapshot
+
+    func encode() -> Bytes {
+        let rest = state.encode()
+        var writer = ByteWriter(reserving: prefix.count + rest.count)
+        writer.writeRaw(prefix)
+        writer.writeRaw(rest)
+        return writer.take()
+    }
+}

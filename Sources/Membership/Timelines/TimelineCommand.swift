@@ -1,0 +1,31 @@
+public import Base
+public import ChatTypes
+
+/// A command that exists once the group has a timeline. Since format 3.
+public enum TimelineCommand: Hashable, Sendable {
+    /// Begins another `TokenEpoch`. Server keys stay valid.
+    case voidTokens
+    /// Puts a repair of each chat into the outbox. The digests say how its message group has it.
+    case repair([ChatDigest])
+    /// All chats of a message group were compared in this timeline of it.
+    case agree(ReplicaGroupID, Timeline)
+}
+
+extension TimelineCommand: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .voidTokens: writer.write(tag: 0)
+        case .repair(let chats): writer.write(tag: 1, chats)
+        case .agree(let group, let timeline): writer.write(tag: 2, group.rawValue, timeline)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .voidTokens
+        case 1: self = .repair(try reader.readList())
+        case 2: self = .agree(ReplicaGroupID(try reader.read(UInt32.self)), try reader.read())
+        case let tag: throw reader.unknown("command of timelines", tag: tag)
+        }
+    }
+}

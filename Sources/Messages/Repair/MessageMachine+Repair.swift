@@ -1,0 +1,115 @@
+internal import Base
+internal import ChatTypes
+
+// A repair consists of ordinary changes, so clients see ordinary entries. Together they have the
+// repair's version.
+extension MessageMachine {
+    /// Of one command. The effect of each has a list of all members.
+    private static let repairStepsMaximum = 256
+
+    /// A repair with more steps is refused after these, and its repeat goes on.
+    mutating func repair(
+        _ change: MembershipChange, to image: ChatImage, into effects: inout [AppliedChange]
+    ) -> MessageReply {
+        let (chat, before) = (change.chat, membersVersion(of: change.chat))
+        guard timeline != nil, change.version > 0,
+            change.version - min(before, change.version) <= ChatImage.skippedVersionsMaximum
+        else { return .refused(.invalidField("version")) }
+        if before == 0 {
+            var creation = change
+            creation.version = 1
+            creation.action = .create(
+                kind: image.kind, history: image.history, title: image.title, members: image.members
+            )
+            _ = carryOut(creation, into: &effects)
+        }
+        let partition = ChatTable.partition(of: chat)
+        guard let slot = chats.openSlot(of: chat, in: partition) else { return .refused(.notFound) }
+        guard change.version > before else {
+            return chats.open[partition].chats[slot].change(change, at: applied, into: &effects)
+        }
+        chats.open[partition].chats[slot].takeKind(of: image)
+        let steps = chats.open[partition].chats[slot].steps(to: image)
+        for action in steps.prefix(Self.repairStepsMaximum) {
+            let step = MembershipChange(
+                chat: chat, version: max(1, before) + 1, actor: action.leaver ?? change.actor,
+                action: action)
+            _ = carryOut(step, into: &effects)
+            chats.open[partition].chats[slot].forgetLastVersion()
+        }
+        guard steps.count <= Self.repairStepsMaximum else {
+            return .refused(.outOfOrder(expected: change.version))
+        }
+        return chats.open[partition].chats[slot].skip(to: change.version)
+    }
+}
+
+extension ChatState {
+    var image: ChatImage {
+        var image = ChatImage(
+            kind: kind, history: history, title: title,
+            members: members.map { ChatMember(user: $0.user, role: $0.role) })
+        image.blocked = members.filter { !$0.mayWrite }.map(\.user)
+        guard let rules = groupRules.first else { return image }
+        image.settings = rules.settings
+        image.silences = rules.silences
+        return image
+    }
+
+    /// After a recovery in format 2, a new chat may have the id of a lost one. Strangers must not
+    /// read that one's entries.
+    fileprivate mutating func takeKind(of image: ChatImage) {
+        kind = image.kind
+        let areStrangers = image.members.allSatisfy { memberIndex(of: $0.user) == nil }
+        if areStrangers, !image.members.isEmpty { history = .joined }
+    }
+
+    /// Members join before others leave, and an owner's role ends before the next one's begins.
+    fileprivate func steps(to image: ChatImage) -> [MembershipChange.Action] {
+        // Only used for look-ups.
+        let staying = Set(image.members.map(\.user))
+        let joining = image.members.filter { memberIndex(of: $0.user) == nil }
+        var steps: [MembershipChange.Action] = joining.isEmpty ? [] : [.join(joining)]
+        steps += readers.filter { !staying.contains($0) }.map { .leave($0) }
+        let changed = image.members.filter { wanted in
+            memberIndex(of: wanted.user).map { members[$0].role != wanted.role } ?? false
+        }
+        for member in changed.filter({ $0.role != .owner }) + changed.filter({ $0.role == .owner })
+        {
+            steps.append(.role(member.user, member.role))
+        }
+        for user in image.members.map(\.user) { steps += rights(of: user, in: image) }
+        if !title.utf8.elementsEqual(image.title.utf8) { steps.append(.title(image.title)) }
+        var settings = groupRules.first?.settings ?? GroupSettings()
+        let difference = settings.apply(
+            GroupSettings(
+                avatar: image.settings.avatar ?? "", about: image.settings.about ?? "",
+                posting: image.settings.posting ?? .all,
+                slowSeconds: image.settings.slowSeconds ?? 0))
+        if difference != GroupSettings() { steps.append(.settings(difference)) }
+        return steps
+    }
+
+    private func rights(of user: UserID, in image: ChatImage) -> [MembershipChange.Action] {
+        var steps: [MembershipChange.Action] = []
+        let mayWrite = !image.blocked.contains(user)
+        if mayWrite != memberIndex(of: user).map({ members[$0].mayWrite }) ?? true {
+            steps.append(.mayWrite(user, mayWrite))
+        }
+        if image.silences[user] != groupRules.first?.silences[user] {
+            steps.append(.silence(user, until: image.silences[user] ?? .zero))
+        }
+        return steps
+    }
+
+    fileprivate mutating func forgetLastVersion() {
+        changes.removeLast()
+        membersVersion -= 1
+    }
+
+    fileprivate mutating func skip(to version: UInt64) -> MessageReply {
+        changes += repeatElement(head, count: Int(version - membersVersion))
+        membersVersion = version
+        return .changed(seq: head, membersVersion: version)
+    }
+}

@@ -1,0 +1,61 @@
+import Base
+import Raft
+import Settings
+
+/// A group that is new, recovered or restored begins a timeline, with an entry of rules.
+///
+/// Its leader proposes no command and answers no query before it has applied that entry. The
+/// replicated state and the term alone say that one is due. So after a crash the next leader comes
+/// to the same conclusion.
+extension ReplicaInstance {
+    /// Whether commands and queries wait for a timeline.
+    var awaitsTimeline: Bool {
+        guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules) else { return false }
+        return (newerRules ?? loggedRules)?.format == .third
+    }
+
+    /// Whether this leader has proposed a timeline and not applied it yet.
+    var isBeginningTimeline: Bool {
+        proposedRules?.term == term && isCurrent(proposedRules?.rules) && !isCurrent(loggedRules)
+    }
+
+    /// - Precondition: `awaitsTimeline`.
+    mutating func proposeTimeline(
+        clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
+    ) {
+        guard appliedTerm == term, !isBeginningTimeline, var next = newerRules ?? loggedRules
+        else { return }
+        next.timelines.begin(timeline(after: next.timelines, at: clock.time))
+        propose(next, at: now, into: &directives)
+    }
+
+    private func isCurrent(_ rules: MachineRules?) -> Bool {
+        let era = isPlanted(.recoveryKeepsTimeline) ? Era.first : term.era
+        return rules?.timelines.isCurrent(in: era) == true
+    }
+
+    private func timeline(after earlier: Timelines, at time: WallTime) -> Timeline {
+        let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
+        let hash = words.reduce(raft.identity.replica.rawValue) { XXH64.hash($1, seed: $0) }
+        let (cause, shared) = origin(after: earlier)
+        return Timeline(
+            id: TimelineID(max(1, UInt32(truncatingIfNeeded: hash))), cause: cause,
+            era: isPlanted(.recoveryKeepsTimeline) ? .first : term.era, shared: shared, time: time)
+    }
+
+    private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {
+        if let index = earlier.restoredAt { return (.restore, index) }
+        guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }
+        // The recovery may be from format 2, or may have lost the first timeline. Both need repair.
+        guard term.era == .first else { return (.recovery, raft.lastIndex) }
+        // Only commands move log time.
+        return logTime.milliseconds == 0 ? (.creation, .zero) : (.upgrade, raft.lastIndex)
+    }
+
+    /// This era has no commands yet, so the search is short.
+    private var lastIndexOfEarlierEras: LogIndex {
+        var index = raft.lastIndex
+        while index > .zero, raft.term(at: index)?.era == term.era { index = index.previous }
+        return index
+    }
+}

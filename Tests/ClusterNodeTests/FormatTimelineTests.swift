@@ -1,0 +1,65 @@
+import Base
+import ChatTypes
+import Membership
+import Messages
+import Testing
+
+@Suite("Bytes of timelines, token epochs and repairs in format 3")
+struct FormatTimelineTests {
+    private static let timeline = Timeline(
+        id: TimelineID(41), cause: .recovery, era: Era(42), shared: LogIndex(43),
+        time: FormatValues.time)
+    private static let image = FormatValues.with(
+        ChatImage(kind: .group, history: .joined, title: "Rooks", members: FormatValues.members)
+    ) {
+        ($0.settings, $0.blocked) = (FormatValues.groupSettings, [FormatValues.ben])
+        $0.silences[FormatValues.anna] = FormatValues.laterTime
+    }
+    private static let digest = ChatDigest(chat: FormatValues.chat, version: 44, image: image)
+
+    @Test("cases are read and written the same")
+    func cases() throws {
+        var recording = FormatRecording()
+        recording.tags = 96...255
+        let (index, id) = (FormatValues.index, Self.timeline.id)
+        let commands: [TimelineCommand] = [
+            .voidTokens, .repair([Self.digest]), .agree(ReplicaGroupID(100), Self.timeline),
+        ]
+        var list = UserChatList(
+            position: 45, count: 46, partitions: [], updates: UserUpdateList(through: index))
+        (list.timeline, list.lastRecovery) = (id, LogIndex(47))
+        let accountAnswers: [MembershipAnswer] = [
+            .chatList(list), .lastRevocations(through: index, TokenEpoch(48), []),
+        ]
+        let surveys: [ChatSurvey] = [.all(after: FormatValues.chat), .missing(among: [ChatID(49)])]
+        let answers: [MessageAnswer] = [
+            .surveyed(SurveyedChats(timeline: Self.timeline, chats: [Self.digest])),
+            .listIn(id, index: index, [], isDone: true, totals: UnreadTotals()),
+        ]
+        try recording.add(cases: "command", commands.map(MembershipCommand.timeline))
+        try recording.add(cases: "event", [MembershipEvent.tokensVoided])
+        try recording.add(cases: "accountAnswer", accountAnswers)
+        try recording.add(cases: "action", [MembershipChange.Action.repair(Self.image)])
+        try recording.add(cases: "query", surveys.map(MessageQuery.survey))
+        try recording.add(cases: "answer", answers)
+        try recording.compare(with: "timeline-cases.txt", of: .third)
+    }
+
+    @Test("rules and the state that follows them are read and written the same")
+    func rows() throws {
+        var recording = FormatRecording()
+        var rules = MachineRules(version: MachineRules.secondVersion, revision: 3, shardsCount: 4)
+        rules.timelines.begin(Self.timeline)
+        rules.timelines.markRestored(at: LogIndex(50))
+        #expect(try MachineRules(decoding: rules.encoded()) == rules)
+        recording.add("rules", rules.encoded())
+        var machine = MembershipMachine(group: ReplicaGroupID(1))
+        machine.follow(rules)
+        var effects: [MembershipEffect] = []
+        _ = machine.apply(
+            MembershipCommand.timeline(.agree(ReplicaGroupID(100), Self.timeline)).encoded(),
+            at: AppliedPosition(index: LogIndex(51), time: FormatValues.laterTime), into: &effects)
+        try recording.add(snapshot: "recovered", of: machine, in: machine.group)
+        try recording.compare(with: "timeline-rows.txt", of: .third)
+    }
+}

@@ -1,0 +1,65 @@
+"""A cluster goes back in time on real nodes: by a restore, or by a start on empty disks."""
+
+import shutil
+import unittest
+
+from test_backup import Cluster, files
+
+
+def empty(cluster):
+    cluster.stop()
+    for folder in cluster.folder.glob("state/n*"):
+        shutil.rmtree(folder)
+
+
+class Timelines(unittest.TestCase):
+    def test_a_new_cluster_knows_no_token_or_cursor_of_the_last_one(self):
+        cluster = self.enterContext(Cluster(1))
+        cluster.start()
+        anna = cluster.register("anna")
+        cursor = cluster.sync(anna)[1]
+        empty(cluster)
+        cluster.start()
+        ben = cluster.register("ben")
+        self.assertEqual(ben["user"], anna["user"])
+        self.assertEqual(cluster.call(anna, "GET", "/v1/users/me")[0], 401)
+        refresh = {"refresh": anna["refresh"]}
+        self.assertEqual(cluster.call(None, "POST", "/v1/sessions/refresh", refresh)[0], 401)
+        self.assertTrue(cluster.do(ben, "GET", f"/v1/chats?cursor={cursor}").get("reset"))
+
+    def test_void_ends_access_and_refresh_tokens(self):
+        cluster = self.enterContext(Cluster(1))
+        cluster.start()
+        anna = cluster.register("anna")
+        cluster.run("clusterctl", "token", "void").check_returncode()
+        self.assertEqual(cluster.call(anna, "GET", "/v1/users/me")[0], 401)
+        refresh = {"refresh": anna["refresh"]}
+        self.assertEqual(cluster.call(None, "POST", "/v1/sessions/refresh", refresh)[0], 401)
+        for session in [cluster.log_in("anna"), cluster.control("token", "issue", "anna")]:
+            self.assertEqual(cluster.do(session, "GET", "/v1/users/me")["name"], "anna")
+        self.assertIn("void all tokens: done", cluster.log())
+
+    def test_a_restored_cluster_continues_only_its_own_backup(self):
+        cluster = self.enterContext(Cluster(1))
+        cluster.start()
+        monday, tuesday = cluster.folder / "monday", cluster.folder / "tuesday"
+        anna = cluster.register("anna")
+        chat = cluster.create(anna)
+        cluster.run("clusterctl", "backup", monday).check_returncode()
+        cluster.post(anna, chat)
+        cluster.run("clusterctl", "backup", tuesday).check_returncode()
+        empty(cluster)
+        cluster.run("clusterctl", "restore", monday).check_returncode()
+        cluster.start()
+        for _ in range(20):
+            cluster.post(anna, chat)
+        before = files(tuesday)
+        refused = cluster.run("clusterctl", "backup", tuesday)
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("another or a longer history", refused.stderr)
+        self.assertEqual(files(tuesday), before)
+        cluster.run("clusterctl", "backup", monday).check_returncode()
+
+
+if __name__ == "__main__":
+    unittest.main()
