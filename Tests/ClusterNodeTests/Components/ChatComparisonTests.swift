@@ -35,7 +35,9 @@ private struct Groups {
 
     private mutating func position() -> AppliedPosition {
         index += 1
-        return AppliedPosition(index: LogIndex(index), time: Self.now)
+        var rules = MachineRules()
+        rules.limits.chatMembersMaximum = 300
+        return AppliedPosition(index: LogIndex(index), time: Self.now, rules: rules)
     }
 
     mutating func decide(_ command: MembershipCommand) throws {
