@@ -60,6 +60,11 @@ extension ReplicaInstance {
         guard isLeader, let next = newerRules, appliedTerm == term, !isBeginningTimeline,
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
+        if awaitsTimeline, loggedRules?.format == .rules, term.era == .first {
+            // Later on, an upgraded group without commands would look like a new one.
+            let clock = GroupClock(time: stamped, majority: nil)
+            return proposeTimeline(clock: clock, at: now, into: &directives)
+        }
         propose(next, at: now, into: &directives)
     }
 

@@ -49,7 +49,8 @@ extension ReplicaInstance {
         // The recovery may be from format 2, or may have lost the first timeline. Both need repair.
         guard term.era == .first else { return (.recovery, raft.lastIndex) }
         // Only commands move log time.
-        return logTime.milliseconds == 0 ? (.creation, .zero) : (.upgrade, raft.lastIndex)
+        let isNew = logTime.milliseconds == 0 && loggedRules?.format != .rules
+        return isNew ? (.creation, .zero) : (.upgrade, raft.lastIndex)
     }
 
     /// This era has no commands yet, so the search is short.

@@ -25,8 +25,8 @@ struct GroupRecoverCommand: Command {
             group comes first: see "chatnode --help".
             From format 3 on, no id is given twice, clients read their chats again, and the groups
             repair their lists of members. In format 2 the command says what is left to you.
-            JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome is
-            null without --accept-loss, and unprotected is a list of sentences.
+            JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
+            is null without --accept-loss, and unprotected is a list of sentences.
             """)
 
     private let group: ReplicaGroupID?
