@@ -82,6 +82,9 @@ extension NodeInstance {
         let wanted = sweeps.timeDidAdvance(
             to: agreed(moment), replicas, tables.partitions, plan.settings.history)
         carryOut(wanted, at: moment)
+        if let next = chatReconciler.start(replicas, tables) {
+            submit(next, for: .reconciliation, at: moment)
+        }
     }
 
     mutating func carryOut(_ wanted: [SweepRound.Directive], at moment: Moment) {

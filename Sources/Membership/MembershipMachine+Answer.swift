@@ -96,11 +96,13 @@ extension MembershipMachine {
     private func chatList(of user: UserID, since: LogIndex) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
         let settings = users[index].settings
-        return .chatList(
-            UserChatList(
-                position: users[index].position, count: UInt64(users[index].chats.count),
-                partitions: partitions(of: users[index].chats), settings: settings.keys,
-                values: settings.values, updates: updates(of: index, since: since)))
+        var list = UserChatList(
+            position: users[index].position, count: UInt64(users[index].chats.count),
+            partitions: partitions(of: users[index].chats), settings: settings.keys,
+            values: settings.values, updates: updates(of: index, since: since))
+        list.timeline = restores.timeline?.cursorID ?? .unnamed
+        list.lastRecovery = restores.lastRecovery
+        return .chatList(list)
     }
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {

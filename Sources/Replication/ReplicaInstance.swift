@@ -136,6 +136,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     mutating func endTurn(
         clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
+        if awaitsTimeline {
+            proposeTimeline(clock: clock, at: now, into: &directives)
+            return rejectExcess(into: &directives)
+        }
         if awaitsFirstRules || awaitsSeal {
             rejectExcess(into: &directives)
         } else if !queuedCommands.isEmpty || held.hasNews {

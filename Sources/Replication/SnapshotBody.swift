@@ -22,7 +22,8 @@ struct SnapshotBody {
             time = WallTime(milliseconds: first)
         } else {
             try reader.expect(
-                first == -Int64(ClusterFormat.rules.rawValue),
+                first.magnitude >= ClusterFormat.rules.rawValue
+                    && first.magnitude <= ClusterFormat.newest.rawValue,
                 "a snapshot of format \(first.magnitude)")
             time = WallTime(milliseconds: try reader.read())
             rules = try reader.read()
@@ -34,7 +35,7 @@ struct SnapshotBody {
         _ time: WallTime, _ rules: MachineRules?, _ machine: Bytes, into writer: inout ByteWriter
     ) {
         if let rules {
-            writer.write(-Int64(ClusterFormat.rules.rawValue))
+            writer.write(-Int64(rules.format.rawValue))
             writer.write(time.milliseconds)
             writer.write(rules)
         } else {
@@ -46,6 +47,6 @@ struct SnapshotBody {
     /// The oldest format that can express the body.
     static func format(of bytes: Bytes) -> ClusterFormat {
         let isFirst = bytes.count < 8 || bytes.withUnsafeBytes { $0[7] < 0x80 }
-        return isFirst ? .first : .rules
+        return isFirst ? .first : ClusterFormat(0 &- bytes[0])
     }
 }

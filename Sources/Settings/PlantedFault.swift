@@ -57,6 +57,18 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case holeTakenForEmpty
     /// Runs that a snapshot does not cover are trusted, whatever history they are of.
     case otherLineageAccepted
+    /// A recovered group goes on in its old timeline, so it gives ids again.
+    case recoveryKeepsTimeline
+    /// A cursor of another timeline gets no `reset`.
+    case staleCursorAccepted
+    /// A node keeps its place in the stream of a recovered group, and its sessions.
+    case streamOutlivesRecovery
+    /// Nobody compares the groups' chats after a loss.
+    case chatsNotReconciled
+    /// Sockets stay open when all tokens are voided.
+    case voidedSocketsStayOpen
+    /// A backup replaces one of another timeline.
+    case otherTimelineOverwritten
 
     // MARK: Message groups
 

@@ -36,7 +36,14 @@ enum LargestSamples {
 
     // MARK: Accounts and chats
 
+    private static let image = FormatValues.with(
+        ChatImage(kind: .group, history: .all, title: title, members: members)
+    ) { ($0.settings, $0.silences) = (settings, silences) }
+    private static let digests = [ChatDigest](
+        repeating: ChatDigest(missing: chat), count: ChatSurvey.chatsMaximum)
+
     static let accounts: [MembershipCommand] = [
+        .timeline(.repair(digests)),
         .app(
             .audit(
                 AuditBatch(
@@ -104,6 +111,12 @@ enum LargestSamples {
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
+        .chatList(
+            FormatValues.with(UserChatList(position: 1, count: 1, partitions: [], updates: updates))
+            {
+                $0.timeline = TimelineID(.max)
+            }),
+        .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(
             Account(
@@ -217,6 +230,7 @@ enum LargestSamples {
         repeating: AttachmentClaim(file, for: .messages(of: chat)), count: 768)
 
     static let messages: [MessageCommand] = [
+        .change(MembershipChange(chat: chat, version: .max, actor: user, action: .repair(image))),
         .attachment(.append(file, by: user, offset: .max, part, chunkEnd: .max)),
         .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
         .purge,
@@ -231,6 +245,7 @@ enum LargestSamples {
     ]
 
     static let messageQueries: [MessageQuery] = [
+        .survey(.missing(among: digests.map(\.chat))),
         .page(chat: chat, user: user, anchor: .at(seq), limit: .max),
         .heads(user: user, chats: [ChatID](repeating: chat, count: 32), since: LogIndex(.max)),
         .members(chat: chat, user: user), .describe(chat: chat), .counts,
@@ -252,6 +267,9 @@ enum LargestSamples {
     ]
 
     static let messageAnswers: [MessageAnswer] = [
+        .surveyed(SurveyedChats(timeline: nil, chats: digests)),
+        .listIn(
+            TimelineID(.max), index: LogIndex(.max), [head], isDone: true, totals: UnreadTotals()),
         // A page ends at 512 KiB, or with its first entry.
         .page(entries: [entry, entry], head: seq),
         .heads(index: LogIndex(.max), [ChatHead](repeating: head, count: 32)),

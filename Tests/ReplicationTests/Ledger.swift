@@ -10,6 +10,8 @@ struct Ledger: ReplicatedMachine {
         var textScalarsMaximum: Int
     }
 
+    static let followsTimelines = true
+
     private(set) var lines: [Line] = []
 
     init(group: ReplicaGroupID) {}

@@ -99,6 +99,7 @@ struct LogEventTests {
             .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
+            .audit(AuditedChange(.voidTokens, .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
             .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
             .audit(AuditedChange(.upgrade(.newest), .done)),
@@ -217,6 +218,7 @@ struct LogEventTests {
         audit.requested_setting info actor setting value result
         audit.requested_token info actor result reason
         audit.requested_token info actor user result
+        audit.requested_token_voiding info actor result
         audit.requested_upgrade info actor format result
         audit.requested_user_import info actor result reason
         controller.detected_flapping warn peer

@@ -70,6 +70,7 @@ public enum AdminRoutes {
     public static let changeUser = AdminRoute<ChangeOf<UserReference, AccountChange>, UserStatus>(
         .post, "/admin/v1/users/*/change")
     public static let issueToken = AdminRoute<TokenRequest, IssuedToken>(.post, "/admin/v1/tokens")
+    public static let voidTokens = AdminRoute<NoInput, TokensVoided>(.post, "/admin/v1/tokens/void")
 
     /// A name goes into the query, where nodes of all versions know that digits are not an id.
     public static func user(_ user: UserReference) -> AdminCall<UserStatus> {

@@ -49,7 +49,7 @@ enum AdminDirective: Sendable {
 
     /// The monitor notes the symptoms that it reports.
     case report
-    case issueToken(UserID, DeviceID)
+    case issueToken(UserID, DeviceID, TokenEpoch)
     /// Nil for `/metrics`.
     case gather(MonitorRequest?)
     case readTree(PendingTreeReads.Subject)

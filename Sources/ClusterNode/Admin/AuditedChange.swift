@@ -12,6 +12,7 @@ public struct AuditedChange: Hashable, Sendable {
         /// For a name while the user is looked up, then for the user.
         case token(name: String)
         case tokenOfUser(UserID)
+        case voidTokens
         /// `action` as `clusterctl` names it.
         case account(UserID, action: String)
         case backup
@@ -74,6 +75,7 @@ extension AuditedChange: Loggable {
                 ("audit.requested_token", "issue token for \(LogLine.foreign(name))", [])
             case .tokenOfUser(let user):
                 ("audit.requested_token", "issue token for \(user)", [.user(user)])
+            case .voidTokens: ("audit.requested_token_voiding", "void all tokens", [])
             case .account(let user, let action):
                 (
                     "audit.requested_account_change", "\(action) \(user)",

@@ -58,9 +58,9 @@ extension NodeInstance {
             case .report:
                 admin.respond(
                     AdminAnswer(status: 200, body: report(at: moment).encoded()), to: connection)
-            case .issueToken(let user, let device):
+            case .issueToken(let user, let device, let epoch):
                 let token = IssuedToken(
-                    for: user, on: device, by: plan, at: moment.wall, random: &random)
+                    for: user, on: device, in: epoch, by: plan, at: moment.wall, random: &random)
                 admin.respond(AdminAnswer(status: 201, body: token.encoded()), to: connection)
             case .gather(let request): gather(request, for: connection, at: moment)
             case .readTree(let subject): readTree(subject, for: connection, at: moment)

@@ -11,7 +11,7 @@ extension AdminOperations {
     /// Accounts, their devices and tokens.
     static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
-        IssueToken.self,
+        IssueToken.self, VoidTokens.self,
     ]
 }
 
@@ -124,6 +124,7 @@ struct IssueToken: AdminOperation {
     static let route = AdminRoutes.issueToken
     let input: TokenRequest
     private var user: UserID?
+    private var device: DeviceID?
 
     init(input: TokenRequest) { self.input = input }
 
@@ -144,12 +145,19 @@ struct IssueToken: AdminOperation {
             let logIn = AccountCommand.Change.logIn(nil, PasswordMark(account.hash))
             return [.ask(.decide(.account(AccountCommand(account.user, logIn))))]
         case (.membership(.deviceOpened(let device)), let user?):
-            return [.audit, .issueToken(user, device)]
+            return [.audit, .issueToken(user, device, .first)]
         case (.membership(.loggedIn(let device, _, _)), let user?):
             // The list of devices shows the operator's name for this one.
             let client = ClientDescription(name: input.device, version: "")
             let naming = AccountCommand(user, .describeDevice(device, client))
-            return [.audit, .tell(.record(.account(naming))), .issueToken(user, device)]
+            self.device = device
+            return [
+                .tell(.record(.account(naming))),
+                .ask(.lookUp(.revocations(after: LogIndex(.max)))),
+            ]
+        case (.found(let answer), let user?):
+            guard let device, let epoch = answer.revocationsPart?.epoch else { return nil }
+            return [.audit, .issueToken(user, device, epoch)]
         default: return nil
         }
     }
@@ -167,7 +175,8 @@ extension AdminDirective {
 
 extension IssuedToken {
     init(
-        for user: UserID, on device: DeviceID, by plan: NodePlan, at now: WallTime,
+        for user: UserID, on device: DeviceID, in epoch: TokenEpoch, by plan: NodePlan,
+        at now: WallTime,
         random: inout SeededRandom
     ) {
         let lifetime = plan.settings.gateway.tokenLifetime
@@ -175,7 +184,7 @@ extension IssuedToken {
         let token = plan.secrets.signer.issue(
             AccessToken(
                 user: user, device: device, issued: now, expires: expires,
-                nonce: TokenNonce(high: random.next(), low: random.next())))
+                nonce: TokenNonce(high: random.next(), low: random.next()), epoch: epoch))
         self.init(token: token, user: user, device: device, expires: expires)
     }
 }

@@ -3,6 +3,7 @@ import Gateway
 import Membership
 import Messages
 import Peering
+import Placement
 import Replication
 import Settings
 
@@ -17,6 +18,8 @@ package struct DeliveryStreams: Sendable {
         case deliverAccount(MembershipEvent)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
+        /// The stream begins anew after a recovery of the group.
+        case recovered(ReplicaGroupID)
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
         /// This node knows no leader of the group, or only a silent one.
@@ -192,6 +195,7 @@ package struct DeliveryStreams: Sendable {
         switch subscriptions.update(group, { $0.receive(batch, from: node, at: now) }) {
         case nil, .stray: return false
         case .restarts(let index): directives.append(.interrupted(group, after: index))
+        case .recovered: directives.append(.recovered(group))
         case .follows: break
         }
         return true
@@ -206,6 +210,15 @@ package struct DeliveryStreams: Sendable {
     }
 
     // MARK: Subscriptions
+
+    /// Subscribes anew to each group that was recovered since the last call.
+    package mutating func follow(
+        _ recoveries: SortedMap<ReplicaGroupID, GroupRecovery>, isServing: Bool, at now: Instant
+    ) {
+        for (group, recovery) in recoveries {
+            subscriptions.update(group) { $0.follow(recovery.era, isServing: isServing, at: now) }
+        }
+    }
 
     /// Whether this node waits for the group's leader, which may have ended unnoticed.
     func isSilent(_ group: ReplicaGroupID) -> Bool {

@@ -23,6 +23,10 @@ extension NodeInstance {
                 gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
             case .deliverAccount(.revoked(let revocation)):
                 revocations.arrived(revocation, at: moment.monotonic)
+            case .deliverAccount(.tokensVoided): revocations.tokensVoided()
+            case .recovered(let group):
+                if group == plan.membershipGroup?.id { revocations.groupRecovered() }
+                gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
             case .interrupted(let group, let index):
                 if group == plan.membershipGroup?.id {
                     revocations.streamInterrupted()

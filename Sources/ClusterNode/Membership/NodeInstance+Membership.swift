@@ -77,6 +77,8 @@ extension NodeInstance {
                 submit(.lookUp(.revocations(after: index)), for: .revocations, at: moment)
             case .revoke(let list):
                 gateway.call { $0.revoke(list, at: moment, into: &$1) }
+            case .confirm(let epoch):
+                gateway.call { $0.revocationsRead(in: epoch, at: moment, into: &$1) }
             case .serve: fenceGateway(at: moment)
             case .acknowledge(let index): acknowledge(index, to: router.leader(of: membership))
             case .askTreeIndex(let requester): askTreeIndex(for: requester, at: moment)

@@ -8,6 +8,8 @@ struct Identity: Hashable, Sendable {
     let device: DeviceID
     /// Tokens of a device lose their validity when its generation rises.
     var generation: UInt32 = 0
+    /// Of the token; nil for a server key.
+    var epoch: TokenEpoch?
 
     /// For operations that are open to anyone.
     static let nobody = Identity(user: UserID(0), device: DeviceID(0))
@@ -16,6 +18,7 @@ struct Identity: Hashable, Sendable {
 extension Identity {
     init(_ token: AccessToken) {
         self.init(user: token.user, device: token.device, generation: token.generation)
+        epoch = token.epoch
     }
 
     init(_ key: ServerKey) { self.init(user: key.bot, device: key.id) }

@@ -15,7 +15,7 @@ struct LogIns: Sendable {
     private var passwords: PasswordQueue
     /// Password jobs that made room for others and are refused at the end of the turn.
     private var droppedJobs: [RequestID] = []
-    private var revoked = RevokedTokens()
+    var revoked = RevokedTokens()
     /// Server keys that were valid at their last use, by their hashes.
     private var knownKeys: SortedMap<Bytes, Identity> = SortedMap()
 
@@ -107,7 +107,9 @@ struct LogIns: Sendable {
         _ used: RefreshToken, serial: UInt32, asCookie: Bool, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
-        let identity = Identity(user: used.user, device: used.device, generation: used.generation)
+        // If all tokens were voided since this one was verified, the next pair is void too.
+        let identity = Identity(
+            user: used.user, device: used.device, generation: used.generation, epoch: used.epoch)
         let (access, refresh) = issueTokens(
             to: identity, logIn: used.logIn, serial: serial, settings, at: now, random: &random)
         let answer = RefreshAnswer(
@@ -119,14 +121,15 @@ struct LogIns: Sendable {
         to identity: Identity, logIn: UInt64, serial: UInt32, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> (access: (text: Bytes, expires: WallTime), refresh: Bytes) {
+        let epoch = identity.epoch ?? revoked.epoch
         let access = AccessToken(
             user: identity.user, device: identity.device, generation: identity.generation,
             issued: now, expires: now.advanced(by: settings.tokenLifetime),
-            nonce: TokenNonce(high: random.next(), low: random.next()))
+            nonce: TokenNonce(high: random.next(), low: random.next()), epoch: epoch)
         let refresh = RefreshToken(
             user: identity.user, device: identity.device, generation: identity.generation,
             logIn: logIn, serial: serial, issued: now,
-            expires: now.advanced(by: settings.refreshLifetime))
+            expires: now.advanced(by: settings.refreshLifetime), epoch: epoch)
         return ((Bytes(tokens.issue(access)), access.expires), Bytes(tokens.issue(refresh)))
     }
 
@@ -151,7 +154,7 @@ struct LogIns: Sendable {
             return .failure(.tokenRequired)
         }
         do throws(TokenFailure) {
-            let token = try tokens.verify(text, at: now)
+            let token = try tokens.verify(text, in: revoked.epoch, at: now)
             return accepts(Identity(token)) ? .success(token) : .failure(.tokenRevoked)
         } catch {
             switch error {
@@ -167,7 +170,7 @@ struct LogIns: Sendable {
             return .failure(.tokenRequired)
         }
         do throws(TokenFailure) {
-            return .success(try tokens.verifyRefresh(text, at: now))
+            return .success(try tokens.verifyRefresh(text, in: revoked.epoch, at: now))
         } catch {
             return .failure(ErrorReport(.unauthenticated, "the refresh token is not valid: log in"))
         }

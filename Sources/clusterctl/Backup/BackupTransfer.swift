@@ -76,13 +76,20 @@ struct BackupTransfer {
             }
         }
         try target.removeLeftovers(beside: previous)
-        var check = CutCheck(shardsCount: configuration.shardsCount)
+        var check = CutCheck(shardsCount: configuration.shardsCount, continuing: previous)
         var groups: [BackupManifest.Group] = []
         for source in sources {
             let state = try readState(from: source)
             try target.access {
-                let group = try check.add(
-                    source.capture.group, at: source.capture.index, state: state)
+                let group: BackupManifest.Group
+                do throws(BackupFailure) {
+                    group = try check.add(
+                        source.capture.group, at: source.capture.index, state: state)
+                } catch {
+                    // A refusal leaves no states of the groups before this one.
+                    try target.removeLeftovers(beside: previous)
+                    throw error
+                }
                 try target.folder.replace(group.stateFile.text, by: state)
                 groups.append(group)
             }

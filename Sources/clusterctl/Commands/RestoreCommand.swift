@@ -16,8 +16,8 @@ struct RestoreCommand: Command {
         ],
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
-            "cluster" and "shards". All data directories must be empty. Start the nodes when each has
-            its directory, all from the same call. No node is asked.
+            "cluster" and "shards". All data directories must be empty. Start the nodes when each
+            has its directory, from any call with this backup and configuration. No node is asked.
             JSON: {cluster, time, shards, runs, bytes, directories}.
             """)
 
@@ -104,8 +104,7 @@ struct RestoreCommand: Command {
         into folders: SortedMap<NodeID, Folder>
     ) throws {
         var plan = RestorePlan(
-            cluster: configuration.cluster, groups: configuration.groups,
-            at: SystemClock.now().wall, random: SeededRandom(seed: SystemRandom.seed()))
+            cluster: configuration.cluster, groups: configuration.groups)
         func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
             let bytes = snapshot.encode()
             for node in plan.voters(of: snapshot.group) {
