@@ -199,6 +199,35 @@ extension PlantedFault {
         case .oneShotWatchFiresTwice: (.plan("coordination"), "a one-shot watch fires once")
         case .newLeaderGivesNoTimeout:
             (.plan("coordination"), "a new leader gives every session a full timeout")
+        case .stuckLinkKept: (.plan("stuck_links"), "a link that carries nothing is replaced")
+        case .greetingWithoutPing:
+            (.plan("stuck_links"), "a link opens only after a large frame has passed")
+        case .otherLinksNotPinged:
+            (.plan("stuck_links"), "a node that loses a link tests its others")
+        case .detourLeftUntested:
+            (.plan("stuck_links"), "a detour stays until the direct way works")
+        case .stalledNodeKeepsLeading:
+            (.plan("hanging_disks"), "a node whose disk hangs gives its groups away")
+        case .stalledNodeTakesLeadership:
+            (.plan("hanging_disks"), "a node whose disk hangs takes no leadership")
+        case .readingWaitsForStalledDisk:
+            (.plan("hanging_disks"), "another replica serves what a hanging disk cannot")
+        case .refusedSealsNotReported:
+            (.plan("hanging_disks"), "a node that refuses writes reports a full disk")
+        case .inodesIgnored: (.plan("full_disks"), "inodes count as space")
+        case .stallNotReported: (.plan("hanging_disks"), "problems names a disk that hangs")
+        case .bridgeMayStop:
+            (.plan("broken_link"), "the only bridge between two nodes must not stop")
+        case .outboxSentInReplay:
+            (.plan("going_back"), "settled changes are not sent again after a crash")
+        case .recoveryKeepsTimeline: (.plan("going_back"), "a recovered group begins a timeline")
+        case .staleCursorAccepted: (.plan("going_back"), "a cursor of another timeline gets reset")
+        case .streamOutlivesRecovery: (.plan("going_back"), "no session lasts through a recovery")
+        case .chatsNotReconciled:
+            (.plan("going_back"), "the groups compare their chats after a loss")
+        case .voidedSocketsStayOpen: (.plan("going_back"), "token void closes all sockets")
+        case .otherTimelineOverwritten:
+            (.plan("going_back"), "a backup replaces none of another timeline")
         }
     }
 }

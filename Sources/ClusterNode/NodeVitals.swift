@@ -26,9 +26,6 @@ public struct NodeVitals: Sendable {
     public var secrets: [SecretInUse] = []
 
     public init() {}
-
-    /// When the first of the certificates ends.
-    var certificateEnd: WallTime? { certificates.map(\.end).min() }
 }
 
 /// A certificate that new TLS connections to the node depend on.

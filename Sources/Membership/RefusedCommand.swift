@@ -19,7 +19,7 @@ public struct RefusedCommand: Sendable {
             case .app(.createDirect(let actor, let other, _, _)):
                 .createDirect(actor: actor, other: other)
             case .app, .register, .openDevice, .createDirect, .createGroup, .setMember,
-                .removeMember, .group, .delivered, .account, .seen:
+                .removeMember, .group, .delivered, .account, .seen, .timeline:
                 command
             }
         self.limits = limits
@@ -69,7 +69,7 @@ public struct RefusedCommand: Sendable {
         case .app(.report):
             let count = AppBounds.userReportsMaximum
             return ([ReachedLimit(of: .caller, count, "reports in 24 hours")], nil)
-        case .app, .register, .openDevice, .removeMember, .delivered, .seen:
+        case .app, .register, .openDevice, .removeMember, .delivered, .seen, .timeline:
             return ([Self.sizeLimit], nil)
         }
     }
@@ -172,7 +172,7 @@ public struct RefusedCommand: Sendable {
             guard case .declineFriend = command.change else { return nil }
             return "only an open request of the other user can be declined"
         case .createDirect, .createGroup, .setMember, .app, .register, .openDevice, .delivered,
-            .seen:
+            .seen, .timeline:
             return nil
         }
     }

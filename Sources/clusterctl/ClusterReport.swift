@@ -35,12 +35,16 @@ struct ClusterReport {
 
     /// Why the loss of one more node could stop something, as far as waiting may help.
     var exceptions: [String] {
-        sentences(.nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless, .replicaBehind, .linkBroken, .diskStalled)
+        sentences(
+            .nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless,
+            .replicaBehind, .linkBroken, .diskStalled)
     }
 
     /// The same, where an operator should repair something.
     private var problems: [String] {
-        sentences(.replicaDamaged, .replicasDiffer, .diskFull, .votersMissing, .historyUnreadable, .secretsDiffer, .restartBlocked)
+        sentences(
+            .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing, .historyUnreadable,
+            .secretsDiffer, .restartBlocked)
             + diagnosis.filter(\.isEndedCertificate).map(\.what)
     }
 

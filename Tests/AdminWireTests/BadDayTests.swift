@@ -35,7 +35,8 @@ struct BadDayTests {
         }
 
         mutating func see(
-            _ code: ProblemCode, at reporter: Int, about node: UInt16? = nil, _ detail: String = "x",
+            _ code: ProblemCode, at reporter: Int, about node: UInt16? = nil,
+            _ detail: String = "x",
             isCritical: Bool = false
         ) {
             var symptom = Symptom(

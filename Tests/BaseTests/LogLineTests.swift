@@ -13,7 +13,7 @@ struct LogLineTests {
         #expect(
             line.plain(from: node, at: time)
                 == "2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3"
- + " [raft.became_leader]")
+                + " [raft.became_leader]")
     }
 
     @Test("for programs has the event and typed fields")

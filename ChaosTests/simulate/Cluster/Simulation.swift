@@ -66,7 +66,9 @@ public struct Simulation: Sendable {
         var found: [Violation] = []
         do throws(Violation) { try rewind.run() } catch { found = [error] }
         self = rewind.simulation
-        let stillValid = cluster.violations.filter { ["NodeHalts", "NodeStarts", "NodeRests"].contains($0.checker) }
+        let stillValid = cluster.violations.filter {
+            ["NodeHalts", "NodeStarts", "NodeRests"].contains($0.checker)
+        }
         (cluster.violations, workload.violations) = (stillValid + found, [])
         return result
     }

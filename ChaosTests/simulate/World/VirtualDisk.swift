@@ -48,6 +48,8 @@ public struct VirtualDisk: Sendable {
     }
 
     /// What the files take.
+    var filesCount: Int { names.count }
+
     public var usedBytes: Int { names.values.reduce(0) { $0 + (files[$1]?.byteCount ?? 0) } }
 
     /// What a file takes; 0 if it does not exist.

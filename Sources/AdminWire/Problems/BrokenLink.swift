@@ -35,5 +35,7 @@ struct BrokenLink {
 
     func touches(_ node: NodeID) -> Bool { node == first || node == second }
 
-    func sharesNode(with other: BrokenLink) -> Bool { touches(other.first) || touches(other.second) }
+    func sharesNode(with other: BrokenLink) -> Bool {
+        touches(other.first) || touches(other.second)
+    }
 }

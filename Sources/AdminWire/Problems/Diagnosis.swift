@@ -87,7 +87,8 @@ public struct Diagnosis {
             }
             let odd = Self.names(usual.others)
             return problem(
-                .secretsDiffer, "the secret \"\(name)\" of \(odd) differs from that of \(usual.node)",
+                .secretsDiffer,
+                "the secret \"\(name)\" of \(odd) differs from that of \(usual.node)",
                 on: usual.others.count == 1 ? usual.others.first : nil)
         }
     }
@@ -137,7 +138,8 @@ public struct Diagnosis {
             // Two commits have run side by side since the second of them started.
             let ages = commits.values.compactMap { $0.map(\.uptimeSeconds).max() }.sorted()
             guard let seconds = ages.dropLast().last else { return nil }
-            let list = commits.map { "\($0) on \(Self.names($1.map(\.node)))" }.joined(separator: "; ")
+            let list = commits.map { "\($0) on \(Self.names($1.map(\.node)))" }.joined(
+                separator: "; ")
             return problem(
                 .versionsMixed, "the nodes run different commits of version \(version): \(list)",
                 on: nil, seconds: UInt32(min(max(0, seconds), Double(UInt32.max))))
@@ -183,7 +185,8 @@ public struct Diagnosis {
         }
         return lagging.map { node, ids in
             problem(
-                .replicaBehind, "\(Self.names(ids)): the replica on \(node) is not in step", on: node,
+                .replicaBehind, "\(Self.names(ids)): the replica on \(node) is not in step",
+                on: node,
                 seconds: age(.replicaBehind, on: node, in: ids))
         }
     }
@@ -219,7 +222,8 @@ public struct Diagnosis {
             let nodes = group.differing.map(\.node)
             return nodes.isEmpty
                 ? nil
-                : problem(.replicasDiffer, "\(group.group): the replicas on \(Self.names(nodes)) differ")
+                : problem(
+                    .replicasDiffer, "\(group.group): the replicas on \(Self.names(nodes)) differ")
         }
     }
 

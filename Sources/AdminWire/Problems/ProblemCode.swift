@@ -40,7 +40,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
             .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer:
             .critical
-        case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady, .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
+        case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
+            .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked:
             .warning
@@ -53,7 +54,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         switch self {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
-            .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked, .backupOld:
+            .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
+            .backupOld:
             0
         case .groupLeaderless: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -92,7 +94,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
-        case .certificateEnds: 
+        case .certificateEnds:
             "A certificate of a node, of its chain or of an authority is in the last quarter of its life, and ends within 14 days. It is critical from its end on."
         case .backupOld: "The last complete backup is older than `backup.ageSecondsMaximum`."
         case .clientsRefused:
@@ -155,7 +157,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Check the disk and the kernel's log. The node goes on when its disk answers again."
         case .historyUnreadable:
             "Start the group's other nodes. If all copies are damaged, copy the file from a backup into one data directory."
-        case .secretsDiffer: "Copy the secrets of the majority to the other nodes, and restart those."
+        case .secretsDiffer:
+            "Copy the secrets of the majority to the other nodes, and restart those."
         case .linkBroken:
             "Check the network between them: firewall, tunnel and MTU. The nodes keep dialling."
         case .nodeUnreported: "Check that it runs the same version and has the same admin token."

@@ -1,6 +1,7 @@
 package import AdminWire
 public import Base
 public import Gateway
+import HistoryStorage
 import Peering
 import Replication
 import Settings
@@ -49,7 +50,8 @@ extension NodeInstance {
             clockOffsetMilliseconds: peers.agreedOffset(at: moment),
             incarnation: storage.incarnation, segmentsCount: storage.segmentsCount,
             space: storage.space, spaceLevel: storage.level, vitals: vitals,
-            lastBackup: tables.lastBackup)
+            lastBackup: tables.lastBackup, scarceInodes: storage.scarceInodes,
+            stalls: storage.watch.stalls, shortfalls: history.shortfalls)
     }
 
     package mutating func report(at moment: Moment) -> StatusReport {

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Gateway
+import HistoryStorage
 
 /// The state and the counters of a node's components at one moment. The status, the samples, the
 /// symptoms and the metrics are made from them.
@@ -28,6 +29,10 @@ struct NodeReadings: Sendable {
     let vitals: NodeVitals
     /// When the cluster's last backup was completed; nil if none was.
     let lastBackup: WallTime?
+    /// The free inodes, if they are too few.
+    let scarceInodes: Int?
+    let stalls: [DiskStall]
+    let shortfalls: [HistoryShortfall]
 
     /// Why the node takes no part, or not in all groups, until an operator acts.
     var obstacles: [String] {

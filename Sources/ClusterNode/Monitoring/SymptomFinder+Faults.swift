@@ -60,7 +60,8 @@ extension SymptomFinder {
     private func symptom(of certificate: CertificateInUse) -> Symptom? {
         let (end, now) = (certificate.end, readings.moment.wall)
         let quarter = (end.milliseconds - certificate.begin.milliseconds) / 4
-        guard end.milliseconds - now.milliseconds < min(quarter, Self.certificateWarningMilliseconds)
+        guard
+            end.milliseconds - now.milliseconds < min(quarter, Self.certificateWarningMilliseconds)
         else { return nil }
         let name =
             switch certificate.role {
@@ -68,14 +69,15 @@ extension SymptomFinder {
             case .chain: "the certificate \"\(certificate.subject)\" in its chain"
             case .authority: "the certificate of the authority \"\(certificate.subject)\""
             }
-        var symptom = own(.certificateEnds, "\(name) \(end < now ? "ended" : "ends") at \(end.iso8601)")
+        var symptom = own(
+            .certificateEnds, "\(name) \(end < now ? "ended" : "ends") at \(end.iso8601)")
         symptom.isCritical = end < now
         return symptom
     }
 
-    func backupSymptoms(ageMaximum: Duration) -> [Symptom] {
-        guard let last = readings.lastBackup, ageMaximum > .zero,
-            .milliseconds(readings.moment.wall.milliseconds - last.milliseconds) > ageMaximum
+    func backupSymptoms(_ settings: NodeSettings) -> [Symptom] {
+        guard let last = readings.lastBackup,
+            BackupTable(completed: last).overdueAge(at: readings.moment.wall, settings) != nil
         else { return [] }
         return [Symptom(.backupOld, detail: "the last backup was completed at \(last.iso8601)")]
     }

@@ -34,7 +34,7 @@ struct SymptomFinder {
         var seen = serviceSymptoms + diskSymptoms + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
         seen += linkSymptoms(peers.statuses)
-        seen += backupSymptoms(ageMaximum: plan.settings.backupAgeMaximum)
+        seen += backupSymptoms(plan.settings)
         for node in plan.nodes where node.id != plan.node {
             guard let silence = peers.silence(of: node.id, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node.id)
@@ -104,11 +104,12 @@ struct SymptomFinder {
 
     private var diskSymptoms: [Symptom] {
         var seen: [Symptom] = []
+        let inodes = readings.scarceInodes.map { "only \($0) inodes are free on the disk" }
         switch readings.spaceLevel {
-        case .full: seen.append(own(.diskFull))
+        case .full: seen.append(own(.diskFull, inodes ?? ""))
         case .low:
             let free = (readings.space?.freeBytes ?? 0) >> 20
-            seen.append(own(.diskFullSoon, "only \(free) MiB are free on the disk"))
+            seen.append(own(.diskFullSoon, inodes ?? "only \(free) MiB are free on the disk"))
         case .ample:
             if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {
                 let hours = Int(left / 3_600) + 1

@@ -69,11 +69,6 @@ struct ClusterTables: Sendable {
         assignments[group]?.preferredLeader ?? planned.first { $0.id == group }?.preferredLeader
     }
 
-    /// The age of the last backup, if the settings call that too old.
-    func overdueBackupAge(at now: WallTime, _ settings: NodeSettings) -> Duration? {
-        lastBackup.flatMap { BackupTable(completed: $0).overdueAge(at: now, settings) }
-    }
-
     // MARK: Limits
 
     /// The limits in force: those of the cluster, or of the configuration file of a cluster that

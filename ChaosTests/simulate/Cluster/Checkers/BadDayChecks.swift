@@ -5,6 +5,7 @@ import ClusterNode
 /// What must hold while one node has a long fault, and clients go on.
 ///
 /// - *ServiceGoesOn*: no request waits for the end of the fault.
+/// - *SickNodeStepsBack*: the node with the fault soon leads no group, and links stop breaking.
 /// - *ReplicasCatchUp*: a node that was away gets all history although clients keep writing.
 /// - *ProblemsAreTold*: `problems` names the fault, and `--may-stop` keeps the sound nodes running.
 /// - *ProblemsAreReal*: `problems` accuses no sound node.
@@ -15,14 +16,18 @@ enum BadDayChecks {
     /// Call it once a second.
     static func sweep(_ cluster: inout SimulatedCluster, _ workload: Workload) {
         guard var day = cluster.badDay else { return }
-        let isWaiting = cluster.nodes[day.node].lanes.contains {
-            $0.isBusy && $0.stalledUntil == day.ends
-        }
+        let isWaiting =
+            cluster.nodes[day.node].lanes.contains { $0.isBusy && $0.stalledUntil == day.ends }
+            || cluster.network.hasStuckConnection(of: day.node)
         if isWaiting { day.firstWait = day.firstWait ?? cluster.now }
         if day.kind == .fallBehind, cluster.isSound, isNearItsLeaders(day.node, cluster) {
             day.hasCaughtUp = true
         }
         cluster.badDay = day
+        if let what = failureToStepBack(day, cluster, workload) {
+            let sick = "\(day.kind) on n\(day.node + 1)"
+            cluster.violations.append(Violation("SickNodeStepsBack", "\(sick): \(what)"))
+        }
         guard let (since, what) = workload.oldestRequest,
             max(since, day.began).advanced(by: patience) < cluster.now
         else { return }
@@ -31,6 +36,29 @@ enum BadDayChecks {
                 "ServiceGoesOn",
                 "\(day.kind) on n\(day.node + 1) since \(day.began): \(what) since \(since);"
                     + cluster.unfinished))
+    }
+
+    private static func failureToStepBack(
+        _ day: BadDay, _ cluster: SimulatedCluster, _ workload: Workload
+    ) -> String? {
+        guard let due = day.firstWait?.advanced(by: patience), due < cluster.now else { return nil }
+        let isCutOff = day.kind == .largeFramesLost && day.peer == nil
+        let hasStall = cluster.nodes[day.node].process.first?.diskStalls.isEmpty == false
+        if isCutOff || hasStall, cluster.leaders.contains(day.node) { return "it leads a group" }
+        if day.lastLostLink > due { return "links still break" }
+        guard day.kind == .readsHang, workload.lastTimeout.at > due else { return nil }
+        return "\(workload.lastTimeout.route) got no answer"
+    }
+
+    /// Call it when the disk gets its space back.
+    static func checkInodes(of node: Int, _ cluster: inout SimulatedCluster) {
+        let machine = cluster.nodes[node]
+        guard machine.status == .running, machine.inbox.isEmpty, machine.space.freeInodes == 0,
+            machine.startedAt.advanced(by: 2 * Nanoseconds.second) < cluster.now,
+            machine.process[0].spaceLevel == .ample
+        else { return }
+        cluster.violations.append(
+            Violation("ProblemsAreTold", "n\(node + 1) has no inodes, and calls its disk ample"))
     }
 
     /// A replica that needs another snapshot is further behind than this.
@@ -54,9 +82,21 @@ enum BadDayChecks {
         }
         let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
         if stalled.contains(where: { $0.node != sick }) { fail("ProblemsAreReal", "another node") }
-        guard let wait = day.firstWait, wait.advanced(by: patience) < cluster.now else { return }
+        if day.kind == .filesRefused, !isNearItsLeaders(day.node, cluster),
+            !problems.contains(where: { $0.code == ProblemCode.diskFull.rawValue })
+        {
+            fail("ProblemsAreTold", "it takes no entries, and there is no disk_full")
+        }
+        guard let wait = day.firstWait, wait.advanced(by: patience) < cluster.now,
+            day.kind != .linksStick
+        else { return }
+        if day.kind == .largeFramesLost {
+            let isTold = problems.contains { $0.what.contains("large packets are lost") }
+            return isTold ? () : fail("ProblemsAreTold", "no word of large packets")
+        }
         if stalled.isEmpty { fail("ProblemsAreTold", "no disk_stalled") }
-        for other in survey.reports.map(\.node.node) where other != sick && cluster.nodes.count == 3 {
+        for other in survey.reports.map(\.node.node) where other != sick && cluster.nodes.count == 3
+        {
             guard StopCheck(other, in: survey).obstacles.isEmpty else { continue }
             fail("ProblemsAreTold", "\(other) may be stopped")
         }

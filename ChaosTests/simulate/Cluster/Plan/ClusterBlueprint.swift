@@ -86,7 +86,8 @@ struct ClusterBlueprint: Sendable {
                 id: number,
                 kind: isCoordination ? .coordination : shard == nil ? .membership : .messages,
                 shard: shard,
-                voters: isCoordination && plan.goesBack ? ids : placement.groups[number]?.voters ?? [],
+                voters: isCoordination && plan.goesBack
+                    ? ids : placement.groups[number]?.voters ?? [],
                 preferredLeader: placement.groups[number]?.preferredLeader)
         }
     }

@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import LogStorage
 
 /// One long fault of one node, with no other fault beside it. The other nodes are sound, so the
 /// cluster must serve its clients meanwhile, and say what is wrong: see `BadDayChecks`.
@@ -11,8 +12,11 @@ struct BadDay: Sendable {
     let kind: NemesisKind
     let node: Int
     let began: WorldTime
-    /// When the node first waited for the hanging disk. Until then it cannot know of the fault.
+    /// The only peer whose link has the fault; nil if all have it.
+    var peer: Int?
+    /// When the fault first held something up. Until then the node cannot know of it.
     var firstWait: WorldTime?
+    var lastLostLink = WorldTime.start
     /// Whether the node that fell behind has caught up.
     var hasCaughtUp = false
 
@@ -23,7 +27,8 @@ extension Nemesis {
     /// A link with a wrong MTU passes frames up to this size.
     private static let smallFrameBytes = 1_400
 
-    mutating func beginBadDay(_ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster) {
+    mutating func beginBadDay(_ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster)
+    {
         let day = BadDay(kind: kind, node: node, began: cluster.now)
         guard day.ends < endsAt, cluster.badDay == nil, cluster.isSound else { return }
         cluster.badDay = day
@@ -36,6 +41,8 @@ extension Nemesis {
         }
         if kind == .linksStick { stickLinks(of: node, &cluster) }
         if kind == .largeFramesLost {
+            let other = random.below(cluster.nodes.count)
+            if other != node, random.chance(0.5) { cluster.badDay?.peer = other }
             changeLinks(of: node, &cluster) { $0.frameBytesMaximum = Self.smallFrameBytes }
         }
         if kind == .fallBehind {
@@ -64,8 +71,9 @@ extension Nemesis {
     private func changeLinks(
         of node: Int, _ cluster: inout SimulatedCluster, _ change: (inout LinkCondition) -> Void
     ) {
+        let peer = cluster.badDay?.peer
         cluster.network.changeLinks { from, to, link in
-            if from == node || to == node { change(&link) }
+            if [from, to].contains(node), [from, to].contains(peer ?? node) { change(&link) }
         }
     }
 }
@@ -77,6 +85,14 @@ extension SimulatedCluster {
             $0.status == .running && $0.process.first?.isReadyForClients == true
                 && hasAllRuns($0.index)
         }
+    }
+
+    /// Whether a bad day leaves no space for these writes.
+    func refusesHistory(_ list: [StorageDirective], on node: Int) -> Bool {
+        guard badDay?.kind == .filesRefused, badDay?.node == node,
+            case .complete(let token)? = list.last, token.purpose == .history
+        else { return false }
+        return list.contains { if case .write = $0 { true } else { false } }
     }
 
     /// When a read of the node's runs or parts can return, if a bad day holds it up.

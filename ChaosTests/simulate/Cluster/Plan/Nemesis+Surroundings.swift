@@ -122,11 +122,15 @@ extension Nemesis {
         cluster.nodes[node].lanes[StorageLane.log.number].stalledUntil = end
     }
 
-    /// Something else takes the disk, all of it or all but some segments.
+    /// Something else takes the disk, all of it or all but some segments, or all its inodes.
     mutating func fillDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
         let segment = cluster.plans[node].settings.log.segmentBytes
         let free = random.choice(of: [0, segment / 4, segment, 3 * segment])
-        cluster.nodes[node].capacityBytes = cluster.nodes[node].disk.usedBytes + free
+        if random.chance(0.2) {
+            cluster.nodes[node].capacityFiles = cluster.nodes[node].disk.filesCount
+        } else {
+            cluster.nodes[node].capacityBytes = cluster.nodes[node].disk.usedBytes + free
+        }
         cluster.measureDisk(node)
         endLater(.fullDisk(node: node), milliseconds: 500...5_000, &cluster)
     }

@@ -117,7 +117,8 @@ struct Nemesis: Sendable {
         case .slowDisk: slowDisk(node, &cluster)
         case .failSync: cluster.nodes[node].failsNextSync = true
         case .diskFull: fillDisk(node, &cluster)
-        case .readsHang, .filesHang, .logHangs, .linksStick, .largeFramesLost, .fallBehind:
+        case .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
+            .fallBehind:
             beginBadDay(kind, on: someLeader(cluster) ?? node, &cluster)
         }
     }
@@ -139,7 +140,8 @@ struct Nemesis: Sendable {
         case .slowDisk(let node):
             cluster.nodes[node].syncMean = cluster.syncMean
         case .fullDisk(let node):
-            cluster.nodes[node].capacityBytes = nil
+            BadDayChecks.checkInodes(of: node, &cluster)
+            (cluster.nodes[node].capacityBytes, cluster.nodes[node].capacityFiles) = (nil, nil)
             cluster.measureDisk(node)
         case .image(let node):
             guard cluster.canPutBackImage(of: node) else { return }
@@ -164,7 +166,7 @@ struct Nemesis: Sendable {
             cluster.nodes[node].killAfterDirectives = nil
             cluster.nodes[node].failsNextSync = false
             cluster.nodes[node].logStalledUntil = cluster.now
-            cluster.nodes[node].capacityBytes = nil
+            (cluster.nodes[node].capacityBytes, cluster.nodes[node].capacityFiles) = (nil, nil)
             cluster.nodes[node].syncMean = cluster.syncMean
             cluster.nodes[node].clock.setDrift(partsPerMillion: 0, at: cluster.now)
             cluster.nodes[node].clock.setWall(offsetMilliseconds: wallOffset(of: node, cluster))

@@ -46,7 +46,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case slowDisk
     /// One node's sync fails. Its data may or may not be durable.
     case failSync
-    /// One node's disk fills up for a while. The process goes on, also after a restart.
+    /// One node's disk has no space or no inodes for a while. The process goes on, also after a restart.
     case diskFull
     /// An operator changes a group's configuration.
     case changeMembers
@@ -89,9 +89,12 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case filesHang
     /// The same for its log.
     case logHangs
+    /// For half a minute, one node's runs and parts find no space, although the disk reports some.
+    case filesRefused
     /// The open connections between one node and the others pass nothing any more. New ones work.
     case linksStick
-    /// For half a minute, each connection of one node passes nothing from its first large frame on.
+    /// For half a minute, the connections of one node, or of one link, pass nothing from their
+    /// first large frame on.
     case largeFramesLost
     /// One node stays away, and must then catch up over slow links while clients write.
     case fallBehind
@@ -100,7 +103,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     public static let ordinary = allCases.filter {
         ![
             .logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp, .harmRun,
-            .readsHang, .filesHang, .logHangs, .linksStick, .largeFramesLost, .fallBehind,
+            .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
+            .fallBehind,
         ].contains($0)
     }
 }

@@ -43,14 +43,16 @@ extension Rewind {
         messages.append(Message(chat: chat, seq: receipt.seq, text: text))
     }
 
-    mutating func call(_ request: ChatRequest, as person: Person) throws(Violation) -> HTTPResponse {
+    mutating func call(_ request: ChatRequest, as person: Person) throws(Violation) -> HTTPResponse
+    {
         try call(request, name: person.name, token: person.session.token)
     }
 
     private mutating func call(
         _ request: ChatRequest, name: String, token: Bytes?
     ) throws(Violation) -> HTTPResponse {
-        try call(request.route, body: request.body(name: name, password: Self.password), token: token)
+        try call(
+            request.route, body: request.body(name: name, password: Self.password), token: token)
     }
 
     /// Tries one node after the other until one gives a definite answer.

@@ -12,6 +12,7 @@ import HTTPWire
 /// - *GroupsAgreeOnChats*: after each change of members, exactly the members can read a chat.
 /// - *BackupsKeepTheirHistory*: a backup continues its own history, and replaces no other.
 /// - *VoidTokensAreRefused*: after `token void`, no earlier token or socket gives access.
+/// - *SettledChangesRest*: a crash of all nodes sends no settled change of members again.
 extension Rewind {
     /// What clients have stored before the loss.
     struct Memory {
@@ -52,7 +53,8 @@ extension Rewind {
     /// A new cluster gives the same ids, to as many people as the old one had.
     mutating func checkNewCluster(after old: Memory) throws(Violation) {
         (people, chats) = ([], [])
-        while people.last?.session.user ?? UserID(0) < old.people[old.people.count - 1].session.user {
+        while people.last?.session.user ?? UserID(0) < old.people[old.people.count - 1].session.user
+        {
             try live(steps: 10)
         }
         _ = try checkTokens(of: old.people[...])
@@ -74,6 +76,20 @@ extension Rewind {
         pass(seconds: 1)
         try expectNoSession(from: began, "`token void`", rule: "VoidTokensAreRefused")
         for index in people.indices { people[index] = try logIn(people[index].name) }
+    }
+
+    mutating func checkCrash() throws(Violation) {
+        try live(steps: 30)
+        try settle()
+        let before = cluster.survey().groups
+        stop(Array(cluster.nodes.indices))
+        try startAll()
+        // Each new leader adds an entry.
+        for (old, new) in zip(before, cluster.survey().groups)
+        where new.kind == .messages && old.last.distance(to: new.last) > 5 {
+            throw Violation(
+                "SettledChangesRest", "\(new.group) grew from \(old.last) to \(new.last)")
+        }
     }
 
     mutating func checkBackups(

@@ -56,6 +56,7 @@ struct Rewind {
         cluster.transcript.note(cluster.now, "going back in time: \(kind)")
         try live(steps: 6)
         if random.chance(0.3) { try checkVoidedTokens() }
+        if random.chance(0.3) { try checkCrash() }
         switch kind {
         case .restore: try restore()
         case .recoverAccounts: try recover(GroupNumbers.membership)
@@ -90,7 +91,7 @@ struct Rewind {
         let (tuesday, lost) = (try backUp(), try remember())
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices {
-            cluster.nodes[node].disk = try monday.disk(of: cluster.plans[node], random: &random)
+            cluster.nodes[node].disk = try monday.disk(of: cluster.plans[node])
         }
         try startAll()
         try check(after: lost)
@@ -137,7 +138,9 @@ struct Rewind {
                 cluster.sendAdminRequest(order, to: index)
                 guard mayCrash, random.chance(0.4) else { continue }
                 mayCrash = false
-                pass(nanoseconds: random.within(1...80 as ClosedRange<Int64>) * Nanoseconds.millisecond)
+                pass(
+                    nanoseconds: random.within(1...80 as ClosedRange<Int64>)
+                        * Nanoseconds.millisecond)
                 cluster.end(index, by: .powerLoss)
             }
             pass(seconds: 3)
@@ -147,7 +150,7 @@ struct Rewind {
 
     // MARK: Processes
 
-    private mutating func stop(_ nodes: [Int]) {
+    mutating func stop(_ nodes: [Int]) {
         for node in nodes {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: 3_600 * Nanoseconds.second)
             cluster.end(node, by: .kill)
@@ -159,7 +162,7 @@ struct Rewind {
         cluster.scheduleStart(node, after: nanoseconds)
     }
 
-    private mutating func startAll() throws(Violation) {
+    mutating func startAll() throws(Violation) {
         for node in cluster.nodes.indices { start(node, after: 1) }
         try settle()
         // The groups compare their chats.

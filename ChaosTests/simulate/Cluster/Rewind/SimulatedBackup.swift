@@ -28,9 +28,8 @@ struct SimulatedBackup {
     }
 
     /// What `clusterctl restore` would write for one node.
-    func disk(of node: NodePlan, random: inout SeededRandom) throws(Violation) -> VirtualDisk {
-        var plan = RestorePlan(
-            cluster: node.cluster, groups: node.groups, random: SeededRandom(seed: random.next()))
+    func disk(of node: NodePlan) throws(Violation) -> VirtualDisk {
+        var plan = RestorePlan(cluster: node.cluster, groups: node.groups)
         var (snapshots, disk) = ([SnapshotFile](), VirtualDisk())
         do throws(BackupFailure) {
             for (group, state) in zip(manifest.groups, states) {

@@ -47,7 +47,7 @@ extension Workload {
             let count = clients[client].random.within(1...others.count)
             let members = clients[client].random.shuffled(others).prefix(count).sorted()
             let title = History.title(ofChange: history.changes.count)
- request = .group(GroupRequest(title: title, members: members))
+            request = .group(GroupRequest(title: title, members: members))
         }
         history.changes.append(
             History.Change(client: client, kind: .create, chat: nil, invoked: cluster.now))

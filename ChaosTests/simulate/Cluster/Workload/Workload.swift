@@ -20,6 +20,8 @@ struct Workload: Sendable {
     var writesOnceMore = false
     /// No wall clock jumps in this run. Nodes tell repeats by time.
     let hasSteadyClocks: Bool
+    /// The last attempt that a node has left without any answer.
+    var lastTimeout = (at: WorldTime.start, route: "")
     /// Errors that the service should not have returned.
     var violations: [Violation] = []
 

@@ -32,7 +32,9 @@ extension SimulatedCluster {
     }
 
     /// Only the latest call gets its response. Returns false if the node is down.
-    mutating func beginDirectCall(_ request: Bytes, on listener: ClientListener, of node: Int) -> Bool {
+    mutating func beginDirectCall(_ request: Bytes, on listener: ClientListener, of node: Int)
+        -> Bool
+    {
         guard nodes[node].isUp else { return false }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)

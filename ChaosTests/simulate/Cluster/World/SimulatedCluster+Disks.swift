@@ -6,6 +6,7 @@ import Settings
 /// Disks. Each storage lane of a node executes its directives in order.
 extension SimulatedCluster {
     mutating func enqueue(_ list: [StorageDirective], _ lane: StorageLane, _ node: Int) {
+        if refusesHistory(list, on: node) { return refuseSpace(list, lane, node) }
         // Earlier directives of the list may still wait for a sync.
         var freed = 0
         for directive in list {
@@ -47,6 +48,7 @@ extension SimulatedCluster {
     private func lacksSpace(
         for directive: StorageDirective, _ lane: StorageLane, _ node: Int, freed: Int
     ) -> Bool {
+        if case .create = directive, freed == 0, nodes[node].space.freeInodes == 0 { return true }
         guard nodes[node].capacityBytes != nil else { return false }
         let free = nodes[node].space.freeBytes + freed
         return switch directive {

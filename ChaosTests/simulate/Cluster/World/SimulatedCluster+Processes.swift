@@ -37,7 +37,7 @@ extension SimulatedCluster {
                 plans[node],
                 files: StoredFiles(
                     nodes[node].disk.contents, unreadable: nodes[node].disk.unreadable,
-                    freeBytes: nodes[node].space.freeBytes),
+                    freeBytes: nodes[node].space.freeInodes == 0 ? 0 : nodes[node].space.freeBytes),
                 incarnation: incarnation, seed: seed, at: moment, into: &directives)
             if nodes[node].rightPlan != nil {
                 violations.append(
@@ -67,7 +67,7 @@ extension SimulatedCluster {
 
     private mutating func refused(_ node: Int, _ failure: NodeStartFailure) {
         transcript.note(now, "n\(node + 1) does not start: \(failure)")
-        if case .noSpace = failure, nodes[node].capacityBytes != nil {
+        if case .noSpace = failure, nodes[node].capacityBytes ?? nodes[node].capacityFiles != nil {
             return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
         }
         if correctPlan(of: node) {

@@ -307,6 +307,7 @@ public struct SimulatedCluster: Sendable {
         case .observe(let observation):
             transcript.note(now, "n\(node + 1) \(observation)")
             if case .raft(_, .becameLeader) = observation { noteNewLeader(node) }
+            if case .peering(.lost) = observation { badDay?.lastLostLink = now }
             if case .raft(_, .diverged) = observation {
                 violations.append(Violation("CommittedStays", "n\(node + 1) \(observation)"))
             }

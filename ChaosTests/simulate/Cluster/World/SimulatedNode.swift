@@ -42,6 +42,8 @@ struct SimulatedNode: Sendable {
     var killAfterDirectives: Int?
     /// The size of the disk; nil if it is never full.
     var capacityBytes: Int?
+    /// Its inodes; nil if there is no limit.
+    var capacityFiles: Int?
     /// When the process measures its disk again.
     var nextMeasurement = WorldTime.start
     /// Where synced data was damaged. The node must detect it.
@@ -72,9 +74,11 @@ struct SimulatedNode: Sendable {
     var isUp: Bool { !process.isEmpty }
 
     var space: DiskSpace {
-        guard let capacityBytes else { return DiskSpace(freeBytes: 1 << 40, totalBytes: 1 << 40) }
-        return DiskSpace(
-            freeBytes: max(0, capacityBytes - disk.usedBytes), totalBytes: capacityBytes)
+        DiskSpace(
+            freeBytes: capacityBytes.map { max(0, $0 - disk.usedBytes) } ?? 1 << 40,
+            totalBytes: capacityBytes ?? 1 << 40,
+            freeInodes: max(0, (capacityFiles ?? 0) - disk.filesCount),
+            totalInodes: capacityFiles ?? 0)
     }
     /// Whether the report of a failed disk is still queued.
     var hasQueuedDiskFailure: Bool {

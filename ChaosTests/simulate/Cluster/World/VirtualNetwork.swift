@@ -193,6 +193,12 @@ public struct VirtualNetwork: Sendable {
         }
     }
 
+    func hasStuckConnection(of node: Int) -> Bool {
+        peerConnections(of: node).contains {
+            connections[$0].dialler.isStuck || connections[$0].acceptor.isStuck
+        }
+    }
+
     // MARK: Events
 
     public mutating func handle(
