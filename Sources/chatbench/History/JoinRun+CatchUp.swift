@@ -70,9 +70,10 @@ extension JoinRun {
         table.values["catch_up_us"] = seconds * 1e6
         table.values["catch_up_ops_s"] = rate
         table.add("runs that the node missed", "\(missed) bytes")
+        // A node that missed little gets it from the leader's log, and fetches no run.
         table.add(
             "runs that it fetched", "\(fetched) bytes, \(Figure.hundredths(ratio)) times as much",
-            .init("at most 1.2 times", isMet: ratio <= 1.2))
+            .init("at most 1.2 times", isMet: fetched > 0 ? ratio <= 1.2 : nil))
         table.add("time until it has caught up", Figure.duration(span))
         table.add(
             "sends that were accepted meanwhile",
