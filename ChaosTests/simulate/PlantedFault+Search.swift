@@ -65,7 +65,7 @@ extension PlantedFault {
         case .lentRunRemoved: (.history, "a run stays while a replica fetches it")
         case .silentSourceAskedAgain: (.history, "a silent replica delays a fetch only once")
         case .logCutUnderTransfer:
-            (.plan("long_absences"), "a snapshot that has begun to travel is the last one needed")
+            (.plan("catching_up"), "a snapshot that has begun to travel is the last one needed")
         case .sealedIDsForgotten:
             (.plan("history"), "the leader looks for a repeated id among sealed entries")
         case .aheadIgnored:

@@ -21,13 +21,18 @@ final class DiskMeter: ThreadBody {
 
     private static func measure(_ folder: Folder) -> Result<DiskSpace, SystemCallFailure> {
         do throws(SystemCallFailure) {
-            let space = try folder.space()
-            return .success(
-                DiskSpace(
-                    freeBytes: space.freeBytes, totalBytes: space.totalBytes,
-                    freeInodes: space.freeInodes, totalInodes: space.totalInodes))
+            return .success(try DiskSpace(of: folder))
         } catch {
             return .failure(error)
         }
+    }
+}
+
+extension DiskSpace {
+    init(of folder: Folder) throws(SystemCallFailure) {
+        let space = try folder.space()
+        self.init(
+            freeBytes: space.freeBytes, totalBytes: space.totalBytes, freeInodes: space.freeInodes,
+            totalInodes: space.totalInodes)
     }
 }

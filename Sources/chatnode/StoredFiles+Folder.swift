@@ -1,4 +1,5 @@
 import Base
+import ClusterNode
 import HistoryStorage
 public import LogStorage
 public import SystemIO
@@ -8,7 +9,7 @@ extension StoredFiles {
     ///
     /// - Throws: if the folder cannot be read, or a file for another reason than its disk.
     public init(in folder: Folder) throws(SystemCallFailure) {
-        self.init(freeBytes: try folder.space().freeBytes)
+        self.init(freeBytes: try DiskSpace(of: folder).usableBytes)
         for text in try folder.names() {
             guard text != "lock", let name = FileName(text) else { continue }
             // The name of a part has its size.

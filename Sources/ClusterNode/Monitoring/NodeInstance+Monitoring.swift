@@ -1,4 +1,4 @@
-package import AdminWire
+public import AdminWire
 public import Base
 public import Gateway
 import HistoryStorage
@@ -54,7 +54,7 @@ extension NodeInstance {
             stalls: storage.watch.stalls, shortfalls: history.shortfalls)
     }
 
-    package mutating func report(at moment: Moment) -> StatusReport {
+    public mutating func report(at moment: Moment) -> StatusReport {
         let readings = readings(at: moment)
         var report = StatusReport(
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),

@@ -1,7 +1,9 @@
 import AdminWire
 import Base
 import HistoryStorage
+import LogStorage
 import Peering
+import Placement
 import Settings
 
 /// What hangs, what is missing, and what will fail later.

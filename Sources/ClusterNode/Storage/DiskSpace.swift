@@ -21,7 +21,7 @@ public struct DiskSpace: Hashable, Sendable {
     private static var inodesMinimum: Int { 32 }
 
     /// What new files can take.
-    var usableBytes: Int { freeInodes ?? .max < Self.inodesMinimum ? 0 : freeBytes }
+    public var usableBytes: Int { freeInodes ?? .max < Self.inodesMinimum ? 0 : freeBytes }
 
     /// Whether an operator should make room: below a twentieth of the disk, at most 1 GiB, and at
     /// least some segments of the log.

@@ -140,6 +140,7 @@ struct ClusterBlueprint: Sendable {
         settings.replica.snapshotLogEntries = random.choice(of: [5, 20, 100])
         settings.replica.snapshotLogBytes = random.choice(of: [512, 4 << 10, 64 << 10])
         settings.replica.keptEntries = random.choice(of: [0, 2, 50])
+        settings.replica.keptBytesMaximum = random.choice(of: [1 << 10, 1 << 20])
         settings.replica.snapshotPartBytes = random.choice(of: [256, 4 << 10])
         settings.replica.raft.appendEntriesMaximum = random.choice(of: [1, 2, 16])
         settings.replica.raft.appendBytesMaximum = random.choice(of: [64, 1 << 10, 64 << 10])

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ChatWire
+import ClusterNode
 import HTTPWire
 
 /// What must hold after a cluster has gone back in time.

@@ -131,7 +131,9 @@ struct Rewind {
             let stopped = cluster.survey().groups.filter { $0.leader == nil }
             if stopped.isEmpty { return }
             for group in stopped {
-                let newest = group.replicas.max { ($0.lastTerm, $0.last) < ($1.lastTerm, $1.last) }
+                let newest = group.replicas.max {
+                    ($0.lastTerm ?? $0.term, $0.last) < ($1.lastTerm ?? $1.term, $1.last)
+                }
                 guard let node = newest?.node else { continue }
                 let index = Int(node.rawValue) - 1
                 let order = AdminRoutes.changeGroup(group.group, GroupChange(.recover, node))

@@ -37,7 +37,7 @@ extension SimulatedCluster {
                 plans[node],
                 files: StoredFiles(
                     nodes[node].disk.contents, unreadable: nodes[node].disk.unreadable,
-                    freeBytes: nodes[node].space.freeInodes == 0 ? 0 : nodes[node].space.freeBytes),
+                    freeBytes: nodes[node].space.usableBytes),
                 incarnation: incarnation, seed: seed, at: moment, into: &directives)
             if nodes[node].rightPlan != nil {
                 violations.append(
