@@ -3,8 +3,8 @@ import Base
 
 /// Rules for Prometheus: one for each problem code, and one for a cluster that cannot report.
 enum AlertRules {
-    /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in the
-    /// last 30 days, so the jobs of other programs raise no alert here.
+    /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in
+    /// the last 30 days, so the jobs of other programs raise no alert here.
     private static let absentExpression =
         "(max by (job) (up) == 0 and on (job) last_over_time(\(Metric.buildInfo.name)[30d]))"
         + " or absent(\(Metric.buildInfo.name))"

@@ -5,8 +5,8 @@ import Settings
 ///
 ///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
-/// During the faults only safety is checked, except on a `BadDay`. After them every operation must complete, every client
-/// must be able to write again, and all accepted messages must be there.
+/// During the faults only safety is checked, except on a `BadDay`. After them every operation must
+/// complete, every client must be able to write again, and all accepted messages must be there.
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 

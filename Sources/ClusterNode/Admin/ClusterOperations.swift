@@ -26,7 +26,7 @@ struct ListNodes: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [respond([NodeStatus(node.readings(at: moment), plan: node.plan)])]
+        [respond([NodeStatus(NodeReadings(of: node, at: moment), plan: node.plan)])]
     }
 }
 

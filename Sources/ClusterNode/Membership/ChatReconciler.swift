@@ -24,11 +24,6 @@ struct ChatReconciler: Sendable {
     private var comparisons: [ChatComparison] = []
     private var isWaiting = false
 
-    /// The message groups that are known to need a comparison which has not ended.
-    var unreconciledGroups: [ReplicaGroupID] {
-        comparisons.filter { $0.timeline != nil }.map(\.group).sorted()
-    }
-
     /// Call it about once a second. Pass the response to the request to `answered`.
     mutating func start(_ replicas: ReplicaSet, _ tables: ClusterTables) -> ClusterRequest? {
         guard !isWaiting, !isPlanted(.chatsNotReconciled) else { return nil }

@@ -1,7 +1,6 @@
 public import AdminWire
 public import Base
 public import Gateway
-import HistoryStorage
 import Peering
 import Replication
 import Settings
@@ -17,12 +16,8 @@ extension NodeInstance {
 
     /// Call it once a second, after setting `vitals`, with the lines that were logged since.
     public mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
-        if monitor.isVersionCheckDue(at: moment.monotonic) {
-            monitor.checkVersions(
-                of: replicas.registrations?.values ?? [], plan: plan, at: moment.monotonic)
-        }
-        monitor.sample(
-            readings(at: moment), logged: logged, plan: plan, replicas: replicas, peers: peers)
+        let readings = NodeReadings(of: self, at: moment)
+        monitor.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
     }
 
     var state: NodeStatus.State {
@@ -39,23 +34,8 @@ extension NodeInstance {
         return leader.map { $0 == plan.node || peers.isOpen($0, .bulk) } ?? false
     }
 
-    func readings(at moment: Moment) -> NodeReadings {
-        NodeReadings(
-            moment: moment, state: state, isFenced: isFenced, rollbackPhase: rollback.phase,
-            hasStoppedReplica: replicas.hasStopped,
-            notices: tables.problems(with: plan.settings) + hooks.problems,
-            parkedHooks: hooks.parked,
-            counters: gateway.read { $0.counters }, traffic: gateway.read { $0.traffic },
-            requestsWaiting: router.waitingCount, dropped: peers.droppedCounts,
-            clockOffsetMilliseconds: peers.agreedOffset(at: moment),
-            incarnation: storage.incarnation, segmentsCount: storage.segmentsCount,
-            space: storage.space, spaceLevel: storage.level, vitals: vitals,
-            lastBackup: tables.lastBackup, scarceInodes: storage.scarceInodes,
-            stalls: storage.watch.stalls, shortfalls: history.shortfalls)
-    }
-
     public mutating func report(at moment: Moment) -> StatusReport {
-        let readings = readings(at: moment)
+        let readings = NodeReadings(of: self, at: moment)
         var report = StatusReport(
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
             groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
@@ -120,7 +100,8 @@ extension NodeInstance {
         if let answer = gathering.answer(with: overview) { return answer }
         let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
         return monitor.metrics(
-            readings(at: moment), groups: groups, problems: overview.problems, plan: plan,
+            NodeReadings(of: self, at: moment), groups: groups, problems: overview.problems,
+            plan: plan,
             replicas: replicas, hooks: hooks)
     }
 }

@@ -43,6 +43,7 @@ struct NodeMonitor: Sendable {
         _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)], plan: NodePlan,
         replicas: ReplicaSet, peers: PeerLinks
     ) {
+        checkVersions(of: replicas, plan: plan, at: readings.moment.monotonic)
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
         history.add(readings.totals, at: readings.moment.monotonic)
@@ -51,11 +52,10 @@ struct NodeMonitor: Sendable {
 
     /// The check decodes all registrations, which costs too much for each sample. Registrations
     /// have no commit: `Diagnosis` compares those in the nodes' reports.
-    func isVersionCheckDue(at now: Instant) -> Bool { nextVersionCheck <= now }
-
-    mutating func checkVersions(of nodes: [NodeRegistration], plan: NodePlan, at now: Instant) {
+    private mutating func checkVersions(of replicas: ReplicaSet, plan: NodePlan, at now: Instant) {
+        guard nextVersionCheck <= now else { return }
         nextVersionCheck = now + Self.versionCheckInterval
-        hasMixedVersions = nodes.contains {
+        hasMixedVersions = (replicas.registrations?.values ?? []).contains {
             $0.version != plan.version || $0.formats != plan.formats
         }
     }

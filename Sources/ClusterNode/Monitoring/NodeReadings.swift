@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Gateway
 import HistoryStorage
+import Replication
 
 /// The state and the counters of a node's components at one moment. The status, the samples, the
 /// symptoms and the metrics are made from them.
@@ -33,6 +34,22 @@ struct NodeReadings: Sendable {
     let scarceInodes: Int?
     let stalls: [DiskStall]
     let shortfalls: [HistoryShortfall]
+
+    init(of node: borrowing NodeInstance, at moment: Moment) {
+        self.moment = moment
+        (state, isFenced, vitals) = (node.state, node.isFenced, node.vitals)
+        (rollbackPhase, hasStoppedReplica) = (node.rollback.phase, node.replicas.hasStopped)
+        notices = node.tables.problems(with: node.plan.settings) + node.hooks.problems
+        parkedHooks = node.hooks.parked
+        counters = node.gateway.read { $0.counters }
+        traffic = node.gateway.read { $0.traffic }
+        (requestsWaiting, dropped) = (node.router.waitingCount, node.peers.droppedCounts)
+        clockOffsetMilliseconds = node.peers.agreedOffset(at: moment)
+        (incarnation, segmentsCount) = (node.storage.incarnation, node.storage.segmentsCount)
+        (space, spaceLevel) = (node.storage.space, node.storage.level)
+        (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
+        (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
+    }
 
     /// Why the node takes no part, or not in all groups, until an operator acts.
     var obstacles: [String] {

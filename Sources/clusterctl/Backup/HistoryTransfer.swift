@@ -6,7 +6,7 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Brings the runs and parts that captured states need into a folder, from whoever has them intact.
+/// Brings the runs and parts that captured states need into a folder, from an intact copy.
 struct HistoryTransfer {
     private let target: BackupFolder
     /// Those of the folder's earlier backup.

@@ -11,7 +11,7 @@ import ClusterNode
 /// - *ProblemsAreReal*: `problems` accuses no sound node.
 enum BadDayChecks {
     /// The nodes' longest deadline, an election, and an attempt that a client gives up.
-    static let patience = 27 * Nanoseconds.second
+    static let timeout = 27 * Nanoseconds.second
 
     /// Call it once a second.
     static func sweep(_ cluster: inout SimulatedCluster, _ workload: Workload) {
@@ -29,7 +29,7 @@ enum BadDayChecks {
             cluster.violations.append(Violation("SickNodeStepsBack", "\(sick): \(what)"))
         }
         guard let (since, what) = workload.oldestRequest,
-            max(since, day.began).advanced(by: patience) < cluster.now
+            max(since, day.began).advanced(by: timeout) < cluster.now
         else { return }
         cluster.violations.append(
             Violation(
@@ -41,7 +41,7 @@ enum BadDayChecks {
     private static func failureToStepBack(
         _ day: BadDay, _ cluster: SimulatedCluster, _ workload: Workload
     ) -> String? {
-        guard let due = day.firstWait?.advanced(by: patience), due < cluster.now else { return nil }
+        guard let due = day.firstWait?.advanced(by: timeout), due < cluster.now else { return nil }
         let isCutOff = day.kind == .largeFramesLost && day.peer == nil
         let hasStall = cluster.nodes[day.node].process.first?.diskStalls.isEmpty == false
         if isCutOff || hasStall, cluster.leaders.contains(day.node) { return "it leads a group" }
@@ -87,7 +87,7 @@ enum BadDayChecks {
         {
             fail("ProblemsAreTold", "it takes no entries, and there is no disk_full")
         }
-        guard let wait = day.firstWait, wait.advanced(by: patience) < cluster.now,
+        guard let wait = day.firstWait, wait.advanced(by: timeout) < cluster.now,
             day.kind != .linksStick
         else { return }
         if day.kind == .largeFramesLost {

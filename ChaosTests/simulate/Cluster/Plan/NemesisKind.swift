@@ -46,7 +46,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case slowDisk
     /// One node's sync fails. Its data may or may not be durable.
     case failSync
-    /// One node's disk has no space or no inodes for a while. The process goes on, also after a restart.
+    /// One node's disk has no space or no inodes for a while. The process goes on, also after a
+    /// restart.
     case diskFull
     /// An operator changes a group's configuration.
     case changeMembers
