@@ -60,8 +60,9 @@ extension ReplicaInstance {
         guard isLeader, let next = newerRules, appliedTerm == term, !isBeginningTimeline,
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
-        if awaitsTimeline, loggedRules?.format == .rules, term.era == .first {
-            // Later on, an upgraded group without commands would look like a new one.
+        if awaitsTimeline, !isNew, term.era == .first, loggedRules?.format != .third {
+            // An upgrade does not wait for a request: the seals of format 1 are due, and later on
+            // a group without commands would look like a new one.
             let clock = GroupClock(time: stamped, majority: nil)
             return proposeTimeline(clock: clock, at: now, into: &directives)
         }

@@ -14,6 +14,9 @@ extension ReplicaInstance {
         return (newerRules ?? loggedRules)?.format == .third
     }
 
+    /// Whether the group has no past in an older format. Only commands move log time.
+    var isNew: Bool { logTime.milliseconds == 0 && loggedRules?.format != .rules }
+
     /// Whether this leader has proposed a timeline and not applied it yet.
     var isBeginningTimeline: Bool {
         proposedRules?.term == term && isCurrent(proposedRules?.rules) && !isCurrent(loggedRules)
@@ -48,8 +51,6 @@ extension ReplicaInstance {
         guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }
         // The recovery may be from format 2, or may have lost the first timeline. Both need repair.
         guard term.era == .first else { return (.recovery, raft.lastIndex) }
-        // Only commands move log time.
-        let isNew = logTime.milliseconds == 0 && loggedRules?.format != .rules
         return isNew ? (.creation, .zero) : (.upgrade, raft.lastIndex)
     }
 

@@ -392,7 +392,7 @@ enum LargestSamples {
             RequestID(.max),
             PollRequest(
                 .post([bytes(8 << 20)]), session: ClientSessionID(.max), user: user,
-                device: DeviceID(.max), generation: .max)),
+                device: DeviceID(.max), generation: .max, epoch: TokenEpoch(.max))),
         .polled(RequestID(.max), status: 200, bytes((1 << 20) + Limits.clientMessageBytesMaximum)),
     ]
 

@@ -75,7 +75,7 @@ struct SettingsTests {
         _ = try cluster.post(1, text, to: chat, by: anna, at: 0)
         let refused = try cluster.call(
             .postMessage(chat), cluster.draft(2, text + "x"), by: anna, at: 2)
-        #expect(refused.body.text?.contains("50 Unicode scalars at most") == true)
+        #expect(refused.body.text?.contains("50 Unicode scalars in a text") == true)
 
         // Every node leads for a while after a restart with another file.
         for node in 0..<3 {

@@ -136,7 +136,7 @@ struct UpgradeTests {
             try cluster.install(Self.old, at: 0)
             Issue.record("started")
         } catch {
-            guard case .log(.otherFormat(_, 2, Self.old)) = error else {
+            guard case .log(.otherFormat(_, 3, Self.old)) = error else {
                 Issue.record("\(error)")
                 return
             }
@@ -155,7 +155,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 1, this node needs format 2")
+            "\($0)".contains("n1 reads format 1, this node needs format 3")
         }
         #expect(isRejected)
     }

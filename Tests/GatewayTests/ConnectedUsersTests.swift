@@ -139,7 +139,7 @@ import Testing
             RequestID(7),
             PollRequest(
                 action, session: ClientSessionID(1), user: UserID(2), device: DeviceID(3),
-                generation: 4))
+                generation: 4, epoch: TokenEpoch(5)))
     }
 
     static let messages: [ConnectedUsersMessage] = [

@@ -13,7 +13,7 @@ extension PollRequest {
         let token = try request.pollingToken()
         self.init(
             action, session: try request.id(), user: token.user, device: token.device,
-            generation: token.generation)
+            generation: token.generation, epoch: token.epoch)
     }
 }
 

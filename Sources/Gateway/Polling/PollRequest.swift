@@ -17,11 +17,11 @@ public struct PollRequest: Hashable, Sendable {
 
     public init(
         _ action: Action, session: ClientSessionID, user: UserID, device: DeviceID,
-        generation: UInt32
+        generation: UInt32, epoch: TokenEpoch?
     ) {
         self.action = action
         self.session = session
-        identity = Identity(user: user, device: device, generation: generation)
+        identity = Identity(user: user, device: device, generation: generation, epoch: epoch)
     }
 }
 
@@ -41,7 +41,7 @@ extension PollRequest: ByteCodable {
         writer.write(session.rawValue)
         writer.write(identity.user.rawValue)
         writer.write(identity.device.rawValue)
-        writer.write(identity.generation)
+        writer.write(identity.generation, identity.epoch)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -57,6 +57,7 @@ extension PollRequest: ByteCodable {
         self.init(
             action, session: ClientSessionID(rawValue: try reader.read()),
             user: UserID(rawValue: try reader.read()),
-            device: DeviceID(rawValue: try reader.read()), generation: try reader.read())
+            device: DeviceID(rawValue: try reader.read()), generation: try reader.read(),
+            epoch: try reader.readOptional())
     }
 }

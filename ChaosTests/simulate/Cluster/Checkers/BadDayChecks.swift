@@ -53,7 +53,7 @@ enum BadDayChecks {
     /// Call it when the disk gets its space back.
     static func checkInodes(of node: Int, _ cluster: inout SimulatedCluster) {
         let machine = cluster.nodes[node]
-        guard machine.status == .running, machine.inbox.isEmpty, machine.space.freeInodes == 0,
+        guard machine.status == .running, machine.inbox.isEmpty, machine.capacityFiles != nil,
             machine.startedAt.advanced(by: 2 * Nanoseconds.second) < cluster.now,
             machine.process[0].spaceLevel == .ample
         else { return }
@@ -79,6 +79,11 @@ enum BadDayChecks {
         }
         if day.kind == .fallBehind, !day.hasCaughtUp {
             fail("ReplicasCatchUp", "it is still behind:" + cluster.unfinished)
+        }
+        // A new leader or a merge may make one more necessary.
+        let keepsLog = cluster.plans[0].settings.replica.keptBytesMaximum >= 1 << 20
+        if day.kind == .fallBehind, keepsLog, day.snapshotsCount > 2 * survey.planned.count {
+            fail("ReplicasCatchUp", "it needed \(day.snapshotsCount) snapshots")
         }
         let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
         if stalled.contains(where: { $0.node != sick }) { fail("ProblemsAreReal", "another node") }

@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import HistoryStorage
 import LogStorage
 
 /// One long fault of one node, with no other fault beside it. The other nodes are sound, so the
@@ -17,6 +18,10 @@ struct BadDay: Sendable {
     /// When the fault first held something up. Until then the node cannot know of it.
     var firstWait: WorldTime?
     var lastLostLink = WorldTime.start
+    /// Whether only readings hang, while the node goes on sealing and merging.
+    var sparesUpkeep = false
+    /// How many snapshots the node has received.
+    var snapshotsCount = 0
     /// Whether the node that fell behind has caught up.
     var hasCaughtUp = false
 
@@ -39,6 +44,7 @@ extension Nemesis {
             let lane: StorageLane = kind == .logHangs ? .log : .bulk
             cluster.nodes[node].lanes[lane.number].stalledUntil = day.ends
         }
+        if kind == .readsHang { cluster.badDay?.sparesUpkeep = random.chance(0.6) }
         if kind == .linksStick { stickLinks(of: node, &cluster) }
         if kind == .largeFramesLost {
             let other = random.below(cluster.nodes.count)
@@ -96,8 +102,10 @@ extension SimulatedCluster {
     }
 
     /// When a read of the node's runs or parts can return, if a bad day holds it up.
-    mutating func endOfHangingRead(on node: Int) -> WorldTime? {
-        guard let day = badDay, day.kind == .readsHang, day.node == node, now < day.ends else {
+    mutating func endOfHanging(_ step: HistoryWork, on node: Int) -> WorldTime? {
+        guard let day = badDay, day.kind == .readsHang, day.node == node, now < day.ends,
+            step.urgency == .reading || !day.sparesUpkeep
+        else {
             return nil
         }
         badDay?.firstWait = day.firstWait ?? now

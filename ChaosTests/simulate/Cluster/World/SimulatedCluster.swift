@@ -120,7 +120,7 @@ public struct SimulatedCluster: Sendable {
             notify(node, .workCompleted(id, result))
         case .history(let node, let processNumber, let id, let step):
             guard isCurrentProcess(node, processNumber) else { return }
-            if let end = endOfHangingRead(on: node) { return events.schedule(event, at: end) }
+            if let end = endOfHanging(step, on: node) { return events.schedule(event, at: end) }
             var worker = HistoryWorker(settings: plans[node].settings.history)
             notify(node, .workCompleted(id, .history(worker.run(step, on: nodes[node].disk))))
         case .start(let node): start(node)
@@ -295,6 +295,7 @@ public struct SimulatedCluster: Sendable {
                 .history(node: node, processNumber: nodes[node].processNumber, id, step),
                 at: now.advanced(by: processRandom.delay(around: 2 * Nanoseconds.millisecond)))
         case .work(let id, let request):
+            if case .restore = request, badDay?.node == node { badDay?.snapshotsCount += 1 }
             let result =
                 if case .post(let wanted) = request { post(wanted) } else {
                     SimulatedWorker.result(of: request)
