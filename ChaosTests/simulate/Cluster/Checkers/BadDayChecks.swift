@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterNode
+import Settings
 
 /// What must hold while one node has a long fault, and clients go on.
 ///
