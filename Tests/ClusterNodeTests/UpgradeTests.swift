@@ -164,6 +164,24 @@ struct UpgradeTests {
         try UpgradeStatus.decode(try cluster.ask(AdminRoutes.upgrade(), at: 0).body)
     }
 
+    @Test("the first tokens of a cluster that was upgraded while empty outlast a restart")
+    func emptyUpgrade() throws {
+        var plans = try Cluster(3, shards: 1).nodes.map(\.plan)
+        for node in plans.indices { plans[node].formats = .first ... .rules }
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.rules)
+        for node in 0..<3 { try cluster.install(ClusterFormat.supported, at: node) }
+        cluster.pass(.seconds(15))
+        #expect(try cluster.ask(AdminRoutes.finishUpgrade(), at: 0).status == 200)
+        cluster.waitForFormat(.newest)
+        cluster.pass(.seconds(2))
+        _ = try cluster.register("first")
+        let anna = try cluster.register("anna")
+        try cluster.install(ClusterFormat.supported, at: 1)
+        cluster.waitForFormat(.newest)
+        #expect(try cluster.call(APIRoute("GET", "/v1/users/me"), by: anna, at: 1).status == 200)
+    }
+
     @Test("an operator finishes the upgrade once all nodes support the next format")
     func finish() throws {
         let next = ClusterFormat(ClusterFormat.newest.rawValue + 1)
