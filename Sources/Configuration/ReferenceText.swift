@@ -77,7 +77,7 @@ public enum ReferenceText {
           // The directory for data, process ids and process logs. No default.
           stateDirectory: "../.build/rookery/reference",
 
-          // The directory with the cluster's secrets: the files "cluster", "tokens" and "admin",
+          // The directory with the cluster's secrets: "cluster", "tokens", "admin" and "metrics",
           // created by "clusterctl secrets create". For ZooKeeper clients it may also contain
           // "coordination-super" (the superuser, a line user:digest) and "coordination-users" (the
           // users of SASL, lines user:password). Default: "secrets" in stateDirectory.

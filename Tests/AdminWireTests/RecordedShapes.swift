@@ -30,7 +30,7 @@ let recordedShapes = #"""
       writes {"group":1,"kind":"messages","leader":3,"term":4,"commit":5,"applied":6,"first":7,"last":8,"last_term":9,"role":"follower","node":2,"replica":"11","members":[{"node":1,"replica":"2","standing":"learner","match":3,"in_step":false}],"joint":true,"lease":false,"preferred":12,"waits_for":[13],"digest":"000000000000000a"}
       needs group kind term commit applied first last role node
       then writes {"group":1,"kind":"messages","leader":null,"term":4,"commit":5,"applied":6,"first":7,"last":8,"role":"follower","node":2,"replica":null,"members":[],"joint":false,"lease":false,"preferred":null,"waits_for":[]}
-      checks group: an integer of its range; kind: a string; leader: an integer of its range; term: an integer of its range; commit: an integer of its range; applied: an integer of its range; first: an integer of its range; last: an integer of its range; last_term: an integer of its range; role: a string; node: an integer of its range; replica: a string; members: a list; joint: true or false; lease: true or false; preferred: an integer of its range; waits_for: a list of node numbers; digest: a string
+      checks group: an integer of its range; kind: a string; leader: an integer of its range; term: an integer of its range; commit: an integer of its range; applied: an integer of its range; first: an integer of its range; last: an integer of its range; last_term: an integer of its range; role: a string; node: an integer of its range; replica: a string; members: a list; joint: true or false; lease: true or false; preferred: an integer of its range; waits_for: a list of numbers; digest: a string
     GroupMember, member: an object
       writes {"node":1,"replica":"2","standing":"learner","match":3,"in_step":false}
       needs node replica standing
@@ -45,12 +45,12 @@ let recordedShapes = #"""
       writes {"group":7,"kind":"messages","shard":8,"partitions":9,"assignment":{"epoch":1,"voters":[2,3],"preferred":4},"voters":[10],"leader":11}
       needs group kind partitions
       then writes {"group":7,"kind":"messages","shard":null,"partitions":9,"assignment":null,"voters":[],"leader":null}
-      checks group: an integer of its range; kind: a string; shard: an integer of its range; partitions: an integer of its range; assignment: an object; voters: a list of node numbers; leader: an integer of its range
+      checks group: an integer of its range; kind: a string; shard: an integer of its range; partitions: an integer of its range; assignment: an object; voters: a list of numbers; leader: an integer of its range
     Assignment, assignment: an object
       writes {"epoch":1,"voters":[2,3],"preferred":4}
       needs epoch preferred
       then writes {"epoch":1,"voters":[],"preferred":4}
-      checks epoch: an integer of its range; voters: a list of node numbers; preferred: an integer of its range
+      checks epoch: an integer of its range; voters: a list of numbers; preferred: an integer of its range
     ChatStatus, chat: an object
       writes {"chat":"1","kind":"group","title":"Rooks","shard":2,"group":3,"node":4,"head":5,"ord":6,"digest":"ffffffffffffffff","members_version":8,"members":[{"user":"9","role":"admin"}]}
       needs chat kind title shard group node head ord digest members_version members
@@ -90,7 +90,7 @@ let recordedShapes = #"""
       writes {"action":"add-learner","node":2,"fewer_replicas":true,"nodes_without":[3]}
       needs action node
       then writes {"action":"add-learner","node":2}
-      checks action: a string; node: an integer of its range; fewer_replicas: true or false; nodes_without: a list of node numbers
+      checks action: a string; node: an integer of its range; fewer_replicas: true or false; nodes_without: a list of numbers
     GroupChanged, answer: an object
       writes {"group":1,"change":{"action":"add-learner","node":2,"fewer_replicas":true,"nodes_without":[3]},"outcome":"begun"}
       needs group change outcome
@@ -150,7 +150,7 @@ let recordedShapes = #"""
       writes {"events":[],"missing":[1]}
       needs events
       then writes {"events":[],"missing":[]}
-      checks events: a list; missing: a list of node numbers
+      checks events: a list; missing: a list of numbers
     AdminError, error: an object
       writes {"code":"code","message":"message","leader":1}
       needs code message

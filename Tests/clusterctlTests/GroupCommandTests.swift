@@ -136,7 +136,8 @@ struct GroupCommandTests {
                 == "g100 would go on from n3, whose log ends at index 12; known to be committed"
                 + " up to index 9; lost is what only n1, n2 had after that\n")
         #expect(errors == "nothing was changed: repeat it with --accept-loss to go on\n")
-        #expect(cluster.responders[2]?.requests.count == 1)
+        // One request for the groups, and one for the format.
+        #expect(cluster.responders[2]?.requests.count == 2)
     }
 
     @Test("group recover goes on from the newest log, and names the nodes that lost theirs")

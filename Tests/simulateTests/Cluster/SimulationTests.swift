@@ -27,7 +27,8 @@ struct SimulationTests {
 
     @Test("no rule is violated with all faults", arguments: 1...6 as ClosedRange<UInt64>)
     func faults(seed: UInt64) {
-        let result = Self.run(seed)
+        // Faults can keep a cluster from starting for many seconds.
+        let result = Self.run(seed) { $0.faultSeconds = 24 }
         #expect(result.violations.isEmpty)
         #expect(result.faultsCount > 0)
         #expect(result.acceptedCount > 0)
