@@ -92,7 +92,9 @@ public struct Simulation: Sendable {
         case .client(let client): workload.run(client, &cluster)
         case .coordinationClient(let client): coordination.run(client, &cluster)
         case .nemesis:
-            nemesis.injectFault(&cluster)
+            if nemesis.injectFault(&cluster) == .logInWithoutQuorum {
+                workload.logInAgain(&cluster)
+            }
             scheduleNemesis()
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
         case .badDayEnds: nemesis.endBadDay(&cluster)

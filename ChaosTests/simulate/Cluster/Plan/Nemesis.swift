@@ -47,13 +47,15 @@ struct Nemesis: Sendable {
         return time < endsAt ? time : nil
     }
 
-    mutating func injectFault(_ cluster: inout SimulatedCluster) {
-        guard cluster.quietUntil <= cluster.now else { return }
+    /// Returns the kind of the fault; nil if none may begin now.
+    mutating func injectFault(_ cluster: inout SimulatedCluster) -> NemesisKind? {
+        guard cluster.quietUntil <= cluster.now else { return nil }
         let kind = random.choice(of: kinds)
         count += 1
         cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
         inject(kind, on: random.below(cluster.nodes.count), &cluster)
+        return kind
     }
 
     private mutating func inject(
@@ -81,7 +83,7 @@ struct Nemesis: Sendable {
         case .backUp: cluster.nodes[node].backup = cluster.nodes[node].disk
         case .gracefulRestart: cluster.notify(node, .shutdownRequested)
         case .stayAway: stayAway([node], &cluster)
-        case .loseQuorum: loseQuorum(&cluster)
+        case .loseQuorum, .logInWithoutQuorum: loseQuorum(&cluster)
         case .pause:
             cluster.pause(node)
             endLater(.paused(node: node), milliseconds: 300...4_000, &cluster)

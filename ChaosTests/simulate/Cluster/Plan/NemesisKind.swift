@@ -75,6 +75,9 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// Two voters of a message group stay away like that, while the coordination and membership
     /// groups keep their majorities. It needs at least five nodes.
     case loseQuorum
+    /// The same, and clients then only log in again. No later message makes up for a chat that
+    /// their new sessions miss.
+    case logInWithoutQuorum
     /// A node is killed while it records a snapshot, and loses power during its recovery.
     case crashTwice
     /// A second machine runs with the id of a node, on a copy of its disk or an empty one. Another
@@ -103,7 +106,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// The nemeses of plans that name none: all except those that need a plan of their own.
     public static let ordinary = allCases.filter {
         ![
-            .logStall, .stayAway, .loseQuorum, .crashTwice, .secondProcess, .backUp, .harmRun,
+            .logStall, .stayAway, .loseQuorum, .logInWithoutQuorum, .crashTwice, .secondProcess,
+            .backUp, .harmRun,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind,
         ].contains($0)

@@ -29,6 +29,16 @@ extension Workload {
         }
     }
 
+    /// The last operation of each client ends its session, and begins a new one.
+    mutating func logInAgain(_ cluster: inout SimulatedCluster) {
+        for client in clients.indices
+        where clients[client].token != nil && !clients[client].isFinishing {
+            clients[client].queuedRequests.append(.logOut)
+            wake(client, at: cluster.now, &cluster)
+        }
+        finishOperations()
+    }
+
     /// A token that was logged out must be refused by all nodes from now on.
     mutating func loggedOut(
         _ status: Int, _ body: Bytes, _ attempt: RequestAttempt, _ client: Int, at now: WorldTime
