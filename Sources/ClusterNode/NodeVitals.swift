@@ -2,7 +2,6 @@ public import Base
 
 /// What only the shell knows about the process.
 public struct NodeVitals: Sendable {
-    public var pid: Int32 = 0
     public var startedAt = Instant(nanoseconds: 0)
     /// The processor time of all threads since the start.
     public var cpu: Duration = .zero
@@ -13,9 +12,8 @@ public struct NodeVitals: Sendable {
     public var longestTurn: Duration = .zero
     /// Of the batches of the write-ahead log.
     public var syncs = Histogram()
-    /// Lines that standard error had no room for, since the start.
-    public var droppedLogLinesCount = 0
     public var memoryBytesMaximum: Int?
+    public var pid: Int32 = 0
     /// The node's own certificate, its chain, and the authorities that have signed them. Another
     /// authority of the bundle is listed by the nodes whose certificates it has signed, if any.
     public var certificates: [CertificateInUse] = []

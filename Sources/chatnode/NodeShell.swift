@@ -244,7 +244,6 @@ final class NodeShell {
         fileWatch.ask(at: now)
         watchdog.signs.post(.running)
         disk.isStalled = !node.diskStalls.isEmpty
-        vitals.droppedLogLinesCount = printer.droppedLinesCount
         if disk.beginMeasurement() { handle(.diskProgressed(.measurementBegan)) }
     }
 

@@ -18,8 +18,6 @@ struct ObservationPrinter {
     private var repeats = RepeatedLogLines()
     private var lines: [LogLine] = []
     private var printed: [(time: WallTime, line: LogLine)] = []
-    /// Since the start.
-    private(set) var droppedLinesCount = 0
     /// Dropped lines that no line has counted yet, and when to try that again.
     private var gap: (count: Int, retryAt: Instant)?
 
@@ -63,7 +61,6 @@ struct ObservationPrinter {
             printed.append((now.wall, line))
             if missing == 0, offer(line, at: now.wall) { continue }
             missing += 1
-            droppedLinesCount += 1
         }
         lines.removeAll(keepingCapacity: true)
         gap = missing > 0 ? (missing, now.monotonic + .seconds(1)) : nil
