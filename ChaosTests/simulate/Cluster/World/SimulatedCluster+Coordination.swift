@@ -14,7 +14,12 @@ extension SimulatedCluster {
         switch delivery.port {
         case .coordination:
             coordination.expiries.received(at: delivery.endpoint, on: node, now)
-        case .peer(.bulk): coordination.expiries.received(bytes, on: node)
+        case .peer(.bulk):
+            // The helper of a detour passes these bytes on without reading them.
+            guard nodes[node].process.first?.peer(over: delivery.endpoint.connection) != nil else {
+                return
+            }
+            coordination.expiries.received(bytes, on: node)
         case .peer(.consensus), .chat: break
         }
     }
