@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterNode
+import Raft
 import Settings
 
 /// What must hold while one node has a long fault, and clients go on.
@@ -16,6 +17,7 @@ enum BadDayChecks {
 
     /// Call it once a second.
     static func sweep(_ cluster: inout SimulatedCluster, _ workload: Workload) {
+        for node in cluster.nodes.indices { checkInodes(of: node, &cluster) }
         guard var day = cluster.badDay else { return }
         let isWaiting =
             cluster.nodes[day.node].lanes.contains { $0.isBusy && $0.stalledUntil == day.ends }
@@ -42,17 +44,24 @@ enum BadDayChecks {
     private static func failureToStepBack(
         _ day: BadDay, _ cluster: SimulatedCluster, _ workload: Workload
     ) -> String? {
+        // A follower passes a download on before its client gives up.
+        if day.kind == .readsHang, !day.ledMessages, let last = workload.lastTimeout,
+            case .file(.get) = last.request, last.at > day.began
+        {
+            return "a download got no answer"
+        }
         guard let due = day.firstWait?.advanced(by: timeout), due < cluster.now else { return nil }
         let isCutOff = day.kind == .largeFramesLost && day.peer == nil
         let hasStall = cluster.nodes[day.node].process.first?.diskStalls.isEmpty == false
         if isCutOff || hasStall, cluster.leaders.contains(day.node) { return "it leads a group" }
         if day.lastLostLink > due { return "links still break" }
-        guard day.kind == .readsHang, workload.lastTimeout.at > due else { return nil }
-        return "\(workload.lastTimeout.route) got no answer"
+        guard day.kind == .readsHang, let last = workload.lastTimeout, last.at > due else {
+            return nil
+        }
+        return "\(last.request.route) got no answer"
     }
 
-    /// Call it when the disk gets its space back.
-    static func checkInodes(of node: Int, _ cluster: inout SimulatedCluster) {
+    private static func checkInodes(of node: Int, _ cluster: inout SimulatedCluster) {
         let machine = cluster.nodes[node]
         guard machine.status == .running, machine.inbox.isEmpty, machine.capacityFiles != nil,
             machine.startedAt.advanced(by: 2 * Nanoseconds.second) < cluster.now,
@@ -60,6 +69,28 @@ enum BadDayChecks {
         else { return }
         cluster.violations.append(
             Violation("ProblemsAreTold", "n\(node + 1) has no inodes, and calls its disk ample"))
+    }
+
+    /// Call it after each turn. A replica that has installed a snapshot needs the log behind it.
+    static func checkInstalledSnapshots(on node: Int, _ cluster: inout SimulatedCluster) {
+        guard cluster.badDay?.kind == .fallBehind, cluster.badDay?.node == node,
+            cluster.plans[node].settings.replica.keptBytesMaximum >= 1 << 20
+        else { return }
+        for group in cluster.plans[node].groups.map(\.id) {
+            guard let own = cluster.nodes[node].process[0].consensus(of: group) else { continue }
+            let before = cluster.badDay?.lastIndexes[group] ?? own.lastIndex
+            cluster.badDay?.lastIndexes[group] = own.lastIndex
+            guard let installed = own.snapshotPosition?.index, installed > before,
+                let leader = cluster.nodes.first(where: { cluster.leads($0.index, group) }),
+                let first = leader.process[0].consensus(of: group)?.firstIndex,
+                first > installed.next
+            else { continue }
+            cluster.violations.append(
+                Violation(
+                    "ReplicasCatchUp",
+                    "n\(node + 1) has got \(group) at \(installed), but the log begins at \(first)")
+            )
+        }
     }
 
     /// A replica that needs another snapshot is further behind than this.
@@ -80,11 +111,6 @@ enum BadDayChecks {
         }
         if day.kind == .fallBehind, !day.hasCaughtUp {
             fail("ReplicasCatchUp", "it is still behind:" + cluster.unfinished)
-        }
-        // A new leader or a merge may make one more necessary.
-        let keepsLog = cluster.plans[0].settings.replica.keptBytesMaximum >= 1 << 20
-        if day.kind == .fallBehind, keepsLog, day.snapshotsCount > 2 * survey.planned.count {
-            fail("ReplicasCatchUp", "it needed \(day.snapshotsCount) snapshots")
         }
         let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
         if stalled.contains(where: { $0.node != sick }) { fail("ProblemsAreReal", "another node") }

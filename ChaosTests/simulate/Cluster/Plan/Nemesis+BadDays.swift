@@ -2,6 +2,7 @@ import Base
 import ClusterNode
 import HistoryStorage
 import LogStorage
+import Settings
 
 /// One long fault of one node, with no other fault beside it. The other nodes are sound, so the
 /// cluster must serve its clients meanwhile, and say what is wrong: see `BadDayChecks`.
@@ -20,8 +21,10 @@ struct BadDay: Sendable {
     var lastLostLink = WorldTime.start
     /// Whether only readings hang, while the node goes on sealing and merging.
     var sparesUpkeep = false
-    /// How many snapshots the node has received.
-    var snapshotsCount = 0
+    /// Whether the node led a message group when the day began.
+    var ledMessages = false
+    /// Of the node's replicas after its last turn.
+    var lastIndexes = SortedMap<ReplicaGroupID, LogIndex>()
     /// Whether the node that fell behind has caught up.
     var hasCaughtUp = false
 
@@ -37,6 +40,8 @@ extension Nemesis {
         let day = BadDay(kind: kind, node: node, began: cluster.now)
         guard day.ends < endsAt, cluster.badDay == nil, cluster.isSound else { return }
         cluster.badDay = day
+        let led = cluster.plans[node].groups.filter { cluster.leads(node, $0.id) }
+        cluster.badDay?.ledMessages = led.contains { $0.kind == .messages }
         cluster.quietUntil = day.ends
         clearLinks(&cluster)
         cluster.transcript.note(cluster.now, "n\(node + 1) has a bad day until \(day.ends)")

@@ -142,7 +142,6 @@ struct Nemesis: Sendable {
         case .slowDisk(let node):
             cluster.nodes[node].syncMean = cluster.syncMean
         case .fullDisk(let node):
-            BadDayChecks.checkInodes(of: node, &cluster)
             (cluster.nodes[node].capacityBytes, cluster.nodes[node].capacityFiles) = (nil, nil)
             cluster.measureDisk(node)
         case .image(let node):

@@ -13,7 +13,7 @@ extension Workload {
             cluster.network.close(
                 ClientChannel.request.endpoint(client, connection), at: cluster.now,
                 into: &cluster.events)
-            lastTimeout = (cluster.now, "\(attempt.request.route)")
+            lastTimeout = (cluster.now, attempt.request)
             attemptEnded(client, .unknown, &cluster)
         }
     }

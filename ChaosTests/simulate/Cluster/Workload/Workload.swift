@@ -21,7 +21,7 @@ struct Workload: Sendable {
     /// No wall clock jumps in this run. Nodes tell repeats by time.
     let hasSteadyClocks: Bool
     /// The last attempt that a node has left without any answer.
-    var lastTimeout = (at: WorldTime.start, route: "")
+    var lastTimeout: (at: WorldTime, request: ChatRequest)?
     /// Errors that the service should not have returned.
     var violations: [Violation] = []
 

@@ -16,6 +16,7 @@ extension SimulatedCluster {
     /// Checks the replicas that a node's turn has changed.
     mutating func observe(_ node: Int) {
         guard nodes[node].isUp, !isRestored else { return }
+        BadDayChecks.checkInstalledSnapshots(on: node, &self)
         let clock = nodes[node].clock.monotonic(at: now)
         coordination.observe(
             &nodes[node].process[0], on: node, at: now, clock, into: &violations)

@@ -295,7 +295,6 @@ public struct SimulatedCluster: Sendable {
                 .history(node: node, processNumber: nodes[node].processNumber, id, step),
                 at: now.advanced(by: processRandom.delay(around: 2 * Nanoseconds.millisecond)))
         case .work(let id, let request):
-            if case .restore = request, badDay?.node == node { badDay?.snapshotsCount += 1 }
             let result =
                 if case .post(let wanted) = request { post(wanted) } else {
                     SimulatedWorker.result(of: request)
