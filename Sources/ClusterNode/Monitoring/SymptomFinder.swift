@@ -31,7 +31,7 @@ struct SymptomFinder {
         plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
     ) -> (seen: [Symptom], lags: [Symptom: Int]) {
         let now = readings.moment.monotonic
-        var seen = serviceSymptoms + diskSymptoms + machineSymptoms
+        var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
         seen += linkSymptoms(peers.statuses)
         seen += backupSymptoms(plan.settings)
@@ -102,14 +102,11 @@ struct SymptomFinder {
         return seen
     }
 
-    private var diskSymptoms: [Symptom] {
+    private func diskSymptoms(_ log: LogStorageSettings) -> [Symptom] {
         var seen: [Symptom] = []
-        let inodes = readings.scarceInodes.map { "only \($0) inodes are free on the disk" }
         switch readings.spaceLevel {
-        case .full: seen.append(own(.diskFull, inodes ?? ""))
-        case .low:
-            let free = (readings.space?.freeBytes ?? 0) >> 20
-            seen.append(own(.diskFullSoon, inodes ?? "only \(free) MiB are free on the disk"))
+        case .full: seen.append(own(.diskFull, shortage(log)))
+        case .low: seen.append(own(.diskFullSoon, shortage(log)))
         case .ample:
             if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {
                 let hours = Int(left / 3_600) + 1
@@ -120,6 +117,19 @@ struct SymptomFinder {
             seen.append(own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms"))
         }
         return seen
+    }
+
+    /// What the disk lacks.
+    private func shortage(_ log: LogStorageSettings) -> String {
+        if let inodes = readings.scarceInodes {
+            return "only \(inodes) inodes are free on the disk"
+        }
+        let free = "\((readings.space?.freeBytes ?? 0) >> 20) MiB are free"
+        guard readings.space?.lacksBytes(segmentBytes: log.segmentBytes, after: .low) == false
+        else {
+            return readings.spaceLevel == .full ? "\(free) on its disk" : "only \(free) on the disk"
+        }
+        return "the disk has refused a write although \(free): check its quotas"
     }
 
     func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {

@@ -71,6 +71,15 @@ enum BadDayChecks {
             Violation("ProblemsAreTold", "n\(node + 1) has no inodes, and calls its disk ample"))
     }
 
+    /// Call it when a node has told its leader that it has no space for entries.
+    static func checkRefusal(of node: Int, _ cluster: inout SimulatedCluster) {
+        guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node,
+            cluster.nodes[node].process.first?.spaceLevel ?? .full != .full
+        else { return }
+        cluster.violations.append(
+            Violation("ProblemsAreTold", "n\(node + 1) refuses entries, and reports no full disk"))
+    }
+
     /// Call it after each turn. A replica that has installed a snapshot needs the log behind it.
     static func checkInstalledSnapshots(on node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .fallBehind, cluster.badDay?.node == node,
@@ -115,9 +124,9 @@ enum BadDayChecks {
         let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
         if stalled.contains(where: { $0.node != sick }) { fail("ProblemsAreReal", "another node") }
         if day.kind == .filesRefused, !isNearItsLeaders(day.node, cluster),
-            !problems.contains(where: { $0.code == ProblemCode.diskFull.rawValue })
+            !problems.contains(where: { $0.code.hasPrefix(ProblemCode.diskFull.rawValue) })
         {
-            fail("ProblemsAreTold", "it takes no entries, and there is no disk_full")
+            fail("ProblemsAreTold", "it takes no entries, and no problem names its disk")
         }
         guard let wait = day.firstWait, wait.advanced(by: timeout) < cluster.now,
             day.kind != .linksStick

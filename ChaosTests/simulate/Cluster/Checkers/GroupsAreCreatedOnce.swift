@@ -6,7 +6,7 @@ import ChatWire
 enum GroupsAreCreatedOnce {
     static func check(_ history: History, into violations: inout [Violation]) {
         var chats = SortedMap<String, ChatID>()
-        for index in history.changes.indices where !history.changes[index].isUncertain {
+        for index in history.changes.indices where history.changes[index].attemptsCount == 1 {
             chats[History.title(ofChange: index)] = history.changes[index].chat
         }
         for row in history.finalLists.flatMap(\.rows) {

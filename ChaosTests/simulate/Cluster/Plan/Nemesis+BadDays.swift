@@ -58,6 +58,10 @@ extension Nemesis {
         }
         if kind == .fallBehind {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: BadDay.absence)
+            // Its leaders take many snapshots while it saves the one that it has got.
+            let stall = random.choice(of: [0, 6]) * Nanoseconds.second
+            cluster.nodes[node].filesStalledUntil = cluster.nodes[node].awayUntil.advanced(
+                by: stall)
             cluster.end(node, by: .kill)
             changeLinks(of: node, &cluster) { $0.delayMinimum = 5 * Nanoseconds.millisecond }
         }

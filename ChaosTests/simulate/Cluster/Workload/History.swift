@@ -50,8 +50,8 @@ public struct History: Sendable {
         public var completed: WorldTime?
         /// Position from which the change applies.
         public var seq: SequenceNumber?
-        /// False for a creation that was answered at its first attempt.
-        public var isUncertain = true
+        /// How often the client has sent the request of a creation.
+        public var attemptsCount = 0
 
         public init(client: Int, kind: Kind, chat: ChatID?, invoked: WorldTime) {
             self.client = client

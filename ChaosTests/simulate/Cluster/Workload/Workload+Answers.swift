@@ -25,7 +25,6 @@ extension Workload {
                 let answer = try ConversationAnswer(decoding: body)
                 var other: UserID?
                 if case .direct(let user) = request { other = user }
-                history.changes[change].isUncertain = attempt.isUncertain
                 created(answer, change, with: other, isNew: status == 201, client, at: now)
             case .add(_, let chat, let change):
                 guard isGood else { return leaveIfGone(chat, status, client) }

@@ -69,6 +69,7 @@ extension Workload {
         _ client: Int, _ connection: ConnectionID, _ node: Int, _ cluster: inout SimulatedCluster
     ) {
         guard let request = clients[client].attempt?.request else { return }
+        if case .create(_, let change) = request { history.changes[change].attemptsCount += 1 }
         let route = request.route
         var writer = ByteWriter(reserving: 512)
         let body = request.body(name: clients[client].name, password: clients[client].password)

@@ -28,6 +28,7 @@ extension SimulatedCluster {
         nodes[node].nextMeasurement = now
         nodes[node].lanes = nodes[node].lanes.map { _ in DiskLane() }
         nodes[node].lanes[StorageLane.log.number].stalledUntil = nodes[node].logStalledUntil
+        nodes[node].lanes[StorageLane.bulk.number].stalledUntil = nodes[node].filesStalledUntil
         var directives: [NodeDirective] = []
         let seed = processRandom.next()
         let incarnation = Incarnation(seed >> 8)

@@ -40,6 +40,7 @@ extension SimulatedCluster {
                 case .reply:
                     let (id, _) = try RequestResult.decode(section.body)
                     replies.answered(request(id, group, from: other, to: node))
+                case .noSpace: BadDayChecks.checkRefusal(of: node, &self)
                 default: break
                 }
             }

@@ -62,6 +62,8 @@ struct SimulatedNode: Sendable {
     var rightPlan: NodePlan?
     /// No sync of the log completes before this time, also for later processes.
     var logStalledUntil = WorldTime.start
+    /// The same for its other files, in processes that start before then.
+    var filesStalledUntil = WorldTime.start
     /// Whether a sync has failed, so that the process must end.
     var isDiskBroken = false
 
