@@ -32,7 +32,7 @@ enum ChatNodeCommand {
         When a majority of the coordination group (g0) is lost for good, no node serves clients.
         Compare g0 on the nodes that are left ("clusterctl groups --json": highest last_term, then
         highest last). Stop all of them. Start the one with the newest log with
-        --recover-coordination and the term that it logs as "g0: recovered at term". What was
+        --recover-coordination and the term that it logs as "g0 recovered at term". What was
         committed after the end of its log is lost. Start the others when it is ready, then run
         "clusterctl group recover --all". Given again, the option does nothing: the term is another.
 
