@@ -4,19 +4,22 @@
 public struct MachineRules: Hashable, Sendable {
     /// The rules of commit 66b1e09.
     public static let firstVersion: UInt32 = 1
-    /// The rules of format 3: groups have timelines.
+    /// The rules of format 3: groups have timelines, and can end.
     public static let secondVersion: UInt32 = 2
 
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
     /// configuration file.
     public var revision: UInt64
-    /// How many message groups share all chats, from the cluster's first start on; 0 if the log
-    /// does not say it.
+    /// How many message groups the cluster began with; 0 if the log does not say it.
     public var shardsCount: UInt16
     public var limits: MachineLimits
     /// Each group has its own. There are none before the second version.
     public var timelines = Timelines()
+    /// Nil for a group with which the cluster began.
+    public var descent: Descent?
+    /// Nil while the group serves. Nothing changes the rules after it.
+    public var end: GroupEnd?
 
     public init(
         version: UInt32 = firstVersion, revision: UInt64 = 0, shardsCount: UInt16 = 0,
@@ -55,7 +58,7 @@ extension MachineRules: ByteCodable {
         writer.write(revision)
         writer.write(shardsCount)
         for limit in MachineLimits.all { writer.write(limits[limit]) }
-        if version >= Self.secondVersion { writer.write(timelines) }
+        if version >= Self.secondVersion { writer.write(timelines, descent, end) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -71,6 +74,6 @@ extension MachineRules: ByteCodable {
             try reader.expect(value >= 0, "\(limit.key) of \(value)")
             limits[limit] = value
         }
-        if version >= Self.secondVersion { timelines = try reader.read() }
+        if version >= Self.secondVersion { (timelines, descent, end) = try reader.readFields() }
     }
 }

@@ -35,6 +35,9 @@ public protocol ReplicatedMachine: Sendable {
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
+    /// The same with only these partitions: the state with which a successor begins.
+    func snapshot(of partitions: PartitionRange) -> any MachineSnapshot
+
     /// The state that a snapshot's bytes describe.
     init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure)
 
@@ -81,6 +84,10 @@ extension ReplicatedMachine {
     public static var followsTimelines: Bool { false }
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
+
+    public func snapshot(of partitions: PartitionRange) -> any MachineSnapshot {
+        unreachable("\(Self.self) has no successors")
+    }
 
     public static var keepsHistory: Bool { false }
     public var lastSeal: Seal { .none }

@@ -146,6 +146,8 @@ public struct SealChanges: Sendable {
 
 /// What a state needs on the disk besides its runs, and what these must no longer have.
 public struct SealedContents: Sendable {
+    /// The groups whose runs have its earlier seals; nil if it has made all of them itself.
+    public var descent: Descent?
     /// Ascending.
     public var parts: [AttachmentPart] = []
     public var purge: (any HistoryPurge)?

@@ -6,6 +6,8 @@ public enum RookeryPaths {
     public static let root: ZnodePath = "/rookery"
     /// Below it an ephemeral for each node that is there: a `NodeRegistration`.
     public static let nodes: ZnodePath = "/rookery/nodes"
+    /// Below it a `NodeRecord` for each node, also for removed ones; missing before format 3.
+    public static let roster: ZnodePath = "/rookery/roster"
     /// A `Ring`.
     public static let ring: ZnodePath = "/rookery/ring"
     /// Below it a `RingDelta` for each of the latest epochs.
@@ -22,6 +24,8 @@ public enum RookeryPaths {
     public static let groups: ZnodePath = "/rookery/groups"
 
     public static func node(_ id: NodeID) -> ZnodePath { nodes.child(named: Bytes(id.digits)) }
+
+    public static func record(of id: NodeID) -> ZnodePath { roster.child(named: Bytes(id.digits)) }
 
     public static func delta(_ epoch: RingEpoch) -> ZnodePath {
         deltas.child(named: Bytes(epoch.digits))

@@ -128,6 +128,9 @@ public enum GatewayFailure: Hashable, Sendable {
     /// This node has not caught up since it started, or the cluster's format is too old for the
     /// command. Nothing was changed.
     case notReady
+    /// The request named a group that has ended. The node's partition map has its successors, so
+    /// the caller can begin anew at once. Requests about one chat never fail in this way.
+    case groupEnded
 }
 
 /// Work for another thread. Each takes about 30 ms of processor time.

@@ -134,6 +134,8 @@ extension ErrorReport {
                 afterMilliseconds: 5_000)
         case .notReady:
             self.init(.notReady, "the server is starting", afterMilliseconds: 500)
+        case .groupEnded:
+            self.init(.notReady, "a group of chats was just split", afterMilliseconds: 50)
         }
     }
 

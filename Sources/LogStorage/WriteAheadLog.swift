@@ -131,6 +131,16 @@ public struct WriteAheadLog: Sendable {
         return token
     }
 
+    /// Appends small records to one batch, so that a crash keeps all of them or none.
+    public mutating func append(together records: [WriteAheadLogRecord]) -> StorageToken {
+        var (token, bytes) = (durableToken, records.reduce(0) { $0 + Self.bytes(of: $1) })
+        for record in records {
+            token = enqueue(record, bytes: bytes)
+            bytes = 0
+        }
+        return token
+    }
+
     /// Later records, such as the name of a snapshot in `wanted`, need a program that reads it.
     public mutating func raiseFormat(to wanted: ClusterFormat) { format = max(format, wanted) }
 

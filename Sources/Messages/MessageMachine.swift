@@ -27,6 +27,7 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var hasLoggedRules = false
     /// As the rules say; nil before their second version.
     private(set) var timeline: Timeline?
+    private var descent: Descent?
     var chats = ChatTable()
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
@@ -96,10 +97,9 @@ public struct MessageMachine: ReplicatedMachine {
         timeline = rules.timelines.current
         // A leader needs it for lookups before it has applied a command.
         self.rules.isThirdFormat = rules.format >= .third
-        guard rules.shardsCount > 0 else { return }
-        hasLoggedRules = true
-        ownPartitions = PartitionMap.balancedShare(
-            of: group, shardsCount: Int(rules.shardsCount))
+        descent = rules.descent
+        guard let partitions = rules.partitions(of: group) else { return }
+        (hasLoggedRules, ownPartitions) = (true, partitions)
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.
@@ -108,6 +108,10 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     public var snapshot: any MachineSnapshot { currentSnapshot }
+
+    public func snapshot(of partitions: PartitionRange) -> any MachineSnapshot {
+        SuccessorSnapshot(parent: currentSnapshot, partitions: partitions)
+    }
 
     public var digest: UInt64 { currentSnapshot.digest }
 
@@ -136,6 +140,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     public var sealedContents: SealedContents {
         var contents = SealedContents()
+        contents.descent = descent
         (contents.parts, contents.purge) = (attachments.parts(through: lastSeal.number), purge)
         return contents
     }

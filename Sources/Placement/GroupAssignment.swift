@@ -11,6 +11,15 @@ public struct GroupAssignment: Hashable, Sendable {
     public let voters: [NodeID]
     /// One of `voters`.
     public let preferredLeader: NodeID
+    /// Of a message group, from format 3 on. They never change.
+    public var partitions: PartitionRange?
+    /// The group from which this one goes on, until all its voters have begun it.
+    public var parent: ReplicaGroupID?
+    /// The groups that take over, in the order of their partitions. With them the group ends, and
+    /// its voters no longer move.
+    public var successors: [ReplicaGroupID] = []
+    /// The epoch in which an operator chose the voters last.
+    public var orderedEpoch: UInt64?
 
     public init(epoch: UInt64, voters: [NodeID], preferredLeader: NodeID) {
         let voters = Set(voters).sorted()
@@ -27,28 +36,40 @@ public struct GroupAssignment: Hashable, Sendable {
     public func replacing(_ lost: NodeID, with substitute: NodeID) -> GroupAssignment {
         invariant(voters.contains(lost), "\(lost) is not a voter")
         invariant(!voters.contains(substitute), "\(substitute) is a voter already")
-        return GroupAssignment(
-            epoch: epoch + 1, voters: voters.filter { $0 != lost } + [substitute],
-            preferredLeader: preferredLeader == lost ? substitute : preferredLeader)
+        return next(
+            voters: voters.filter { $0 != lost } + [substitute],
+            leader: preferredLeader == lost ? substitute : preferredLeader)
     }
 
     /// Returns the next assignment, with another voter as the leader.
-    public func led(by leader: NodeID) -> GroupAssignment {
-        GroupAssignment(epoch: epoch + 1, voters: voters, preferredLeader: leader)
+    public func led(by leader: NodeID) -> GroupAssignment { next(voters: voters, leader: leader) }
+
+    /// Returns the next assignment. The first voter leads if `leader` is none of them.
+    public func next(voters: [NodeID], leader: NodeID) -> GroupAssignment {
+        var next = GroupAssignment(
+            epoch: epoch + 1, voters: voters,
+            preferredLeader: voters.contains(leader) ? leader : voters[0])
+        (next.partitions, next.parent, next.successors) = (partitions, parent, successors)
+        next.orderedEpoch = orderedEpoch
+        return next
     }
 }
 
 /// Encoded as JSON, so that people can read it: `{"epoch":3,"voters":[1,2,3],"leader":2}`.
+/// `partitions` has the first and the last one.
 extension GroupAssignment {
     public func encoded() -> Bytes {
         var json = JSONWriter(reserving: 64)
         json.beginObject()
         json.member("epoch", epoch)
-        json.key("voters")
-        json.beginArray()
-        for voter in voters { json.value(UInt64(voter.rawValue)) }
-        json.endArray()
+        json.member("voters", numbers: voters.map(\.rawValue))
         json.member("leader", UInt64(preferredLeader.rawValue))
+        if let partitions {
+            json.member("partitions", numbers: [partitions.lowerBound, partitions.upperBound - 1])
+        }
+        if let parent { json.member("parent", UInt64(parent.rawValue)) }
+        if !successors.isEmpty { json.member("successors", numbers: successors.map(\.rawValue)) }
+        if let orderedEpoch { json.member("ordered", orderedEpoch) }
         json.endObject()
         return json.take()
     }
@@ -66,6 +87,34 @@ extension GroupAssignment {
             throw .invalid(what: "a group's leader", offset: 0)
         }
         self.init(epoch: UInt64(epoch), voters: voters, preferredLeader: leader)
+        partitions = try object["partitions"].map(Self.partitions)
+        parent = try object["parent"].map(Self.group)
+        successors = try (object["successors"]?.array ?? []).map(Self.group)
+        orderedEpoch = object["ordered"]?.integer.flatMap { UInt64(exactly: $0) }
+    }
+
+    private static func partitions(_ value: JSONValue) throws(DecodeFailure) -> PartitionRange {
+        let ends = value.array?.compactMap { $0.integer.flatMap { UInt16(exactly: $0) } } ?? []
+        guard ends.count == 2, ends[0] <= ends[1], ends[1] < Limits.partitionsCount else {
+            throw .invalid(what: "a group's partitions", offset: 0)
+        }
+        return ends[0]..<ends[1] + 1
+    }
+
+    private static func group(_ value: JSONValue) throws(DecodeFailure) -> ReplicaGroupID {
+        guard let number = value.integer.flatMap({ UInt32(exactly: $0) }) else {
+            throw .invalid(what: "the number of a group", offset: 0)
+        }
+        return ReplicaGroupID(number)
+    }
+}
+
+extension JSONWriter {
+    mutating func member(_ name: StaticString, numbers: [some UnsignedInteger]) {
+        key(name)
+        beginArray()
+        for number in numbers { value(UInt64(number)) }
+        endArray()
     }
 }
 

@@ -8,13 +8,27 @@ public enum GroupNumbers {
     /// Lower numbers are reserved for coordination and for partitions of membership.
     public static let messagesFirst: UInt32 = 100
 
+    /// Message groups that a split has begun count from here. No number is used twice.
+    public static let successorsFirst: UInt32 = 2_000
+
+    public static func storesMessages(_ group: ReplicaGroupID) -> Bool {
+        group.rawValue >= messagesFirst
+    }
+
+    /// Whether the group goes on from the state of another one. No node ever bootstraps it.
+    public static func isSuccessor(_ group: ReplicaGroupID) -> Bool {
+        group.rawValue >= successorsFirst
+    }
+
+    /// The group of a shard in a new cluster.
     public static func messages(of shard: ShardID) -> ReplicaGroupID {
         ReplicaGroupID(messagesFirst + UInt32(shard.rawValue))
     }
 
-    /// Returns the shard that `group` stores, or nil if it is not a message group.
+    /// Returns the shard that `group` stores in a new cluster, or nil if it is no message group of
+    /// one.
     public static func shard(of group: ReplicaGroupID) -> ShardID? {
-        guard group.rawValue >= messagesFirst else { return nil }
+        guard storesMessages(group), !isSuccessor(group) else { return nil }
         return UInt16(exactly: group.rawValue - messagesFirst).map { ShardID($0) }
     }
 }

@@ -8,6 +8,8 @@ public struct NodeRegistration: Hashable, Sendable {
     public var peerAddress: String
     /// Where clients of the coordination service connect; empty if they may not.
     public var coordinationAddress: String
+    /// Where operators connect; empty if the node does not say it.
+    public var adminAddress = ""
     /// The machine it runs on.
     public var host: String
     /// The room, rack or data centre that the machine stands in.
@@ -56,6 +58,7 @@ extension NodeRegistration {
         json.member("client", clientURL)
         json.member("peer", peerAddress)
         json.member("coordination", coordinationAddress)
+        if !adminAddress.isEmpty { json.member("admin", adminAddress) }
         json.member("host", host)
         json.member("zone", zone)
         json.member("version", version)
@@ -66,11 +69,7 @@ extension NodeRegistration {
         for role in roles { json.value(role.rawValue) }
         json.endArray()
         json.member("draining", isDraining)
-        json.key("formats")
-        json.beginArray()
-        json.value(UInt64(formats.lowerBound.rawValue))
-        json.value(UInt64(formats.upperBound.rawValue))
-        json.endArray()
+        json.member("formats", numbers: [formats.lowerBound.rawValue, formats.upperBound.rawValue])
         json.endObject()
         return json.take()
     }
@@ -102,12 +101,13 @@ extension NodeRegistration {
         clientURL = object["client"]?.string ?? ""
         peerAddress = object["peer"]?.string ?? ""
         coordinationAddress = object["coordination"]?.string ?? ""
+        adminAddress = object["admin"]?.string ?? ""
         version = object["version"]?.string ?? ""
         isDraining = object["draining"]?.bool ?? false
         formats = try Self.formats(object["formats"])
     }
 
-    private static func formats(
+    static func formats(
         _ value: JSONValue?
     ) throws(DecodeFailure) -> ClosedRange<ClusterFormat> {
         guard let value else { return .first ... .first }

@@ -5,7 +5,7 @@ public import Base
 /// A chat's partition never changes. The shard of a partition may change, and then the epoch
 /// increases.
 public struct PartitionMap: Hashable, Sendable {
-    /// Increases with every change. Requests to message groups contain it.
+    /// Increases with every change.
     public let epoch: UInt64
     /// The shard of each partition.
     private let shards: [ShardID]
@@ -22,6 +22,14 @@ public struct PartitionMap: Hashable, Sendable {
         self.epoch = epoch
         self.shards = shards
         self.groups = groups
+    }
+
+    /// - Precondition: the shares have each partition once, in order.
+    public init(epoch: UInt64, shares: [GroupShare]) {
+        let shards = shares.enumerated().flatMap { place, share in
+            repeatElement(ShardID(UInt16(place)), count: share.partitions.count)
+        }
+        self.init(epoch: epoch, shards: shards, groups: shares.map(\.group))
     }
 
     /// Creates the first map of a cluster, with contiguous shares of partitions in the order of the
@@ -62,6 +70,48 @@ public struct PartitionMap: Hashable, Sendable {
     /// Returns the replica group that stores `chat`.
     public func group(of chat: ChatID) -> ReplicaGroupID { group(of: shard(of: chat)) }
 
+    public func group(of partition: PartitionID) -> ReplicaGroupID {
+        group(of: shard(of: partition))
+    }
+
+    /// The groups with their partitions, in the order of these.
+    public var shares: [GroupShare] { shares(in: .allPartitions) }
+
+    /// The groups that have these partitions, each with its part of them.
+    public func shares(in range: PartitionRange) -> [GroupShare] {
+        var shares: [GroupShare] = []
+        var start = range.lowerBound
+        for next in (start + 1)...range.upperBound
+        where next == range.upperBound || shards[Int(next)] != shards[Int(start)] {
+            shares.append(GroupShare(group(of: PartitionID(start)), partitions: start..<next))
+            start = next
+        }
+        return shares
+    }
+
+    /// The map in which `successors` have their partitions, except those that a newer group has
+    /// already. The epoch stays.
+    public func succeeded(by successors: [GroupShare]) -> PartitionMap {
+        var owners = shards.map { group(of: $0) }
+        for successor in successors {
+            for partition in successor.partitions.map(Int.init) {
+                owners[partition] = max(owners[partition], successor.group)
+            }
+        }
+        var (shards, groups) = ([ShardID](), [ReplicaGroupID]())
+        for owner in owners {
+            if groups.last != owner { groups.append(owner) }
+            shards.append(ShardID(UInt16(groups.count - 1)))
+        }
+        return PartitionMap(epoch: epoch, shards: shards, groups: groups)
+    }
+
+    /// The groups that have taken over all partitions of `share`; nil if some have not passed on.
+    public func successors(of share: GroupShare) -> [GroupShare]? {
+        let found = shares(in: share.partitions)
+        return found.divide(share) ? found : nil
+    }
+
     public var shardsCount: Int { groups.count }
 
     /// The groups of all shards, in the order of the shards.
@@ -70,5 +120,14 @@ public struct PartitionMap: Hashable, Sendable {
     /// Returns the partitions of `shard`, in ascending order.
     public func partitions(of shard: ShardID) -> [PartitionID] {
         shards.indices.filter { shards[$0] == shard }.map { PartitionID(UInt16($0)) }
+    }
+}
+
+extension MachineRules {
+    /// The partitions of the message group that follows these rules; nil if they do not say it.
+    public func partitions(of group: ReplicaGroupID) -> PartitionRange? {
+        if let descent { return descent.share.partitions }
+        guard shardsCount > 0 else { return nil }
+        return PartitionMap.balancedShare(of: group, shardsCount: Int(shardsCount))
     }
 }

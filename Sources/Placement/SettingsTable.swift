@@ -8,6 +8,9 @@ public import Base
 public struct SettingsTable: Hashable, Sendable {
     public var revision: UInt64
     public var limits: MachineLimits
+    /// The voters that the membership group and each message group should have. Nil before format
+    /// 3, when the configuration files say it.
+    public var replicas: Int?
 
     public init(revision: UInt64, limits: MachineLimits) {
         self.revision = revision
@@ -22,6 +25,7 @@ public struct SettingsTable: Hashable, Sendable {
             json.key(limit.key)
             json.value(limits[limit])
         }
+        if let replicas { json.member("replicas", UInt64(replicas)) }
         json.endObject()
         return json.take()
     }
@@ -41,5 +45,10 @@ public struct SettingsTable: Hashable, Sendable {
             }
             limits[limit] = number
         }
+        guard let found = value["replicas"] else { return }
+        guard let count = found.integer, (1...Int64(Limits.votersMaximum)).contains(count) else {
+            throw .invalid(what: "replicas of the settings", offset: 0)
+        }
+        replicas = Int(count)
     }
 }

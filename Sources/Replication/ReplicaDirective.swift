@@ -32,6 +32,11 @@ public enum ReplicaDirective: Sendable {
     case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.
     case restore(SnapshotPosition, any MachineRestoration)
+    /// The group has ended, and this replica has written all its runs.
+    case ended(GroupEnd)
+    /// This replica is a first voter of the successor. Unless the node has had that one before, a
+    /// worker makes its `SuccessorImage`.
+    case makeSuccessor(ReplicaGroupID, any MachineRestoration)
     /// A worker lets go of a state. Freeing a large one takes longer than a turn may.
     case release(any Sendable)
     /// Make a snapshot file; report with `snapshotSaved`.

@@ -46,6 +46,12 @@ public enum ReplicaEvent: Sendable {
     case leadershipAllowed(Bool)
     /// The cluster's tables ask for these rules.
     case rulesWanted(MachineRules)
+    /// The tables say that the group, which has these partitions, shall end.
+    case endWanted(GroupShare, successors: [GroupShare], clock: GroupClock)
+    /// This replica was just made from its parent's state.
+    case succeeded(campaigns: Bool)
+    /// The cluster no longer has the group.
+    case retired
 }
 
 extension ReplicaInstance {
@@ -99,6 +105,10 @@ extension ReplicaInstance {
             raft.setMayLead(isAllowed, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)
         case .rulesWanted(let rules): wantRules(rules, at: now, into: &directives)
+        case .endWanted(let parent, let successors, let clock):
+            proposeEnd(of: parent, for: successors, clock: clock, at: now, into: &directives)
+        case .succeeded(let campaigns): raft.beginGroup(campaigns: campaigns, at: now)
+        case .retired: directives.append(.observe(.removedFromGroup))
         }
     }
 }

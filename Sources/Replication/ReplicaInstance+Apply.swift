@@ -28,6 +28,7 @@ extension ReplicaInstance {
         raftDirectives.removeAll(keepingCapacity: true)
         guard !isStopped else { return }
         answerReads(into: &directives)
+        reportEndIfDue(into: &directives)
         keepSnapshotIfDue(into: &directives)
         proposeRulesIfDue(at: now, into: &directives)
         proposeSealIfDue(at: now, into: &directives)
@@ -60,7 +61,8 @@ extension ReplicaInstance {
                 let isOurs = waiting.index == entry.index && waiting.term == entry.term
                 if isOurs, !waiting.needsReply { continue }
                 // Encoded only here, because most replicas have no waiting request.
-                let answer: RequestResult = isOurs ? .done(reply?.encoded() ?? Bytes()) : .lost
+                let answer: RequestResult =
+                    isOurs ? resultAfterEnd ?? .done(reply?.encoded() ?? Bytes()) : .lost
                 directives.append(.reply(waiting.requester, answer))
             }
         }
@@ -68,7 +70,7 @@ extension ReplicaInstance {
 
     /// The machine's reply; nil for entries that are not for it.
     private mutating func apply(_ entry: LogEntry) -> Machine.Reply? {
-        guard entry.kind == .command else { return nil }
+        guard entry.kind == .command, loggedRules?.end == nil else { return nil }
         let time: WallTime
         let command: Bytes
         do throws(DecodeFailure) {
@@ -97,7 +99,10 @@ extension ReplicaInstance {
     }
 
     func answer(_ query: QueuedRequest) -> ReplicaDirective {
-        switch machine.respond(to: query.payload) {
+        if let result = resultAfterEnd, !isPlanted(.endedGroupAnswersRead) {
+            return .reply(query.requester, result)
+        }
+        return switch machine.respond(to: query.payload) {
         case .now(let answer): .reply(query.requester, .done(answer))
         case .reading(let reading): .read(reading, for: query.requester)
         }

@@ -49,10 +49,14 @@ extension ReplicaInstance {
         proposeRulesIfDue(at: now, into: &directives)
     }
 
-    /// The wanted rules with the group's own timelines; nil unless they supersede those in the log.
+    /// The wanted rules with all that is the group's own; nil unless they supersede those in the
+    /// log.
     var newerRules: MachineRules? {
-        guard var next = wantedRules else { return nil }
-        if let loggedRules { next.timelines = loggedRules.timelines }
+        guard var next = wantedRules, loggedRules?.end == nil else { return nil }
+        if let loggedRules {
+            (next.timelines, next.descent) = (loggedRules.timelines, loggedRules.descent)
+            if loggedRules.shardsCount > 0 { next.shardsCount = loggedRules.shardsCount }
+        }
         return next.supersede(loggedRules) ? next : nil
     }
 
@@ -79,7 +83,7 @@ extension ReplicaInstance {
 
     /// False if it was refused, for example while leadership is transferred. It is proposed again
     /// later.
-    private mutating func propose(_ entry: RulesEntry, at now: Instant) -> Bool {
+    mutating func propose(_ entry: RulesEntry, at now: Instant) -> Bool {
         let outcome = raft.propose([entry.encoded()], as: .rules, at: now, into: &raftDirectives)
         if case .accepted = outcome { return true } else { return false }
     }
@@ -90,6 +94,12 @@ extension ReplicaInstance {
     ) -> Bool {
         do throws(DecodeFailure) {
             let next = try RulesEntry(decoding: entry.payload)
+            guard loggedRules?.end == nil else { return true }
+            if let end = next.rules.end {
+                // Rules that were in flight when the leader proposed it stay in force.
+                loggedRules?.end = end
+                return true
+            }
             if let time = next.time {
                 directives.append(.observeCorrectedTime(from: logTime, to: time))
                 logTime = time

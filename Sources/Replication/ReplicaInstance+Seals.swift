@@ -15,7 +15,8 @@ struct SealState: Sendable {
 
     /// The oldest first. The run of the first one is being written.
     var unwritten: [Unwritten] = []
-    /// A leader proposes no command before it has applied this index: a seal may stand there.
+    /// A leader proposes no command before it has applied this index: a seal or the end may
+    /// stand there.
     var barrier = LogIndex.zero
     /// The indexes of the last snapshots that were kept after a seal, the oldest first.
     var recentSnapshots: [LogIndex] = []
@@ -48,7 +49,7 @@ extension ReplicaInstance {
     /// Seals belong to format 2, so they wait for the first rules.
     mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
-            isLeader, applied >= seals.barrier, loggedRules != nil, !awaitsTimeline
+            isLeader, applied >= seals.barrier, loggedRules != nil, end == nil, !awaitsTimeline
         else { return }
         let time = stamped
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
@@ -92,6 +93,7 @@ extension ReplicaInstance {
                 state: adopted.snapshot)
             keep(encoding, at: written.position, seal: seal, into: &directives)
         }
+        reportEndIfDue(into: &directives)
         keepSnapshotIfDue(into: &directives)
     }
 

@@ -10,7 +10,8 @@ import Settings
 extension ReplicaInstance {
     /// Whether commands and queries wait for a timeline.
     var awaitsTimeline: Bool {
-        guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules) else { return false }
+        guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules), loggedRules?.end == nil
+        else { return false }
         return (newerRules ?? loggedRules)?.format == .third
     }
 

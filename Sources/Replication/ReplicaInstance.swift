@@ -32,6 +32,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var proposedRules: (term: Term, rules: MachineRules)?
     /// Whether a command was applied under the limits of the configuration file.
     var hasFollowedFile = false
+    /// Whether this process has told the node of the group's end.
+    var hasReportedEnd = false
 
     let settings: ReplicaSettings
     /// Of the configuration file: in force until the log has rules.
@@ -107,6 +109,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         mutating get {
             ReplicaPulse(
                 isLeader: isLeader, leader: leader, isBackedUp: isBackedUp,
+                endIndex: loggedRules?.end?.index,
                 nextDeadline: nextDeadline)
         }
     }
@@ -140,6 +143,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     mutating func endTurn(
         clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
+        refuseCommandsIfEnded(into: &directives)
         if awaitsTimeline {
             proposeTimeline(clock: clock, at: now, into: &directives)
             return rejectExcess(into: &directives)
@@ -300,6 +304,8 @@ public struct ReplicaPulse: Sendable {
     public let leader: NodeID?
     /// So many seals wait for the disk that the replica should get no more commands.
     public let isBackedUp: Bool
+    /// Nil while the group serves.
+    public let endIndex: LogIndex?
     public let nextDeadline: Instant?
 }
 

@@ -15,7 +15,8 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
         do throws(DecodeFailure) {
             let stream = try SnapshotStream(received: bytes, checksum: checksum)
             let body = try SnapshotBody(stream.body)
-            let machine = try Machine(group: group, restoring: body.machine)
+            var machine = try Machine(group: group, restoring: body.machine)
+            if let rules = body.rules { machine.follow(rules) }
             let restored = SnapshotState<Machine>.Restored(
                 machine: machine, contents: .boxed(machine.sealedContents), logTime: body.time,
                 rules: body.rules, configuration: stream.configuration, bytes: stream.body.count)

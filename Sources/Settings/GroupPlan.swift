@@ -1,12 +1,12 @@
 public import Base
 
-/// A replica group as the configuration plans it, before the group exists.
+/// A replica group as the tables plan it, or the configuration of a new cluster.
 public struct GroupPlan: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable { case coordination, membership, messages }
 
     public var id: ReplicaGroupID
     public var kind: Kind
-    /// Only for message groups.
+    /// The place of a message group in the partition map; nil if the map does not have it.
     public var shard: ShardID?
     /// The initial voters. Later the group's own log determines them.
     public var voters: [NodeID]

@@ -1,6 +1,6 @@
 public import Base
 
-/// What a node knows about itself and the others from the configuration file.
+/// What a node knows about itself and the others from the roster, or from its file.
 public struct NodeDescription: Hashable, Sendable {
     public var id: NodeID
     /// The URL for clients, such as `http://127.0.0.1:8081`.
@@ -9,6 +9,8 @@ public struct NodeDescription: Hashable, Sendable {
     public var peerAddress: String
     /// The address for ZooKeeper clients; nil if the port is closed.
     public var coordinationAddress: String?
+    /// The address for operators; empty if it is not known.
+    public var adminAddress = ""
     /// Nodes with the same host fail together; so may nodes with the same zone.
     public var host: String
     public var zone: String

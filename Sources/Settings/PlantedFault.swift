@@ -350,6 +350,31 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A chat's position moves before its notifications are sent.
     case positionMovesBeforeNotifying
 
+    // MARK: Growth
+
+    /// A group answers a read after its end.
+    case endedGroupAnswersRead
+    /// A node creates a successor without a state, as it creates a group of a new cluster.
+    case successorBootstrappedEmpty
+    /// A node begins a successor again after a restart, and forgets its vote and its entries.
+    case successorBegunTwice
+    /// A node removes a parent as soon as it has begun the successors.
+    case parentRemovedAtOnce
+    /// A successor's log begins at index 1.
+    case successorCountsAnew
+    /// A router sends new requests to a successor while the parent has not answered earlier ones.
+    case requestPassesParent
+    /// A node subscribes to a successor before the parent's stream has ended.
+    case successorStreamedEarly
+    /// A shared run is removed when one of its readers has trimmed it.
+    case sharedRunRemovedEarly
+    /// A trim drops a chat's index of amendments, whose id has another hash.
+    case trimDropsAmendments
+    /// The positions of hooks stay with the parent.
+    case hookPositionsLeftBehind
+    /// A node that was removed from the cluster is let in.
+    case goneNodeLetIn
+
     // MARK: Reports to operators
 
     /// A node whose disk hangs reports no problem.

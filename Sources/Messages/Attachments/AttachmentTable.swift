@@ -184,6 +184,20 @@ struct AttachmentTable: Sendable {
         for id in own { remove(id, seal: seal) }
     }
 
+    /// The attachments of these partitions. The others are not removed: their files stay.
+    func keeping(_ partitions: PartitionRange) -> AttachmentTable {
+        func isKept(_ id: AttachmentID) -> Bool { partitions.contains(.of(chat: id.route)) }
+        var kept = AttachmentTable()
+        records.visitAll { id, record in
+            guard isKept(id) else { return }
+            kept.records[id] = record
+            kept.count(record, as: id)
+        }
+        for (part, bytes) in unwritten where isKept(part.attachment) { kept.hold(bytes, of: part) }
+        kept.removed = removed.filter { isKept($0.attachment) }
+        return kept
+    }
+
     // MARK: Seals
 
     /// Returns the parts that the seal adds and removes.

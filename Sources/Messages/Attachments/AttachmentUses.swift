@@ -49,6 +49,18 @@ struct AttachmentUses: Sendable {
         }
     }
 
+    /// The messages of the chats in these partitions.
+    func keeping(_ partitions: PartitionRange) -> AttachmentUses {
+        var kept = AttachmentUses()
+        messages.visitAll { chat, all in
+            guard partitions.contains(.of(chat: chat)) else { return }
+            for (seq, message) in all {
+                kept.add(message.attachments, by: message.sender, in: chat, at: seq)
+            }
+        }
+        return kept
+    }
+
     mutating func removeAll(of sender: UserID) {
         var own: [(ChatID, SequenceNumber)] = []
         messages.visitAll { chat, all in

@@ -1,3 +1,4 @@
+internal import Settings
 internal import Base
 
 /// How far each reader of a hook has come in each chat.
@@ -61,6 +62,18 @@ struct HookPositions: Sendable {
             }
         }
         return found
+    }
+
+    /// The same readers, with their positions in these partitions.
+    func keeping(_ partitions: PartitionRange) -> HookPositions {
+        var kept = self
+        for reader in readers.indices {
+            for partition in PartitionRange.allPartitions
+            where !partitions.contains(partition) || isPlanted(.hookPositionsLeftBehind) {
+                kept.readers[reader].behind[Int(partition)] = SortedMap()
+            }
+        }
+        return kept
     }
 
     private static func partition(of chat: ChatID) -> Int {

@@ -55,6 +55,8 @@ public struct PeerSection: Hashable, Sendable {
         case history = 25
         /// The sender has no space for the leader's commands. Since format 2.
         case noSpace = 26
+        /// The group has ended, and its stream with it. Since format 3.
+        case streamEnd = 96
     }
 
     public var kind: Kind

@@ -87,6 +87,15 @@ extension RaftInstance {
 
     // MARK: Campaigning
 
+    /// The replica was just made from a snapshot, and its group has had no leader before. It has
+    /// promised nothing, so it votes at once.
+    ///
+    /// - Parameter campaigns: whether it asks for votes at once, and until the others are there.
+    public mutating func beginGroup(campaigns: Bool, at now: Instant) {
+        (votesWithheldUntil, mayBeRestored) = (now, false)
+        if campaigns { (eagerTerm, electionDeadline) = (term, now) }
+    }
+
     mutating func electionTimeoutElapsed(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -119,7 +128,7 @@ extension RaftInstance {
         leaderMember = nil
         isTransferCampaign = false
         drawElectionTimeout()
-        electionDeadline = now + electionTimeout
+        electionDeadline = now + (eagerTerm == term ? settings.heartbeatInterval : electionTimeout)
         let request = RaftMessage.preVoteRequest(
             .init(term: term.next, lastIndex: log.lastIndex, lastTerm: log.lastTerm))
         sendToVoters(request, into: &directives)

@@ -73,6 +73,8 @@ public struct RaftInstance: Sendable {
     var mayBeRestored: Bool
     /// After a restart, a voter refuses all candidates until its forgotten vote lease must be over.
     var votesWithheldUntil: Instant
+    /// While this is the term, the replica repeats its pre-vote with each heartbeat.
+    var eagerTerm: Term?
     /// The entries last read from the log, kept for the next follower that needs the same.
     var recentEntries: (first: LogIndex, entries: [LogEntry])?
 

@@ -4,7 +4,7 @@ import Settings
 /// What all routes of a node have in common.
 struct RoutingEnvironment: Sendable {
     let own: NodeID
-    let nodes: [NodeID]
+    var nodes: [NodeID]
     let settings: RouterSettings
 }
 
@@ -14,6 +14,9 @@ struct RoutingEnvironment: Sendable {
 /// refuses: the receiver then refuses the rest of it too. Once every request of the stream has an
 /// answer, the refused ones go out again in their old order, as the next stream. So no request
 /// overtakes an earlier one to the same group, whatever leaders come and go.
+///
+/// The last stream to a group that has ended is answered in the same way. Then the router hands
+/// the waiting requests over to the successors.
 struct GroupRoute<Purpose: Sendable>: Sendable {
     typealias Directive = RequestRouter<Purpose>.Directive
 
@@ -22,6 +25,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         var kind: RoutedRequest.Kind
         var payload: Bytes
         var repetition: Repetition
+        /// Nil for a request to the group as a whole, which no successor can answer.
+        var partition: PartitionID?
         let submittedAt: Instant
         var deadline: Instant
         var state: State
@@ -39,6 +44,10 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     var voters: [NodeID]
     /// The leader as this node's own replica knows it.
     var followedLeader: NodeID?
+    /// Nil as long as the group serves, as far as this node knows.
+    var successors: [GroupShare]?
+    /// Whether the successors have got the requests, and get all new ones.
+    private(set) var hasHandedOver = false
     private var waiting = WaitingRequests<Purpose>()
     /// Where requests go. It can differ from `followedLeader` while the connection is broken.
     private var target: NodeID?
@@ -66,7 +75,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
 
     var nextDeadline: Instant? {
         // A broken stream goes on when its last request is answered, not at a given time.
-        let retry = waiting.isEmpty || isBroken ? nil : retryAt
+        let retry = waiting.isEmpty || isBroken || successors != nil ? nil : retryAt
         guard let deadline = waiting.nextDeadline else { return retry }
         return retry.map { min($0, deadline) } ?? deadline
     }
@@ -81,7 +90,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     mutating func sendQueued(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
-        guard !isBroken, let next = nextDestination(environment, at: now) else { return }
+        guard !isBroken, successors == nil, let next = nextDestination(environment, at: now) else {
+            return
+        }
         if destination != next {
             guard unansweredCount == 0 else { return }
             destination = next
@@ -138,6 +149,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         }
         isBroken = true
         if result == .overloaded { isOverloaded = true }
+        if case .ended(let shares) = result { successors = successors ?? shares }
         if result == .unknown, refused.repetition == .harmful {
             finish(request, .unknown, into: &directives)
         } else {
@@ -157,6 +169,15 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             group: group, kind: finished.kind, payload: finished.payload)
         submitted.repeatedSince = finished.mayHaveHappened ? finished.submittedAt : nil
         directives.append(.finished(finished.purpose, result, of: submitted))
+    }
+
+    /// Whether the group has ended, and no request is on its way there any more.
+    var isDueForHandOver: Bool { successors != nil && !hasHandedOver && unansweredCount == 0 }
+
+    /// Takes all requests, in their order.
+    mutating func handOver() -> [Waiting] {
+        hasHandedOver = true
+        return waiting.requests.compactMap { waiting.remove($0) }
     }
 
     // MARK: Streams

@@ -15,6 +15,9 @@ public enum RequestResult: Hashable, Sendable {
     case lost
     /// The request was accepted, and nobody could say in time what became of it.
     case unknown
+    /// The group has ended, and did not carry out the request. The list is empty if this node does
+    /// not know the group. Since format 3.
+    case ended(successors: [GroupShare])
 
     /// The body of a reply section.
     public func encoded(for request: RequestID) -> Bytes {
@@ -31,6 +34,9 @@ public enum RequestResult: Hashable, Sendable {
         case .diskFull: writer.write(UInt8(5))
         case .lost: writer.write(UInt8(3))
         case .unknown: writer.write(UInt8(4))
+        case .ended(let successors):
+            writer.write(UInt8(96))
+            writer.write(list: successors)
         }
         return writer.take()
     }
@@ -52,6 +58,7 @@ public enum RequestResult: Hashable, Sendable {
         case 5: result = .diskFull
         case 3: result = .lost
         case 4: result = .unknown
+        case 96: result = .ended(successors: try reader.readList())
         case let other: throw .invalid(what: "request result \(other)", offset: reader.offset - 1)
         }
         try reader.expectEnd()

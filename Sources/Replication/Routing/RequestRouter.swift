@@ -7,7 +7,8 @@ import Settings
 /// - Each submitted request gets exactly one `.finished`, within `requestTimeout`.
 /// - A request that a leader refused goes to the next one. A request whose result nobody knows is
 ///   repeated only if that is harmless.
-/// - Requests of a node to one group are never reordered, whatever leaders come and go.
+/// - Requests of a node to one group are never reordered, whatever leaders come and go. That also
+///   holds for the requests about one partition when its group ends.
 public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// What the router wants done, in array order.
     public enum Directive: Sendable {
@@ -18,6 +19,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         /// The only result of a request that was submitted here. Never `.lost`: the router sends
         /// such a request again.
         case finished(Purpose, RequestResult, of: SubmittedRequest)
+        /// The group has ended and has answered all requests. New ones may go to the successors.
+        case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
     /// The requests of one node to one group.
@@ -26,7 +29,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         var group: ReplicaGroupID
     }
 
-    private let environment: RoutingEnvironment
+    private var environment: RoutingEnvironment
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     private var lastRequest: UInt64
     /// The newest stream of each node in which this node refused a request.
@@ -69,8 +72,31 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
+    /// The router knows the group from now on.
     public mutating func votersChanged(of group: ReplicaGroupID, to voters: [NodeID]) {
-        routes.update(group) { $0.voters = voters }
+        if routes.update(group, { $0.voters = voters }) == nil {
+            routes[group] = GroupRoute(group, voters: voters)
+        }
+    }
+
+    /// - Parameter nodes: all nodes of the cluster, this one too.
+    public mutating func nodesChanged(to nodes: [NodeID]) { environment.nodes = nodes }
+
+    /// `handedOver` follows when each request on its way to the group has its result.
+    public mutating func groupEnded(
+        _ group: ReplicaGroupID, successors: [GroupShare], at now: Instant
+    ) {
+        withRoute(of: group, at: now) { route, _, _ in
+            route.successors = route.successors ?? successors
+        }
+    }
+
+    /// Forgets the groups that have handed over their requests and are not among `groups`.
+    public mutating func forgetEnded(except groups: [ReplicaGroupID]) {
+        for group in routes.keys
+        where routes.update(group, { $0.hasHandedOver }) == true && !groups.contains(group) {
+            routes[group] = nil
+        }
     }
 
     /// This node's replica of the group follows `leader`, or none. Requests keep their way until
@@ -83,7 +109,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     public mutating func leaderChanged(
         of group: ReplicaGroupID, to leader: NodeID?, at now: Instant
     ) {
-        withRoute(of: group) { route, environment, directives in
+        withRoute(of: group, at: now) { route, environment, directives in
             route.leaderChanged(to: leader, environment, at: now, into: &directives)
         }
     }
@@ -92,28 +118,59 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     /// Accepts a request. `purpose` comes back with its result.
     ///
-    /// - Precondition: the group is one of the cluster's.
+    /// - Parameter partition: the only one that the request is about. If the group ends, such a
+    ///   request goes on to a successor. The result of any other is `ended`.
     public mutating func submit(
-        _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
-        _ repetition: Repetition, for purpose: Purpose, at now: Instant
+        _ payload: Bytes, to group: ReplicaGroupID, partition: PartitionID? = nil,
+        as kind: RoutedRequest.Kind, _ repetition: Repetition, for purpose: Purpose, at now: Instant
+    ) {
+        let request = GroupRoute<Purpose>.Waiting(
+            purpose: purpose, kind: kind, payload: payload, repetition: repetition,
+            partition: partition, submittedAt: now,
+            deadline: now + environment.settings.requestTimeout, state: .queued)
+        enqueue(request, for: group, at: now)
+    }
+
+    private mutating func enqueue(
+        _ waiting: GroupRoute<Purpose>.Waiting, for group: ReplicaGroupID, at now: Instant
     ) {
         lastRequest += 1
         let request = RequestID(lastRequest)
-        let isKnown: Void? = withRoute(of: group) { route, environment, directives in
-            guard route.waitingCount < environment.settings.waitingRequestsMaximum else {
-                let submitted = SubmittedRequest(group: group, kind: kind, payload: payload)
-                directives.append(.finished(purpose, .overloaded, of: submitted))
-                return
+        let refusal: RequestResult?? = withRoute(of: group, at: now) { route, environment, out in
+            if let successors = route.successors,
+                route.hasHandedOver || isPlanted(.requestPassesParent)
+            {
+                return .ended(successors: successors)
             }
-            route.append(
-                request,
-                GroupRoute<Purpose>.Waiting(
-                    purpose: purpose, kind: kind, payload: payload, repetition: repetition,
-                    submittedAt: now, deadline: now + environment.settings.requestTimeout,
-                    state: .queued))
-            route.sendQueued(environment, at: now, into: &directives)
+            guard route.waitingCount < environment.settings.waitingRequestsMaximum else {
+                return .overloaded
+            }
+            route.append(request, waiting)
+            route.sendQueued(environment, at: now, into: &out)
+            return nil
         }
-        invariant(isKnown != nil, "a request for \(group), which this cluster lacks")
+        guard let result = refusal ?? .ended(successors: []) else { return }
+        if case .ended(let successors) = result, let partition = waiting.partition,
+            let next = successors.first(where: { $0.partitions.contains(partition) })?.group
+        {
+            if routes[next] == nil { votersChanged(of: next, to: voters(of: group)) }
+            return enqueue(waiting, for: next, at: now)
+        }
+        // An earlier attempt may have succeeded.
+        let isInDoubt = waiting.mayHaveHappened && result == .overloaded
+        let submitted = SubmittedRequest(group: group, kind: waiting.kind, payload: waiting.payload)
+        directives.append(.finished(waiting.purpose, isInDoubt ? .unknown : result, of: submitted))
+    }
+
+    private mutating func handOver(_ group: ReplicaGroupID, at now: Instant) {
+        guard let successors = routes[group]?.successors else { return }
+        for successor in successors where routes[successor.group] == nil {
+            votersChanged(of: successor.group, to: voters(of: group))
+        }
+        directives.append(.handedOver(group, to: successors))
+        for waiting in routes.update(group, { $0.handOver() }) ?? [] {
+            enqueue(waiting, for: group, at: now)
+        }
     }
 
     /// What became of a request to `group` at `node`.
@@ -121,7 +178,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         _ result: RequestResult, for request: RequestID, to group: ReplicaGroupID,
         from node: NodeID, at now: Instant
     ) {
-        withRoute(of: group) { route, environment, directives in
+        withRoute(of: group, at: now) { route, environment, directives in
             route.received(
                 result, for: request, from: node, environment, at: now, into: &directives)
         }
@@ -164,7 +221,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     public mutating func peerLost(_ node: NodeID, at now: Instant) {
         forgetStreams(of: node)
         for group in routes.keys {
-            withRoute(of: group) { route, environment, directives in
+            withRoute(of: group, at: now) { route, environment, directives in
                 route.peerLost(node, environment, at: now, into: &directives)
             }
         }
@@ -187,7 +244,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     public mutating func timeDidAdvance(to now: Instant) {
         for group in routes.keys {
-            withRoute(of: group) { route, environment, directives in
+            withRoute(of: group, at: now) { route, environment, directives in
                 route.timeDidAdvance(to: now, environment, into: &directives)
             }
         }
@@ -196,13 +253,19 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Changes a route where it is: a copy would copy all its requests.
     @discardableResult
     private mutating func withRoute<Result>(
-        of group: ReplicaGroupID,
+        of group: ReplicaGroupID, at now: Instant,
         _ body: (inout GroupRoute<Purpose>, RoutingEnvironment, inout [Directive]) -> Result
     ) -> Result? {
         let environment = environment
         var directives: [Directive] = []
         swap(&directives, &self.directives)
-        defer { swap(&directives, &self.directives) }
-        return routes.update(group) { body(&$0, environment, &directives) }
+        var isDue = false
+        let result = routes.update(group) { route in
+            defer { isDue = route.isDueForHandOver }
+            return body(&route, environment, &directives)
+        }
+        swap(&directives, &self.directives)
+        if isDue { handOver(group, at: now) }
+        return result
     }
 }

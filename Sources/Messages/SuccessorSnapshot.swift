@@ -1,0 +1,26 @@
+internal import Base
+
+/// The state with which a successor begins: that of its parent, cut to its own partitions.
+///
+/// It keeps the parent's log index, time and seals, so rows and runs stay as they are. It also
+/// keeps all `Erasures`, because a purge of a shared run needs them.
+struct SuccessorSnapshot: MachineSnapshot {
+    let parent: MessageSnapshot
+    let partitions: PartitionRange
+
+    func encode() -> Bytes {
+        invariant(parent.unwritten.isEmpty, "a successor begins before the runs are written")
+        var (sheets, open) = (parent.sheets, parent.open)
+        for partition in sheets.indices where !partitions.contains(UInt16(partition)) {
+            sheets[partition] = Sheet()
+            open?[partition] = MessagePartition()
+        }
+        let appendix = Appendix(
+            attachments: parent.appendix.attachments.keeping(partitions),
+            uses: parent.appendix.uses.keeping(partitions), erasures: parent.appendix.erasures)
+        return MessageSnapshot(
+            applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
+            lastSeal: parent.lastSeal, sheets: sheets, open: open
+        ).encode()
+    }
+}

@@ -1,0 +1,73 @@
+import Base
+import Raft
+import Settings
+
+/// A group ends with an entry of rules. Its state and its rules stay as they are from there on, so
+/// each replica makes the same successors, whenever it does. Its Raft goes on, because a follower
+/// may not know yet that the end is committed.
+extension ReplicaInstance {
+    /// Nil while the group serves.
+    public var end: GroupEnd? { loggedRules?.end }
+
+    /// The result of each request after the end; nil before.
+    var resultAfterEnd: RequestResult? { end.map { .ended(successors: $0.successors) } }
+
+    /// Proposes the end, if nothing stands in its way. The node asks again until it is applied.
+    mutating func proposeEnd(
+        of parent: GroupShare, for successors: [GroupShare], clock: GroupClock, at now: Instant,
+        into directives: inout [ReplicaDirective]
+    ) {
+        guard isLeader, hasAppliedOwnTerm, applied >= seals.barrier, var next = loggedRules,
+            next.end == nil, next.format >= .third, !raft.configuration.isJoint,
+            raft.configurationIndex <= raft.commitIndex
+        else { return }
+        guard !awaitsTimeline else {
+            return proposeTimeline(clock: clock, at: now, into: &directives)
+        }
+        let index = raft.lastIndex.next
+        next.end = GroupEnd(
+            of: parent, successors: successors,
+            voters: raft.configuration.voters.map { .init(node: $0.node, replica: $0.replica) },
+            index: index, term: term)
+        guard propose(RulesEntry(next), at: now) else { return }
+        // Commands wait behind it, as they do behind a seal.
+        seals.barrier = index
+        translate(at: now, into: &directives)
+    }
+
+    /// Answers the commands that wait. Returns false if the group still serves.
+    @discardableResult
+    mutating func refuseCommandsIfEnded(into directives: inout [ReplicaDirective]) -> Bool {
+        guard let result = resultAfterEnd else { return false }
+        for request in held.takeAll().map(\.request) + queuedCommands {
+            directives.append(.reply(request.requester, result))
+        }
+        queuedCommands = []
+        return true
+    }
+
+    /// Reports the end once, when all runs are written: the successors' snapshots stand for them.
+    mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
+        guard !hasReportedEnd, loggedRules?.end != nil, seals.unwritten.isEmpty,
+            var rules = loggedRules, let end = rules.end.take()
+        else { return }
+        hasReportedEnd = true
+        refuseCommandsIfEnded(into: &directives)
+        directives.append(.ended(end))
+        let voters = end.voters.map { RaftMember(node: $0.node, replica: $0.replica) }
+        guard voters.contains(raft.identity.member) else { return }
+        let ancestors =
+            (rules.descent?.ancestors ?? [])
+            + [Ancestor(end.parent, lastIndex: end.index, lastSeal: machine.lastSeal)]
+        let index = isPlanted(.successorCountsAnew) ? LogIndex(1) : end.index
+        for successor in end.successors {
+            rules.descent = Descent(of: successor, from: ancestors)
+            let making = SuccessorMaking<Machine>(
+                group: successor.group, position: SnapshotPosition(index: index, term: end.term),
+                encoding: SnapshotEncoding(
+                    configuration: RaftConfiguration(voters: voters), time: logTime, rules: rules,
+                    state: machine.snapshot(of: successor.partitions)))
+            directives.append(.makeSuccessor(successor.group, making))
+        }
+    }
+}
