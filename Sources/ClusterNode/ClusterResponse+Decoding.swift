@@ -6,30 +6,7 @@ import Messages
 import Placement
 import Replication
 
-extension SubmittedRequest {
-    /// The chat that a request to a message group is about; nil if it is about several.
-    var chat: ChatID? {
-        do throws(DecodeFailure) {
-            switch kind {
-            case .command: return try MessageCommand(decoding: payload).chat
-            case .query: return try MessageQuery(decoding: payload).chat
-            case .decision: return nil
-            }
-        } catch {
-            unreachable("this node's own request does not decode: \(error)")
-        }
-    }
-}
-
 extension ClusterResponse {
-    /// A message group said that the chat belongs to another one.
-    var isFromAnotherGroup: Bool {
-        switch self {
-        case .message(.refused(.notHere)), .page(.refused(.notHere)): true
-        case .membership, .found, .message, .page, .list, .treeIndex, .failed: false
-        }
-    }
-
     /// This node sent the client's only request twice: a message that it found is the one that it
     /// has added itself, unless that is older than the request.
     ///
@@ -53,6 +30,7 @@ extension ClusterResponse {
         case .unknown: self = .failed(.timeout)
         case .overloaded: self = .failed(.overloaded)
         case .diskFull: self = .failed(.diskFull)
+        case .ended: self = .failed(.groupEnded)
         }
     }
 

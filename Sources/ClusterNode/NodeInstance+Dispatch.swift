@@ -125,6 +125,10 @@ extension NodeInstance {
         case (.restoration(let group, let replica, let position), .restored(let state)):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .snapshotRestored(state, position), at: moment)
+        case (.successor(let parent, let replica), .restored(let image as SuccessorImage)):
+            guard replicas.replicaID(of: parent) == replica, !replicas.knows(image.material.group)
+            else { return }
+            storage.begin(image, as: replica)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
@@ -135,7 +139,7 @@ extension NodeInstance {
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _), (.pushTest, _), (.download, _):
+            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }

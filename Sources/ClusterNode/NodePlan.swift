@@ -67,6 +67,12 @@ public struct NodePlan: Sendable {
         coordinationGroup == nil ? ring : Ring(epoch: RingEpoch(0), owners: ring.owners)
     }
 
+    /// The group as the file plans it. Of any other group the node knows only the kind.
+    func group(_ id: ReplicaGroupID) -> GroupPlan {
+        groups.first { $0.id == id }
+            ?? GroupPlan(id: id, kind: GroupPlan.Kind(of: id), shard: nil, voters: [node])
+    }
+
     var coordinationGroup: GroupPlan? { groups.first { $0.kind == .coordination } }
     var membershipGroup: GroupPlan? { groups.first { $0.kind == .membership } }
     var messageGroups: [GroupPlan] { groups.filter { $0.kind == .messages } }

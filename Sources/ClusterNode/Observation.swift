@@ -45,6 +45,9 @@ public enum Observation: Hashable, Sendable {
     case replicaCreated(ReplicaGroupID, ReplicaID)
     /// The group goes on without this node.
     case replicaRemoved(ReplicaGroupID, ReplicaID)
+    case groupEnded(GroupEnd)
+    /// This node has made the replica of a successor from its parent's state at that index.
+    case successorBegan(ReplicaGroupID, at: LogIndex)
     /// Bytes on the disk are not what was written. Replicas that may have forgotten something got
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
@@ -123,6 +126,15 @@ extension Observation: Loggable {
                 .of(group)
         case .replicaRemoved(let group, let replica):
             .info("replication.removed_replica", "removed replica \(replica)", .replica(replica))
+                .of(group)
+        case .groupEnded(let end):
+            .info(
+                "replication.group_ended",
+                "ended at \(end.index); its successors are "
+                    + end.successors.map { "\($0.group)" }.joined(separator: " and ")
+            ).of(end.parent.group)
+        case .successorBegan(let group, let index):
+            .info("replication.began_successor", "began with its parent's state at \(index)")
                 .of(group)
         case .snapshotKept(let group, let index, let bytes):
             .info(

@@ -12,6 +12,8 @@ struct PendingWork: Sendable {
         case gateway(RequestID)
         case snapshot(ReplicaGroupID, ReplicaID, SnapshotPurpose)
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
+        /// The parent and its replica.
+        case successor(of: ReplicaGroupID, ReplicaID)
         case release
         case reading(ReplicaGroupID, for: Requester)
         /// A part of an attachment for this node's gateway.

@@ -6,11 +6,12 @@ extension ReplicaEvent {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,
             .snapshotPossible, .arrivalDropped, .leadershipAllowed, .snapshotDamaged, .lookedUp,
-            .sealWritten, .runsArrived, .runsOutdated:
+            .sealWritten, .runsArrived, .runsOutdated, .succeeded:
             true
         case .received, .receivedPart, .receivedPartResult, .partAllowed, .timeAdvanced,
             .turnEnded, .peerUnreachable, .peerRefused, .bulkLinkLost, .snapshotWanted,
-            .recoveryOrdered, .groupRecovered, .rulesWanted, .bootstrapAllowed, .stopBegan:
+            .recoveryOrdered, .groupRecovered, .rulesWanted, .bootstrapAllowed, .stopBegan,
+            .endWanted, .retired:
             false
         }
     }

@@ -220,6 +220,11 @@ package struct ReplicaSet: Sendable {
         }
     }
 
+    /// Nil while the replica here has not applied an end, and without a replica.
+    func end(of group: ReplicaGroupID) -> GroupEnd? {
+        pulses[group]?.endIndex == nil ? nil : loggedRules(of: group)?.end
+    }
+
     func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
 
     func runSources(of group: ReplicaGroupID) -> [RaftMember] {

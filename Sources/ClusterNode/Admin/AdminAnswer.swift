@@ -34,6 +34,7 @@ package struct AdminAnswer: Error, Sendable {
         case .failed(.timeout): (504, "timeout", "no reply in time; the change may have been made")
         case .failed(.overloaded): (503, "overloaded", "too many requests are waiting")
         case .failed(.diskFull): (503, "overloaded", "the disk of the group's leader is full")
+        case .failed(.groupEnded): (503, "not_ready", "a group was just split: ask again")
         case .failed(.notReady):
             (503, "not_ready", "the cluster still writes format 1: see \"clusterctl upgrade\"")
         case .found(.refused(.notFound)): (404, "not_found", "no such user")

@@ -95,7 +95,7 @@ enum CoordinationMessage: Sendable {
         case .silentSessions: self = .silentSessions(try reader.read())
         case .consensus, .request, .reply, .subscribe, .connectedUsers, .delivery,
             .revocationsKnown, .snapshot, .snapshotResult, .history, .createReplica,
-            .replicaCreated, .whoLeads, .leads, .claim, .noSpace, .offer, .logReport:
+            .replicaCreated, .whoLeads, .leads, .claim, .noSpace, .streamEnd, .offer, .logReport:
             throw .invalid(what: "not a message of the coordination service", offset: 0)
         }
         try reader.expectEnd()

@@ -72,7 +72,7 @@ extension NodeInstance {
     }
 
     mutating func publishServers(at moment: Moment) {
-        carryOut(coordination?.publishServers(nodes: plan.nodes, replicas: replicas), at: moment)
+        carryOut(coordination?.publishServers(nodes: tables.nodes, replicas: replicas), at: moment)
     }
 
     /// The leader asks all nodes without a replica to create one. It adds the first learner that is
@@ -80,7 +80,7 @@ extension NodeInstance {
     mutating func spreadCoordination() {
         let ask = PeerSection(kind: .createReplica, group: GroupNumbers.coordination, body: Bytes())
         let nodes = CoordinationServer.nodesWithoutReplica(
-            nodes: plan.nodes, replicas: replicas, format: storage.format)
+            nodes: tables.nodes, replicas: replicas, format: storage.format)
         for node in nodes { peers.send(ask, to: node, over: .consensus) }
     }
 
@@ -103,7 +103,7 @@ extension NodeInstance {
         let message = try CoordinationMessage(section, from: node, to: plan.node)
         // Reads may wait behind the refusal, and must not see entries before their watch events.
         if case .reconfigurationRefused = message { followCoordination(at: moment) }
-        let nodes = plan.nodes
+        let nodes = tables.nodes
         let directive = coordination?.receive(
             message, from: node, nodes: nodes, replicas: replicas, at: moment)
         carryOut(directive, at: moment)
@@ -182,7 +182,7 @@ extension NodeInstance {
             case .tellLeader(let node, let sessions):
                 carryOut(.send(.touches(sessions), to: node), at: moment)
             case .reconfigure(let wanted):
-                let nodes = plan.nodes
+                let nodes = tables.nodes
                 let next = coordination?.reconfigure(
                     wanted, nodes: nodes, replicas: replicas, peers: peers)
                 carryOut(next, at: moment)

@@ -9,6 +9,7 @@ extension NodeRegistration {
         clientURL = node.clientURL
         peerAddress = node.peerAddress
         coordinationAddress = node.coordinationAddress ?? ""
+        adminAddress = node.adminAddress
         self.version = version
     }
 

@@ -88,7 +88,7 @@ struct PendingTreeReads: Sendable {
     /// The answer to a read whose barrier has ended without a log index.
     static func refusal(afterBarrier failure: GatewayFailure) -> AdminAnswer {
         switch failure {
-        case .noQuorum, .notReady:
+        case .noQuorum, .notReady, .groupEnded:
             .refusal(
                 503, "no_quorum",
                 "the coordination group has no leader: no majority of its voters is connected")

@@ -47,7 +47,7 @@ extension CommandFailure {
     init?(_ result: RequestResult) {
         switch result {
         case .done: return nil
-        case .notLeader: self = .noLeader
+        case .notLeader, .ended: self = .noLeader
         case .overloaded, .diskFull: self = .overloaded
         case .lost, .unknown: self = .unknown
         }

@@ -73,6 +73,20 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     // MARK: On the leader
 
+    /// The group has ended there. Its log goes on with entries of Raft, but its stream does not.
+    /// Each subscriber gets a batch that reaches the end, also an empty one.
+    mutating func end(at index: LogIndex) {
+        start = min(start, index)
+        for node in subscribers.keys {
+            subscribers.update(node) { subscriber in
+                subscriber.cursor = min(subscriber.cursor, index)
+                if subscriber.sentThrough != index {
+                    subscriber.nextProgress = Instant(nanoseconds: 0)
+                }
+            }
+        }
+    }
+
     /// - Parameter present: where a subscriber without a cursor begins.
     mutating func subscribe(
         _ node: NodeID, _ request: DeliverySubscribe, present: LogIndex, at now: Instant

@@ -22,6 +22,10 @@ package struct DeliveryStreams: Sendable {
         case recovered(ReplicaGroupID)
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
+        /// The stream of a parent has ended. Those of its successors go on from its last index.
+        case succeeded(ReplicaGroupID, by: [ReplicaGroupID])
+        /// These message groups stream from now on, in place of those of the configuration file.
+        case groups([ReplicaGroupID])
         /// This node knows no leader of the group, or only a silent one.
         case findLeader(ReplicaGroupID)
     }
@@ -117,7 +121,9 @@ package struct DeliveryStreams: Sendable {
         let crowded = peers.nodesWithBacklog(above: settings.backlogBytesMaximum)
         let turn = StreamTurn(own: own, connected: connected, crowded: crowded, now: now)
         for group in publishers.keys where replicas.isLeader(of: group) {
-            let applied = replicas.applied(of: group)
+            let end = replicas.end(of: group)
+            if let end { publishers.update(group) { $0.end(at: end.index) } }
+            let applied = end?.index ?? replicas.applied(of: group)
             let batches = replicas.withMachine(of: group) { machine in
                 publishers.update(group) { $0.stream(turn, applied: applied, from: machine) }
             }
@@ -126,6 +132,7 @@ package struct DeliveryStreams: Sendable {
                 case .here(let batch): receive(batch, of: group, from: node, at: now)
                 case .elsewhere(let body): send(body, of: group, to: node)
                 }
+                if let end { tell(end, to: node, at: now) }
             }
         }
         if let accountsGroup, replicas.isLeader(of: accountsGroup) {
@@ -150,6 +157,68 @@ package struct DeliveryStreams: Sendable {
 
     private mutating func send(_ body: Bytes, of group: ReplicaGroupID, to node: NodeID) {
         directives.append(.send(PeerSection(kind: .delivery, group: group, body: body), to: node))
+    }
+
+    private mutating func tell(_ end: GroupEnd, to node: NodeID, at now: Instant) {
+        guard node != own else { return receive(end, from: own, at: now) }
+        let section = PeerSection(kind: .streamEnd, group: end.parent.group, body: end.encoded())
+        directives.append(.send(section, to: node))
+    }
+
+    // MARK: Groups that come and go
+
+    /// Subscribes to the groups of the cluster in place of those of the configuration file.
+    mutating func follow(_ map: PartitionMap, at now: Instant) {
+        for group in subscriptions.keys
+        where group != accountsGroup && !map.messageGroups.contains(group) {
+            subscriptions[group] = nil
+        }
+        for share in map.shares {
+            var subscription =
+                subscriptions[share.group]
+                ?? DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
+            subscription.partitions = share.partitions
+            subscriptions[share.group] = subscription
+        }
+        directives.append(.groups(map.messageGroups))
+    }
+
+    /// The leader of an ended group says so after each batch. It counts after the last one.
+    mutating func receive(_ end: GroupEnd, from node: NodeID, at now: Instant) {
+        guard let subscription = subscriptions[end.parent.group], subscription.source == node,
+            subscription.cursor == end.index
+        else { return }
+        pass(end.parent.group, to: end.successors, at: now)
+    }
+
+    /// A group that is retired streams no more. Its successors get this node's cursor, and report
+    /// an interruption if that lies before their beginning.
+    mutating func leaveRetiredGroups(_ tables: ClusterTables, at now: Instant) {
+        for (group, subscription) in subscriptions {
+            guard let partitions = subscription.partitions,
+                let successors = tables.successors(
+                    ofRetired: GroupShare(group, partitions: partitions))
+            else { continue }
+            pass(group, to: successors, at: now)
+        }
+    }
+
+    /// Only for a planted fault.
+    mutating func skip(to end: GroupEnd, at now: Instant) {
+        subscriptions.update(end.parent.group) { $0.skip(to: end.index) }
+        pass(end.parent.group, to: end.successors, at: now)
+    }
+
+    private mutating func pass(
+        _ parent: ReplicaGroupID, to successors: [GroupShare], at now: Instant
+    ) {
+        guard var subscription = subscriptions.removeValue(forKey: parent) else { return }
+        subscription.stop(retryAt: now)
+        for successor in successors {
+            subscription.partitions = successor.partitions
+            subscriptions[successor.group] = subscription
+        }
+        directives.append(.succeeded(parent, by: successors.map(\.group)))
     }
 
     // MARK: Peers

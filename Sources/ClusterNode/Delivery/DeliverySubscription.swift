@@ -28,6 +28,8 @@ struct DeliverySubscription: Sendable {
     private(set) var state: State
     /// The last log index received; nil before the first batch ever.
     private(set) var cursor: LogIndex?
+    /// Of a message group, once this node has read the tables.
+    var partitions: PartitionRange?
     /// The number of the stream that it asked for last.
     private var stream: UInt32 = 0
     /// The latest era of the group that the tables have named.
@@ -65,6 +67,9 @@ struct DeliverySubscription: Sendable {
         state = .asked(leader, deadline: now + silenceMaximum)
         return DeliverySubscribe(stream: stream, cursor: cursor)
     }
+
+    /// Only for a planted fault.
+    mutating func skip(to index: LogIndex) { cursor = index }
 
     mutating func stop(retryAt: Instant) { state = .idle(retryAt: retryAt) }
 

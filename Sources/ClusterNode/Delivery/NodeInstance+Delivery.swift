@@ -42,6 +42,7 @@ extension NodeInstance {
                     revocations.advanced(through: index, at: moment.monotonic)
                 }
                 gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
+            case .succeeded, .groups: break
             case .findLeader(let group): sendToPeers(LeaderSearch.ask(facts(of: group)))
             }
         }

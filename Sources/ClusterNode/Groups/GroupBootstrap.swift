@@ -13,16 +13,19 @@ import Settings
 enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
-        group.kind == .coordination || plan.coordinationGroup == nil
+        let counts =
+            group.kind == .coordination || plan.coordinationGroup == nil
             || isPlanted(.groupsCreatedFromFile)
-            ? group.initialVoters : []
+        return counts && plan.groups.contains(group) ? group.initialVoters : []
     }
 
     /// Creates the group if the tree assigns it to this node and no node has data of it.
     ///
-    /// An unfenced node has read everything that was in the tree when it registered.
+    /// An unfenced node has read everything that was in the tree when it registered. A successor
+    /// comes from its parent's state, so nobody creates one.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.coordinationGroup != nil, group.node.isRunning, !group.node.isFenced,
+            !GroupNumbers.isSuccessor(group.id) || isPlanted(.successorBootstrappedEmpty),
             group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
             let assignment = group.assignment, assignment.voters.contains(group.node.id)
         else { return [] }

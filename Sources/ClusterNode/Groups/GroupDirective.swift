@@ -12,6 +12,8 @@ enum GroupDirective: Sendable {
     case setPriority(ReplicaGroupID, UInt8)
     /// Create an empty replica on this node.
     case createReplica(ReplicaGroupID)
+    /// Have this node's replica propose the group's end.
+    case end(GroupShare, successors: [GroupShare])
     /// Send this node's requests to that leader.
     case route(ReplicaGroupID, to: NodeID)
     /// Add a replica for which no operator waits.

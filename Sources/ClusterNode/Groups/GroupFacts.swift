@@ -1,3 +1,4 @@
+import Controller
 import Base
 import Placement
 import Raft
@@ -13,7 +14,7 @@ struct GroupFacts: Sendable {
     struct Node: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
-        let clusterGroups: [GroupPlan]
+
         let coordinationGroup: ReplicaGroupID?
         let isReady: Bool
         let isStopping: Bool
@@ -27,11 +28,12 @@ struct GroupFacts: Sendable {
         let diskIsSlowAfter: Instant?
 
         init(
-            _ plan: NodePlan, storage: NodeStorage, isReady: Bool, isStopping: Bool, isFenced: Bool
+            _ plan: NodePlan, tables: ClusterTables, storage: NodeStorage, isReady: Bool,
+            isStopping: Bool, isFenced: Bool
         ) {
             id = plan.node
-            clusterNodes = plan.nodes
-            clusterGroups = plan.groups
+            clusterNodes = tables.nodes
+
             coordinationGroup = plan.coordinationGroup?.id
             self.isReady = isReady
             self.isStopping = isStopping
@@ -65,7 +67,18 @@ struct GroupFacts: Sendable {
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
     let recovery: GroupRecovery?
-    let preferredLeader: NodeID?
+    /// Nil if the cluster has no such group.
+    let plan: GroupPlan?
+    /// Whether the tree has the assignment now.
+    let isAssigned: Bool
+    /// Those in the replica's log.
+    let rules: MachineRules?
+    /// The partitions of a message group, as the replica's log has them.
+    let share: GroupShare?
+    /// Empty unless the tables say that the group shall end.
+    let plannedSuccessors: [GroupShare]
+    /// Whether its successors no longer need it.
+    let isRetired: Bool
 
     init(
         of group: ReplicaGroupID, on node: Node, replicas: ReplicaSet, tables: ClusterTables,
@@ -82,10 +95,28 @@ struct GroupFacts: Sendable {
         assignment = tables.assignments[group]
         writtenVoters = tables.voters[group]
         recovery = tables.recoveries[group]
-        preferredLeader = tables.preferredLeader(of: group, among: node.clusterGroups)
+        plan = tables.plan(of: group)
+        isAssigned = tables.version(of: RookeryPaths.group(group)) != nil
+        rules = replicas.loggedRules(of: group)
+        let partitions = GroupNumbers.storesMessages(group) ? rules?.partitions(of: group) : nil
+        share =
+            partitions.flatMap { $0.isEmpty ? nil : GroupShare(group, partitions: $0) }
+            ?? replicas.firstShare(of: group)
+        plannedSuccessors = assignment?.successors.compactMap(tables.share) ?? []
+        isRetired = share.flatMap(tables.successors) != nil
     }
 
-    /// Nil if the cluster has no such group.
-    var plan: GroupPlan? { node.clusterGroups.first { $0.id == id } }
+    var preferredLeader: NodeID? { plan?.preferredLeader }
     var isCoordinationGroup: Bool { id == node.coordinationGroup }
+}
+
+extension ReplicaSet {
+    /// The partitions of a message group with which the cluster began; nil for other groups.
+    fileprivate func firstShare(of group: ReplicaGroupID) -> GroupShare? {
+        guard GroupNumbers.shard(of: group) != nil,
+            let partitions = loggedRules(of: GroupNumbers.coordination)?.partitions(of: group),
+            !partitions.isEmpty
+        else { return nil }
+        return GroupShare(group, partitions: partitions)
+    }
 }

@@ -18,7 +18,8 @@ extension NodeInstance {
             // leader had it removed at the same time. This node creates a new one, which then tells
             // the leader its id.
             if envelope.content.isFromLeader, envelope.to != .none,
-                replicas.lacksReplica(of: section.group, forLeaderIn: envelope.content.term)
+                replicas.lacksReplica(of: section.group, forLeaderIn: envelope.content.term),
+                !replicas.canBegin(section.group, as: envelope.to, tables: tables)
             {
                 createReplica(of: section.group, for: nil, at: moment)
             }

@@ -14,7 +14,8 @@ extension NodeInstance {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.isCheckDue(at: now) else { return }
         followClocks(at: moment)
-        let groups = plan.groups.map(\.id)
+        let groups = tables.groups.map(\.id)
+        reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         for group in groups { sendToPeers(LeaderSearch.check(facts(of: group))) }
         reconcile(groups, by: GroupBootstrap.check, at: moment)
         guard !peers.isClockOff(at: moment) else {
@@ -41,7 +42,7 @@ extension NodeInstance {
 
     func facts(of group: ReplicaGroupID) -> GroupFacts {
         let node = GroupFacts.Node(
-            plan, storage: storage, isReady: isReady, isStopping: stopping != nil,
+            plan, tables: tables, storage: storage, isReady: isReady, isStopping: stopping != nil,
             isFenced: isFenced)
         return GroupFacts(
             of: group, on: node, replicas: replicas, tables: tables,
@@ -66,6 +67,10 @@ extension NodeInstance {
             case .drive(let group, let event): drive(group, event, at: moment)
             case .setPriority(let group, let priority): replicas.setPriority(priority, in: group)
             case .createReplica(let group): createReplica(of: group, for: nil, at: moment)
+            case .end(let share, let successors):
+                let clock = peers.clock(for: router.voters(of: share.group), at: moment)
+                let event = ReplicaEvent.endWanted(share, successors: successors, clock: clock)
+                drive(share.group, event, at: moment)
             case .route(let group, let leader): router.leaderChanged(of: group, to: leader, at: now)
             case .addLearner(let group, let member): addLearner(member, to: group, at: moment)
             case .setVoters(let group, let nodes): _ = change(group, .setVoters(nodes), at: moment)

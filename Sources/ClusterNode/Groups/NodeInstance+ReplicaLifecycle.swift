@@ -4,6 +4,7 @@ import HistoryStorage
 import LogStorage
 import Membership
 import Messages
+import Placement
 import Raft
 import Replication
 import Settings
@@ -15,7 +16,7 @@ extension NodeInstance {
         _ recovery: Recovery, _ images: SortedMap<ReplicaGroupID, SnapshotImage>, seed: UInt64,
         at moment: Moment
     ) throws(NodeStartFailure) {
-        for group in plan.groups {
+        for group in recovery.plans(and: plan) {
             let voters = GroupBootstrap.votersAtStart(of: group, in: plan)
             var found = recovery.groups[group.id]
             if found == nil, voters.contains(plan.node) {
@@ -38,15 +39,9 @@ extension NodeInstance {
         }
     }
 
-    mutating func discardEmptyReplicas(_ recovery: Recovery) throws(NodeStartFailure) {
-        for (group, term) in try recovery.unplannedGroups(in: plan) {
-            storage.removeReplica(of: group, in: term)
-        }
-    }
-
     /// Creates an empty replica, if there is none. `requester` gets its id once that is durable.
     mutating func createReplica(of group: ReplicaGroupID, for requester: NodeID?, at _: Moment) {
-        guard plan.groups.contains(where: { $0.id == group }) else { return }
+        guard tables.plan(of: group) != nil else { return }
         if let raft = replicas.raft(of: group) {
             return sendToPeers(GroupMessage.existing(raft, for: requester))
         }
@@ -58,8 +53,7 @@ extension NodeInstance {
     mutating func addEmptyReplica(
         _ replica: ReplicaID, of group: ReplicaGroupID, requester: NodeID?, at moment: Moment
     ) {
-        guard let planned = plan.groups.first(where: { $0.id == group }) else { return }
-        let blueprint = ReplicaBlueprint(planned, empty: replica, seed: random.next())
+        let blueprint = ReplicaBlueprint(plan.group(group), empty: replica, seed: random.next())
         do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
             unreachable("an empty replica has nothing to decode: \(error)")
         }
@@ -69,10 +63,29 @@ extension NodeInstance {
         reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
+    /// The log has the replica of a successor, and names its first snapshot.
+    mutating func addSuccessor(_ image: SuccessorImage, as replica: ReplicaID, at moment: Moment) {
+        let group = image.material.group
+        if isPlanted(.successorBegunTwice) { _ = replicas.remove(group) }
+        let blueprint = ReplicaBlueprint(plan.group(group), image, as: replica, seed: random.next())
+        do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
+            unreachable("\(group) cannot read the state of its parent: \(error)")
+        }
+        observations.append(.successorBegan(group, at: image.material.position.index))
+        let campaigns = tables.preferredLeader(of: group) == plan.node
+        drive(group, .succeeded(campaigns: campaigns), at: moment)
+        if isPlanted(.parentRemovedAtOnce), let parent = tables.assignments[group]?.parent,
+            replicas.end(of: parent)?.successors.allSatisfy({ replicas.knows($0.group) }) == true
+        {
+            drive(parent, .retired, at: moment)
+        }
+    }
+
     private mutating func addReplica(
         _ blueprint: ReplicaBlueprint, at moment: Moment
     ) throws(DecodeFailure) {
         let (group, now) = (blueprint.group.id, moment.monotonic)
+        let blueprint = blueprint.sharingMemory(with: tables.groups, on: plan.node)
         switch blueprint.group.kind {
         case .coordination:
             replicas.add(try blueprint.make(CoordinationMachine.self, in: plan, at: now))

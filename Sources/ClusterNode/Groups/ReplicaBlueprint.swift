@@ -15,6 +15,8 @@ struct ReplicaBlueprint: Sendable {
     private let initialVoters: [NodeID]
     private let recovery: ReplicaRecovery
     private let seed: UInt64
+    /// The message groups that this node stores.
+    private var messageGroupsCount = 1
 
     /// An empty replica that a running node creates.
     init(_ group: GroupPlan, empty replica: ReplicaID, seed: UInt64) {
@@ -44,6 +46,28 @@ struct ReplicaBlueprint: Sendable {
         self.seed = seed
     }
 
+    /// The replica of a successor. It has the id of the parent's replica.
+    init(_ group: GroupPlan, _ image: SuccessorImage, as replica: ReplicaID, seed: UInt64) {
+        let material = image.material
+        self.group = group
+        self.replica = replica
+        initialVoters = []
+        recovery = ReplicaRecovery(
+            raft: RaftRecovery(
+                hardState: HardState(term: material.position.term, vote: nil),
+                snapshot: material.position, configuration: material.configuration, entries: []),
+            snapshotBody: material.body, restored: image.restored)
+        self.seed = seed
+    }
+
+    func sharingMemory(with groups: [GroupPlan], on node: NodeID) -> ReplicaBlueprint {
+        var sharing = self
+        sharing.messageGroupsCount = groups.count {
+            $0.kind == .messages && $0.voters.contains(node)
+        }
+        return sharing
+    }
+
     static func newID(_ random: inout SeededRandom) -> ReplicaID {
         ReplicaID(max(1, random.next()))
     }
@@ -68,33 +92,17 @@ struct ReplicaBlueprint: Sendable {
         case .membership: break
         case .messages:
             // The open entries of all groups of a node take no more than 16 full seals.
-            let groupsCount = plan.messageGroups.count { $0.voters.contains(plan.node) }
-            settings.sealBytes = settings.sealBytes * 16 / max(groupsCount, 16)
+
+            settings.sealBytes = settings.sealBytes * 16 / max(messageGroupsCount, 16)
         }
         return settings
     }
 }
 
 extension Recovery {
-    /// The message groups with a replica here that the configuration does not name, and their
-    /// terms. The node has created these replicas under other settings, before it could know the
-    /// cluster's. Throws if one holds a command.
-    func unplannedGroups(in plan: NodePlan) throws(NodeStartFailure) -> [(ReplicaGroupID, Term)] {
-        var unplanned: [(ReplicaGroupID, Term)] = []
-        for (group, recovered) in groups
-        where recovered.replica != .none && GroupNumbers.shard(of: group) != nil
-            && !plan.groups.contains(where: { $0.id == group })
-        {
-            guard recovered.snapshot == nil,
-                !recovered.entries.contains(where: { $0.kind == .command })
-            else {
-                throw .settings(
-                    "this node stores \(group), which does not belong to the configuration: set"
-                        + " shards back to its former value")
-            }
-            unplanned.append((group, recovered.term))
-        }
-        return unplanned
+    /// The groups of the log and those of the configuration file, ascending.
+    func plans(and plan: NodePlan) -> [GroupPlan] {
+        Set(groups.keys + plan.groups.map(\.id)).sorted().map(plan.group)
     }
 }
 

@@ -101,10 +101,7 @@ package struct VoterReconciler: Sendable {
                 orders[group] = nil
                 continue
             }
-            let leader = current.preferredLeader
-            let next = GroupAssignment(
-                epoch: current.epoch + 1, voters: voters,
-                preferredLeader: voters.contains(leader) ? leader : voters[0])
+            let next = current.next(voters: voters, leader: current.preferredLeader)
             directives.append(.writeVoters(group, next.encoded(), to: RookeryPaths.group(group)))
         }
         return directives

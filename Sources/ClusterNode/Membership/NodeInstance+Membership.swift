@@ -120,7 +120,8 @@ extension NodeInstance {
         guard revocations.hasCalls else { return }
         let isAlone = coordination == nil
         revocations.settle(
-            registered: isAlone ? plan.nodes.map(\.id) : registeredNodes ?? plan.nodes.map(\.id),
+            registered: isAlone
+                ? tables.nodes.map(\.id) : registeredNodes ?? tables.nodes.map(\.id),
             applied: isAlone ? .zero : replicas.applied(of: GroupNumbers.coordination),
             at: moment.monotonic)
     }

@@ -10,7 +10,7 @@ extension GroupStatus {
     static func list(
         _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables, at now: Instant
     ) -> [GroupStatus] {
-        plan.groups.compactMap { group in
+        tables.groups.compactMap { group in
             guard let raft = replicas.raft(of: group.id) else { return nil }
             var status = GroupStatus(
                 group: group.id, kind: Kind(group.kind), node: plan.node, role: Role(raft.role),

@@ -16,6 +16,8 @@ extension NodeInstance {
             case .disk(let lane, let steps): directives.append(.storage(lane, steps))
             case .replicaCreated(let group, let replica, let requester):
                 addEmptyReplica(replica, of: group, requester: requester, at: moment)
+            case .successorBegan(let image, let replica):
+                addSuccessor(image, as: replica, at: moment)
             case .durable(let group, let awaited):
                 drive(group, .recordsPersisted(awaited), at: moment)
                 snapshotRecorded(awaited, of: group)
@@ -73,7 +75,7 @@ extension NodeInstance {
 
     mutating func sendLogReports(at moment: Moment) {
         guard rollback.beginReportsIfDue(at: moment.monotonic) else { return }
-        for node in plan.nodes.map(\.id) where peers.speaks(.rules, with: node) {
+        for node in tables.nodes.map(\.id) where peers.speaks(.rules, with: node) {
             reportLog(to: node, at: moment)
         }
     }

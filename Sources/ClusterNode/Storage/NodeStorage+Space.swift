@@ -25,7 +25,11 @@ extension NodeStorage {
         isLow = lacksInodes || space.lacksBytes(segmentBytes: segmentBytes, after: before)
         for (group, snapshot) in postponed where hasRoom(for: snapshot.bytes) {
             postponed[group] = nil
-            directives.append(.snapshotPossible(group, snapshot.replica))
+            if let successor = successors[group] {
+                save(successor.image.material, of: successor.as)
+            } else {
+                directives.append(.snapshotPossible(group, snapshot.replica))
+            }
         }
     }
 

@@ -19,6 +19,8 @@ package struct NodeStorage: Sendable {
         /// The id of a new replica is durable, so the replica may send messages. `requester` asked
         /// for the replica.
         case replicaCreated(ReplicaGroupID, ReplicaID, requester: NodeID?)
+        /// The log has the replica of a successor, and names its first snapshot.
+        case successorBegan(SuccessorImage, ReplicaID)
         /// The records that a replica waited for are durable.
         case durable(ReplicaGroupID, AwaitedRecords)
         /// The recovered log is durable again: the node may take part.
@@ -43,6 +45,7 @@ package struct NodeStorage: Sendable {
     /// What follows when a record about a replica is durable.
     private enum Continuation: Sendable {
         case create(ReplicaGroupID, ReplicaID, requester: NodeID?)
+        case begin(ReplicaGroupID)
         /// With the file of its snapshot.
         case remove(ReplicaGroupID, FileName?)
     }
@@ -74,6 +77,10 @@ package struct NodeStorage: Sendable {
     /// Snapshots whose files are being written, and their replicas.
     var saving: SortedMap<StorageToken, (material: SnapshotMaterial, replica: ReplicaID)> =
         SortedMap()
+    /// Successors that the durable log does not have yet.
+    private(set) var successors = SortedMap<
+        ReplicaGroupID, (image: SuccessorImage, as: ReplicaID)
+    >()
     /// The file that the log names for each group.
     private var snapshotFiles: SortedMap<ReplicaGroupID, FileName> = SortedMap()
     /// Snapshot files that the recovered log does not name.
@@ -164,9 +171,35 @@ package struct NodeStorage: Sendable {
     package mutating func createReplica(
         _ replica: ReplicaID, of group: ReplicaGroupID, requester: NodeID?
     ) {
-        for case .create(group, _, _) in continuations.map(\.continuation) { return }
+        guard !isCreating(group) else { return }
         append(.replicaCreated(group, replica))
         continuations.append((lastRecord, .create(group, replica, requester: requester)))
+    }
+
+    /// Saves the first snapshot of a successor, and then records the replica. `successorBegan`
+    /// follows, unless a replica of the group is being created already.
+    mutating func begin(_ image: SuccessorImage, as replica: ReplicaID) {
+        guard !isCreating(image.material.group) else { return }
+        successors[image.material.group] = (image, replica)
+        save(image.material, of: replica)
+    }
+
+    /// One batch has all three records: a crash leaves a whole replica, or none.
+    private mutating func record(
+        _ first: SnapshotMaterial, as replica: ReplicaID, in file: FileName
+    ) {
+        let (group, position) = (first.group, first.position)
+        lastRecord = log.append(together: [
+            .replicaCreated(group, replica), .hardState(group, term: position.term, vote: nil),
+            .snapshotInstalled(group, index: position.index, term: position.term, file: file),
+        ])
+        snapshotFiles[group] = file
+        continuations.append((lastRecord, .begin(group)))
+    }
+
+    private func isCreating(_ group: ReplicaGroupID) -> Bool {
+        for case .create(group, _, _) in continuations.map(\.continuation) { return true }
+        return successors[group] != nil
     }
 
     package mutating func removeReplica(of group: ReplicaGroupID, in term: Term) {
@@ -336,7 +369,7 @@ package struct NodeStorage: Sendable {
         plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
     ) {
         guard hasLeftFiles else { return }
-        for group in plan.groups {
+        for group in tables.groups {
             guard let assignment = tables.assignments[group.id] else { return }
             guard assignment.voters.contains(plan.node) else { continue }
             guard let raft = replicas.raft(of: group.id),
@@ -371,6 +404,9 @@ package struct NodeStorage: Sendable {
             if case .renames(token) = leaving { return directives.append(.logLeft) }
             guard let (material, replica) = saving.removeValue(forKey: token) else { return }
             let file = file(of: material).name
+            guard successors[material.group] == nil else {
+                return record(material, as: replica, in: file)
+            }
             if isPlanted(.snapshotRemovedTooEarly),
                 let before = snapshotFiles[material.group], before != file
             {
@@ -387,6 +423,9 @@ package struct NodeStorage: Sendable {
             continuations.removeFirst()
             switch first.continuation {
             case .remove(_, let file): if let file { remove([file]) }
+            case .begin(let group):
+                guard let (image, replica) = successors.removeValue(forKey: group) else { continue }
+                directives.append(.successorBegan(image, replica))
             case .create(let group, let replica, let requester):
                 directives.append(.replicaCreated(group, replica, requester: requester))
             }

@@ -14,8 +14,9 @@ struct ClusterTables: Sendable {
         case ring
         case format
         case settings
-        /// The cluster has this number of message groups, the configuration names another.
-        case shards(Int)
+        /// The tree's partition map has replaced that of the configuration file.
+        case firstMap
+        case roster
         case undecodable(ZnodePath, DecodeFailure)
     }
 
@@ -29,7 +30,19 @@ struct ClusterTables: Sendable {
     /// Whether the tree has all tables. Before, nobody can say which rules the groups follow.
     private(set) var areComplete = false
     private(set) var ring: Ring
+    /// The map by which this node sends requests. A successor appears in it when the router has
+    /// handed over, which may be before or after the controller publishes it.
     private(set) var partitions: PartitionMap
+    /// Nil until this node has read it.
+    @OnHeap private(set) var publishedPartitions: PartitionMap?
+    /// All groups, also ended parents and planned successors, ascending. They are those of the
+    /// configuration file until this node has read the partition map.
+    private(set) var groups: [GroupPlan]
+    /// Empty before format 3.
+    private(set) var roster = SortedMap<NodeID, NodeRecord>()
+    /// The nodes that are not gone, ascending. They are those of the configuration file until this
+    /// node has read a roster.
+    private(set) var nodes: [NodeDescription]
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
     /// The voters, as each group's leader has written them down.
     private(set) var voters = SortedMap<ReplicaGroupID, [NodeID]>()
@@ -44,7 +57,11 @@ struct ClusterTables: Sendable {
     /// Limits of the configuration file that were reported because they do not count.
     private var reportedLimits: Set<String> = []
 
-    init(ring: Ring, partitions: PartitionMap) {
+    init(
+        ring: Ring, partitions: PartitionMap, groups: [GroupPlan] = [],
+        nodes: [NodeDescription] = []
+    ) {
+        (self.groups, self.nodes) = (groups, nodes)
         self.ring = ring
         self.partitions = partitions
     }
@@ -65,8 +82,29 @@ struct ClusterTables: Sendable {
     }
 
     /// The node that should lead the group. The configuration counts until the table names one.
-    func preferredLeader(of group: ReplicaGroupID, among planned: [GroupPlan]) -> NodeID? {
-        assignments[group]?.preferredLeader ?? planned.first { $0.id == group }?.preferredLeader
+    func preferredLeader(of group: ReplicaGroupID) -> NodeID? { plan(of: group)?.preferredLeader }
+
+    // MARK: Groups
+
+    /// Nil if the cluster has no such group.
+    func plan(of group: ReplicaGroupID) -> GroupPlan? { groups.first { $0.id == group } }
+
+    /// The partitions of a message group; nil if the tables do not say them.
+    func share(of group: ReplicaGroupID) -> GroupShare? {
+        assignments[group]?.partitions.map { GroupShare(group, partitions: $0) }
+            ?? (publishedPartitions ?? partitions).shares.first { $0.group == group }
+    }
+
+    /// The groups that have the partitions of a retired group; nil unless it is retired. Once a
+    /// group is retired it stays so, so tables that lag never say it too early.
+    func successors(ofRetired share: GroupShare) -> [GroupShare]? {
+        guard version(of: RookeryPaths.group(share.group)) == nil else { return nil }
+        return publishedPartitions?.successors(of: share)
+    }
+
+    /// The router has handed the requests of an ended group over to these.
+    mutating func route(to successors: [GroupShare]) {
+        partitions = partitions.succeeded(by: successors)
     }
 
     // MARK: Limits
@@ -80,7 +118,10 @@ struct ClusterTables: Sendable {
     func wantedRules(_ plan: NodePlan, replicas: ReplicaSet) -> MachineRules? {
         guard format >= .rules, plan.formats.contains(format), let settings else { return nil }
         let version = MachineRules.newestVersion(in: format)
-        let shardsCount = UInt16(partitions.shardsCount)
+        // The number with which the cluster began. No group splits before that is in this log.
+        let shardsCount =
+            replicas.loggedRules(of: GroupNumbers.coordination)?.shardsCount
+            ?? UInt16(partitions.shardsCount)
         if isPlanted(.leaderProposesItsFile) {
             return MachineRules(
                 version: version, revision: replicas.latestRevision + 1,
@@ -110,9 +151,7 @@ struct ClusterTables: Sendable {
     // MARK: Reading
 
     /// Reads what is new.
-    ///
-    /// - Parameter groups: the replica groups of this cluster.
-    mutating func read(_ machine: CoordinationMachine, groups: [ReplicaGroupID]) -> [Change] {
+    mutating func read(_ machine: CoordinationMachine) -> [Change] {
         var changes: [Change] = []
         let epoch = ring.epoch
         read(RookeryPaths.ring, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
@@ -136,20 +175,8 @@ struct ClusterTables: Sendable {
             }
             tables.settings = table
         }
-        var storedShardsCount = partitions.shardsCount
-        read(RookeryPaths.partitions, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
-            let map = try PartitionMap(decoding: bytes)
-            storedShardsCount = map.shardsCount
-            guard map.epoch > tables.partitions.epoch else { return }
-            guard map.messageGroups.allSatisfy(groups.contains) else {
-                throw .invalid(
-                    what: "a partition map with groups that this cluster lacks", offset: 0)
-            }
-            tables.partitions = map
-        }
-        if storedShardsCount != partitions.shardsCount {
-            changes.append(.shards(storedShardsCount))
-        }
+        readPartitions(machine, &changes)
+        readRoster(machine, &changes)
         // After all others: rules consist of several tables.
         if self.settings != settings { changes.append(.settings) }
         areComplete =
@@ -158,7 +185,44 @@ struct ClusterTables: Sendable {
         read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
             tables.lastBackup = try BackupTable(decoding: bytes).completed
         }
-        for group in groups {
+        readGroups(machine, &changes)
+        return changes
+    }
+
+    private mutating func readPartitions(_ machine: CoordinationMachine, _ changes: inout [Change])
+    {
+        let isFirst = publishedPartitions == nil
+        read(RookeryPaths.partitions, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
+            let map = try PartitionMap(decoding: bytes)
+            guard let known = tables.publishedPartitions else {
+                tables.publishedPartitions = map
+                if !isPlanted(.shardsTakenFromFile) { tables.partitions = map }
+                return
+            }
+            // Only a split changes the map, and none is undone, also in a tree that was recovered.
+            let newer = map.shares.filter { GroupNumbers.isSuccessor($0.group) }
+            tables.publishedPartitions = PartitionMap(
+                epoch: max(known.epoch, map.epoch), shares: known.succeeded(by: newer).shares)
+        }
+        if isFirst, publishedPartitions != nil { changes.append(.firstMap) }
+    }
+
+    private mutating func readRoster(_ machine: CoordinationMachine, _ changes: inout [Change]) {
+        let before = roster
+        for node: NodeID in Self.numbers(below: RookeryPaths.roster, in: machine) {
+            read(RookeryPaths.record(of: node), machine, &changes) {
+                (tables, bytes) throws(DecodeFailure) in
+                tables.roster[node] = try NodeRecord(decoding: bytes)
+            }
+        }
+        guard roster != before else { return }
+        nodes = roster.filter { $0.value.state != .gone }.map { NodeDescription($0.key, $0.value) }
+        changes.append(.roster)
+    }
+
+    private mutating func readGroups(_ machine: CoordinationMachine, _ changes: inout [Change]) {
+        let stored: [ReplicaGroupID] = Self.numbers(below: RookeryPaths.groups, in: machine)
+        for group in Set(stored + assignments.keys).sorted() {
             read(RookeryPaths.group(group), machine, &changes) {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.assignments[group] = try GroupAssignment(decoding: bytes)
@@ -171,8 +235,43 @@ struct ClusterTables: Sendable {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.recoveries[group] = try GroupRecovery(decoding: bytes)
             }
+            // A successor has the voters of its parent, so it has lost the same majority.
+            if let inherited = assignments[group]?.parent.flatMap({ recoveries[$0] }),
+                inherited.era > recoveries[group]?.era ?? .first
+            {
+                recoveries[group] = inherited
+            }
         }
-        return changes
+        guard let mapped = publishedPartitions?.messageGroups else { return }
+        for group in assignments.keys
+        where GroupNumbers.storesMessages(group) && !stored.contains(group)
+            && !mapped.contains(group)
+        {
+            (assignments[group], voters[group], recoveries[group]) = (nil, nil, nil)
+        }
+        let unassigned = groups.filter {
+            assignments[$0.id] == nil && ($0.kind != .messages || mapped.contains($0.id))
+        }
+        let assigned = assignments.map { id, assignment in
+            GroupPlan(
+                id: id, kind: GroupPlan.Kind(of: id),
+                shard: mapped.firstIndex(of: id).map { ShardID(UInt16($0)) },
+                voters: assignment.voters, preferredLeader: assignment.preferredLeader)
+        }
+        groups = (unassigned + assigned).sorted { $0.id < $1.id }
+    }
+
+    /// The numbers after which the children of a znode are named, ascending.
+    private static func numbers<ID: Identifier>(
+        below path: ZnodePath, in machine: CoordinationMachine
+    ) -> [ID] {
+        do throws(ZooKeeperError) {
+            let names = try machine.children(at: path, for: reader).names
+            return names.compactMap { $0.text.flatMap { ID(digits: $0) } }.sorted()
+        } catch {
+            // The znode does not exist (yet).
+            return []
+        }
     }
 
     private mutating func read(
@@ -200,13 +299,22 @@ struct ClusterTables: Sendable {
     }
 }
 
-extension NodePlan {
-    /// Why the node must end in a cluster with `count` message groups, when its configuration
-    /// names another number. Following either would lose chats.
-    func conflict(withShardsCount count: Int) -> String? {
-        if isPlanted(.shardsTakenFromFile) { return nil }
-        return "shards is \(partitions.shardsCount) in the configuration, but this cluster has"
-            + " \(count), which cannot change: set shards to \(count)"
+extension GroupPlan.Kind {
+    init(of group: ReplicaGroupID) {
+        self =
+            GroupNumbers.storesMessages(group)
+            ? .messages : group == GroupNumbers.coordination ? .coordination : .membership
+    }
+}
+
+extension NodeDescription {
+    init(_ id: NodeID, _ record: NodeRecord) {
+        self.init(
+            id: id, clientURL: record.clientURL, peerAddress: record.peerAddress,
+            coordinationAddress: record.coordinationAddress.isEmpty
+                ? nil : record.coordinationAddress, host: record.host, zone: record.zone,
+            roles: record.roles)
+        adminAddress = record.adminAddress
     }
 }
 

@@ -22,7 +22,7 @@ extension NodeInstance {
     }
 
     public func preferredLeader(of group: ReplicaGroupID) -> NodeID? {
-        tables.preferredLeader(of: group, among: plan.groups)
+        tables.preferredLeader(of: group)
     }
 
     // MARK: Following
@@ -30,12 +30,15 @@ extension NodeInstance {
     /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
     mutating func tablesDidChange(at moment: Moment) {
         guard let machine = replicas.tree else { return }
-        let groups = plan.groups.map(\.id)
-        for change in tables.read(machine, groups: groups) { follow(change, at: moment) }
+        for change in tables.read(machine) { follow(change, at: moment) }
+        let groups = tables.groups.map(\.id)
+        router.follow(tables, replicas: replicas, at: moment.monotonic)
+        delivery.leaveRetiredGroups(tables, at: moment.monotonic)
         gateway.call { [format] gateway, _ in gateway.format = format }
         delivery.follow(tables.recoveries, isServing: !isFenced, at: moment.monotonic)
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
         reconcile(groups, by: GroupBootstrap.check, at: moment)
+        reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         showTreeToController(at: moment)
     }
 
@@ -57,7 +60,8 @@ extension NodeInstance {
             tellRules(to: replicas.groups, at: moment)
             // A fenced node may not know the present limits yet.
             if !isFenced { observations += tables.reportIgnoredLimits(in: plan.settings) }
-        case .shards(let count): failure = plan.conflict(withShardsCount: count)
+        case .firstMap: delivery.follow(tables.partitions, at: moment.monotonic)
+        case .roster: router.nodesChanged(to: tables.nodes.map(\.id))
         case .undecodable(let path, let why): observations.append(.tableUndecodable(path, why))
         }
     }
@@ -95,7 +99,7 @@ extension NodeInstance {
         if isUp { revocations.fenced() }
         fenceGateway(at: moment)
         reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
-        reconcile(plan.groups.map(\.id), by: GroupBootstrap.check, at: moment)
+        reconcile(tables.groups.map(\.id), by: GroupBootstrap.check, at: moment)
         if !isUp { observations += tables.reportIgnoredLimits(in: plan.settings) }
     }
 

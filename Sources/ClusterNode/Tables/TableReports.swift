@@ -16,10 +16,10 @@ extension RingStatus {
     ) {
         let shares = tables.ring.shares
         let registrations = replicas.registrations
-        let ids = Set(shares.keys + plan.nodes.map(\.id) + (registrations?.keys ?? [])).sorted()
+        let ids = Set(shares.keys + tables.nodes.map(\.id) + (registrations?.keys ?? [])).sorted()
         self.init(
             node: plan.node, isFenced: isFenced, epoch: tables.ring.epoch,
-            nodes: ids.map { RingNodeStatus($0, arcs: shares[$0] ?? 0, plan, registrations) },
+            nodes: ids.map { RingNodeStatus($0, arcs: shares[$0] ?? 0, tables, registrations) },
             undecodable: tables.undecodable)
         guard withRuns else { return }
         runs = tables.ring.runs.map { run in
@@ -31,10 +31,10 @@ extension RingStatus {
 
 extension RingNodeStatus {
     fileprivate init(
-        _ id: NodeID, arcs: Int, _ plan: NodePlan,
+        _ id: NodeID, arcs: Int, _ tables: ClusterTables,
         _ registrations: SortedMap<NodeID, NodeRegistration>?
     ) {
-        let planned = plan.nodes.first { $0.id == id }
+        let planned = tables.nodes.first { $0.id == id }
         self.init(
             node: id, arcs: UInt16(clamping: arcs), host: planned?.host ?? "",
             zone: planned?.zone ?? "", url: planned?.clientURL ?? "")
@@ -58,7 +58,7 @@ extension RingOwnerStatus {
         let owner = tables.ring.owner(of: arc)
         let url =
             replicas.registration(of: owner)?.clientURL
-            ?? plan.nodes.first { $0.id == owner }?.clientURL ?? ""
+            ?? tables.nodes.first { $0.id == owner }?.clientURL ?? ""
         self.init(
             user: user, arc: arc, owner: owner, url: url, epoch: tables.ring.epoch,
             node: plan.node, isFenced: isFenced)
@@ -71,8 +71,9 @@ extension PlacementStatus {
         router: RequestRouter<Purpose>, isFenced: Bool
     ) {
         self.init(
-            node: plan.node, isFenced: isFenced, partitionsEpoch: tables.partitions.epoch,
-            groups: plan.groups.map {
+            node: plan.node, isFenced: isFenced,
+            partitionsEpoch: (tables.publishedPartitions ?? tables.partitions).epoch,
+            groups: tables.groups.map {
                 GroupPlacement($0, tables: tables, replicas: replicas, router: router)
             }, undecodable: tables.undecodable)
     }
@@ -93,7 +94,7 @@ extension GroupPlacement {
             }
         self.init(
             group: group.id, kind: GroupStatus.Kind(group.kind), shard: group.shard,
-            partitions: group.shard.map { UInt64(tables.partitions.partitions(of: $0).count) } ?? 0,
+            partitions: UInt64(tables.share(of: group.id)?.partitions.count ?? 0),
             assignment: tables.assignments[group.id].map {
                 Assignment(epoch: $0.epoch, voters: $0.voters, preferred: $0.preferredLeader)
             },
@@ -106,7 +107,7 @@ extension UpgradeStatus {
         let registrations = replicas.registrations
         self.init(
             node: plan.node, isFenced: isFenced, format: tables.format,
-            nodes: plan.nodes.map(\.id).sorted().map { id in
+            nodes: tables.nodes.map(\.id).sorted().map { id in
                 Node(node: id, formats: registrations?[id]?.formats)
             })
     }

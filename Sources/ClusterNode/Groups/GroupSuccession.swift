@@ -1,0 +1,85 @@
+import Base
+import Controller
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// Takes a split from its plan in the tables to the removal of the parent.
+///
+/// Each step follows from the tables and the replica alone, so it goes on after any crash.
+enum GroupSuccession {
+    static func check(_ group: GroupFacts) -> [GroupDirective] {
+        guard GroupNumbers.storesMessages(group.id), group.node.coordinationGroup != nil,
+            group.node.isRunning, !group.node.isFenced, let raft = group.raft
+        else { return [] }
+        // A replica without entries cannot know its partitions, and has nothing to lose.
+        if group.isRetired || group.plan == nil && raft.lastIndex == .zero {
+            return [.drive(group.id, .retired)]
+        }
+        guard group.isLeader, let rules = group.rules, let share = group.share else { return [] }
+        guard group.isAssigned, let assignment = group.assignment else {
+            return rules.descent.map { writeAgain($0, of: group, raft) } ?? []
+        }
+        if let end = rules.end { return mark(assignment, with: end) }
+        if let descent = rules.descent, assignment.parent != nil {
+            return release(assignment, of: descent, raft)
+        }
+        guard group.plannedSuccessors.divide(share) else { return [] }
+        return [.end(share, successors: group.plannedSuccessors)]
+    }
+
+    /// The parent may go once each voter has the successor's first entry, and so its snapshot.
+    private static func release(
+        _ assignment: GroupAssignment, of descent: Descent, _ raft: RaftInstance
+    ) -> [GroupDirective] {
+        let first = descent.parent.lastIndex
+        guard !raft.configuration.isJoint, raft.configurationIndex <= raft.commitIndex,
+            raft.commitIndex > first,
+            raft.followers.allSatisfy({ !$0.isVoter || $0.match > first })
+        else { return [] }
+        var next = assignment.led(by: assignment.preferredLeader)
+        next.parent = nil
+        let group = descent.share.group
+        return [.writeVoters(group, next.encoded(), to: RookeryPaths.group(group))]
+    }
+
+    // MARK: A tree that was recovered without the plan
+
+    private static func mark(_ assignment: GroupAssignment, with end: GroupEnd) -> [GroupDirective]
+    {
+        let (group, successors) = (end.parent.group, end.successors.map(\.group))
+        guard assignment.successors != successors else { return [] }
+        var next = assignment.led(by: assignment.preferredLeader)
+        (next.partitions, next.successors) = (end.parent.partitions, successors)
+        return [.writeVoters(group, next.encoded(), to: RookeryPaths.group(group))]
+    }
+
+    private static func writeAgain(
+        _ descent: Descent, of group: GroupFacts, _ raft: RaftInstance
+    ) -> [GroupDirective] {
+        let voters = raft.configuration.voterNodes
+        guard voters.contains(group.node.id) else { return [] }
+        var assignment = GroupAssignment(epoch: 1, voters: voters, preferredLeader: group.node.id)
+        assignment.partitions = descent.share.partitions
+        assignment.parent = descent.parent.share.group
+        return [
+            .write(
+                assignment.encoded(), to: RookeryPaths.group(group.id), for: .assignment(group.id))
+        ]
+    }
+}
+
+extension ReplicaSet {
+    /// Whether this node may still begin the successor from its parent, as the voter `replica`.
+    func canBegin(_ group: ReplicaGroupID, as replica: ReplicaID, tables: ClusterTables) -> Bool {
+        guard let parent = tables.assignments[group]?.parent else { return false }
+        return replicaID(of: parent) == replica && !wasRemoved(group)
+    }
+
+    /// Whether the log has or had a replica of the group. A node begins a successor only once,
+    /// because a second beginning would forget votes and entries.
+    func knows(_ group: ReplicaGroupID) -> Bool {
+        !isPlanted(.successorBegunTwice) && (hasReplica(of: group) || wasRemoved(group))
+    }
+}

@@ -1,0 +1,20 @@
+import Base
+import Placement
+import Replication
+import Settings
+
+extension RequestRouter {
+    /// Learns the groups of the tables, and the ends that no replica has told this node.
+    mutating func follow(_ tables: ClusterTables, replicas: ReplicaSet, at now: Instant) {
+        for group in tables.groups
+        where !replicas.hasReplica(of: group.id) || voters(of: group.id).isEmpty {
+            votersChanged(of: group.id, to: tables.voters[group.id] ?? group.voters)
+        }
+        guard let published = tables.publishedPartitions else { return }
+        for share in tables.partitions.shares {
+            guard let successors = published.successors(of: share) else { continue }
+            groupEnded(share.group, successors: successors, at: now)
+        }
+        forgetEnded(except: tables.groups.map(\.id) + tables.partitions.messageGroups)
+    }
+}
