@@ -4,6 +4,7 @@ public import LogStorage
 /// Says what a run contains. Runs of the same name have the same bytes on all nodes.
 ///
 ///     history-<group>-<lineage>-<first seal>-<last seal>-<stamp of the last seal>[-<generation>]
+///         [-p<first partition>-<last partition>]
 public struct RunName: Hashable, Sendable, CustomStringConvertible {
     private static let prefix = "history-"
     static let unfinishedSuffix = ".unfinished"
@@ -13,19 +14,33 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     public let last: Seal
     /// That of the last purge which the run has been through; 0 if there was none.
     public let generation: UInt64
+    /// Of a trimmed run: it has only the chats of these. Nil if it has all chats of its group.
+    public let partitions: PartitionRange?
 
     /// - Precondition: `1 <= first <= last.number`.
-    public init(group: ReplicaGroupID, first: UInt64, last: Seal, generation: UInt64 = 0) {
+    public init(
+        group: ReplicaGroupID, first: UInt64, last: Seal, generation: UInt64 = 0,
+        partitions: PartitionRange? = nil
+    ) {
         invariant(first >= 1 && first <= last.number, "a run of seals \(first) to \(last.number)")
         self.group = group
         self.first = first
         self.last = last
         self.generation = generation
+        self.partitions = partitions
     }
 
     /// Nil for all other files, unfinished runs included.
     public init?(_ file: FileName) {
-        let parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
+        var parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
+        var partitions: PartitionRange?
+        if parts.count >= 8 {
+            guard let last = UInt16(parts.removeLast()),
+                let first = UInt16(parts.removeLast().dropFirst()), first <= last,
+                last < Limits.partitionsCount
+            else { return nil }
+            partitions = first..<last + 1
+        }
         guard (6...7).contains(parts.count), let group = UInt32(parts[1]),
             let generation = parts.count == 7 ? UInt64(parts[6]) : 0,
             let lineage = UInt64(parts[2], radix: 16), let first = UInt64(parts[3]),
@@ -34,7 +49,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         else { return nil }
         self.init(
             group: ReplicaGroupID(group), first: first,
-            last: Seal(lineage: lineage, number: last, stamp: stamp), generation: generation)
+            last: Seal(lineage: lineage, number: last, stamp: stamp), generation: generation,
+            partitions: partitions)
         guard self.file == file else { return nil }
     }
 
@@ -49,35 +65,52 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         "\(Self.prefix)\(group.digits)-\(String(last.lineage, radix: 16))-\(first)-\(last.number)"
             + "-\(String(last.stamp, radix: 16))" + (generation > 0 ? "-\(generation)" : "")
+            + (partitions.map { "-p\($0.lowerBound)-\($0.upperBound - 1)" } ?? "")
     }
 
     /// Whether the run may have texts that the purge of this generation covers.
     func awaitsPurge(_ purge: UInt64) -> Bool { first <= purge && generation < purge }
 
-    /// Of two runs with the same seals, the one of the later purge contains the other.
+    /// For a replica that reads both. Of two runs with the same seals, the one of the later purge
+    /// contains the other, and then the one with fewer chats of other groups.
     func contains(_ other: RunName) -> Bool {
         first <= other.first && other.last.number <= last.number
-            && (seals != other.seals || generation >= other.generation)
+            && (seals != other.seals || (generation, other.width) >= (other.generation, width))
     }
+
+    private var width: Int { partitions?.count ?? .max }
 }
 
 extension RunName: ByteCodable {
     /// In the first seal, so that other runs keep their bytes.
     private static let generationBit: UInt64 = 1 << 63
+    private static let partitionsBit: UInt64 = 1 << 62
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(group.rawValue)
-        writer.write(first | (generation > 0 ? Self.generationBit : 0))
+        writer.write(
+            first | (generation > 0 ? Self.generationBit : 0)
+                | (partitions == nil ? 0 : Self.partitionsBit))
         writer.write(last)
         if generation > 0 { writer.write(generation) }
+        if let partitions { writer.write(partitions.lowerBound, partitions.upperBound) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         let (group, word): (UInt32, UInt64) = (try reader.read(), try reader.read())
-        let (first, last): (UInt64, Seal) = (word & ~Self.generationBit, try reader.read())
+        let first = word & ~(Self.generationBit | Self.partitionsBit)
+        let last: Seal = try reader.read()
         try reader.expect(first >= 1 && first <= last.number, "seals \(first) to \(last.number)")
-        let generation: UInt64 = word == first ? 0 : try reader.read()
-        self.init(group: ReplicaGroupID(group), first: first, last: last, generation: generation)
+        let generation: UInt64 = word & Self.generationBit == 0 ? 0 : try reader.read()
+        var partitions: PartitionRange?
+        if word & Self.partitionsBit != 0 {
+            let (start, end): (UInt16, UInt16) = try reader.readFields()
+            try reader.expect(start < end && end <= Limits.partitionsCount, "a range of partitions")
+            partitions = start..<end
+        }
+        self.init(
+            group: ReplicaGroupID(group), first: first, last: last, generation: generation,
+            partitions: partitions)
     }
 }
 

@@ -77,6 +77,17 @@ extension HistoryStore {
         groups[group]?.unpurged.count ?? 0
     }
 
+    /// The number of the replica's runs that still have chats of other groups.
+    public func sharedRunsCount(of group: ReplicaGroupID) -> Int {
+        let scope = scope(of: group)
+        return runs(of: group).count { scope.shares($0.name) }
+    }
+
+    /// Which runs the replica reads.
+    public func scope(of group: ReplicaGroupID) -> RunScope {
+        RunScope(of: group, descent: groups[group]?.descent)
+    }
+
     /// The number of parts that the replica needs and does not have intact.
     public func missingPartsCount(of group: ReplicaGroupID) -> Int {
         groups[group]?.parts.missing.count ?? 0

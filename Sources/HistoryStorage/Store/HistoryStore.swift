@@ -62,6 +62,8 @@ public struct HistoryStore: Sendable {
         var runs = RunSet()
         var parts = PartSet()
         var purge: (any HistoryPurge)?
+        /// Nil also while an empty replica of a successor waits for its first snapshot.
+        var descent: Descent?
         /// Of the awaited snapshot.
         var awaited = SealedContents()
         /// Whether the node has a replica.
@@ -176,6 +178,7 @@ public struct HistoryStore: Sendable {
         let attempt = random.below(64)
         groups.update(group) {
             $0.attempt = attempt
+            $0.descent = contents.descent
             $0.runs.open(at: seal, trustsAll: trustsAll)
             $0.parts.replace(with: contents.parts, at: seal.number)
             $0.purge = contents.purge
@@ -243,6 +246,7 @@ public struct HistoryStore: Sendable {
             $0.runs.expect(seal)
             $0.parts.expect(contents.parts)
             $0.awaited = contents
+            $0.descent = contents.descent ?? $0.descent
             $0.hasArrived = false
         }
         // A run of the replica's own seals belongs to its history, whatever snapshot comes.
