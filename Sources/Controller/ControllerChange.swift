@@ -18,6 +18,20 @@ public struct ControllerChange: Hashable, Sendable {
         case leader(ReplicaGroupID, NodeID)
         /// All configured nodes read it, and the cluster has never written a newer one.
         case format(ClusterFormat)
+        /// The node's record follows its registration.
+        case record(NodeID)
+        /// The node was leaving, and has nothing left.
+        case gone(NodeID)
+        case voterAdded(ReplicaGroupID, NodeID)
+        case voterRemoved(ReplicaGroupID, NodeID)
+        /// A replica of a living node moves: the node leaves, or has too many.
+        case move(ReplicaGroupID, from: NodeID, to: NodeID)
+        /// The voters that an operator chose have stayed for their time.
+        case orderExpired(ReplicaGroupID)
+        /// Successors have leaders, and get their partitions.
+        case partitions(epoch: UInt64, groupsCount: Int)
+        /// No successor needs this parent any more.
+        case retirement(ReplicaGroupID)
     }
 
     public let reason: Reason

@@ -45,13 +45,16 @@ public struct ControllerFoundation: Sendable {
     public var limits: MachineLimits
     /// Those that this program reads.
     public var formats: ClosedRange<ClusterFormat>
+    /// `replicas` of the configuration file; nil for as many as the groups have.
+    public var replicas: Int?
 
     public init(
         ring: Ring, partitions: PartitionMap,
         groups: SortedMap<ReplicaGroupID, GroupAssignment>,
         nodes: SortedMap<NodeID, NodeRegistration>, limits: MachineLimits = MachineLimits(),
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported, replicas: Int? = nil
     ) {
+        self.replicas = replicas
         self.limits = limits
         self.formats = formats
         self.ring = ring

@@ -13,6 +13,7 @@ import Placement
 public struct ControllerInstance: Sendable {
     private struct Leading: Sendable {
         var watch: NodeWatch
+        var balance: BalanceWatch
         var picture: DecodedTables?
         var underWay: (id: ControllerChangeID, change: ControllerChange, since: Instant)?
         var retryAt: Instant?
@@ -48,6 +49,7 @@ public struct ControllerInstance: Sendable {
         leading = Leading(
             watch: NodeWatch(
                 settings: settings, configured: planner.foundation.nodes, startedAt: now),
+            balance: BalanceWatch(settings: settings, startedAt: now),
             ringChangedAt: now, voluntaryMovedAt: now, groupChangedAt: now)
         nextDeadline = nil
     }
@@ -64,13 +66,15 @@ public struct ControllerInstance: Sendable {
     ) {
         guard var state = leading else { return }
         let picture = DecodedTables(facts, after: state.picture)
+        state.balance.update(picture, after: state.picture, at: now)
         state.picture = picture
         epochSeen = max(epochSeen, picture.ring?.epoch ?? epochSeen)
         let voters = picture.groups.values.flatMap(\.voters)
-        let named = Set(voters + (picture.ring?.nodes ?? []))
-        for node in state.watch.update(picture.members, named: named, at: now) {
-            directives.append(.observe(.flapping(node)))
-        }
+        let listed = picture.roster.filter { $0.value.state != .gone }.map(\.key)
+        let named = Set(voters + listed + (picture.ring?.nodes ?? []))
+        let flapping = state.watch.update(
+            picture.members, roster: picture.roster, named: named, at: now)
+        directives += flapping.map { .observe(.flapping($0)) }
         leading = state
         report(picture, at: now, into: &directives)
         plan(at: now, into: &directives)
@@ -103,13 +107,14 @@ public struct ControllerInstance: Sendable {
 
     private mutating func note(_ change: ControllerChange, at now: Instant) {
         switch change.reason {
-        case .bootstrap, .format: break
+        case .bootstrap, .format, .record, .gone, .partitions, .retirement: break
         case .ring(let epoch, _, let voluntaryArcsCount, _):
             epochSeen = max(epochSeen, epoch)
             leading?.ringChangedAt = now
             leading?.ringWantedSince = nil
             if voluntaryArcsCount > 0 { leading?.voluntaryMovedAt = now }
-        case .replica, .leader: leading?.groupChangedAt = now
+        case .replica, .leader, .voterAdded, .voterRemoved, .move, .orderExpired:
+            leading?.groupChangedAt = now
         }
     }
 
@@ -131,8 +136,7 @@ public struct ControllerInstance: Sendable {
             return
         }
         let change =
-            planner.bootstrap(picture, epochSeen: epochSeen)
-            ?? planner.firstFormat(picture)
+            tableChange(picture)
             ?? ringChange(picture, at: now, &deadlines)
             ?? groupChange(picture, at: now, &deadlines)
         if let change {
@@ -144,7 +148,16 @@ public struct ControllerInstance: Sendable {
             return
         }
         deadlines += [leading?.watch.nextDeadline(after: now)].compactMap(\.self)
+        deadlines += [leading?.balance.nextDeadline(after: now)].compactMap(\.self)
         nextDeadline = deadlines.min()
+    }
+
+    /// What follows from the tree alone, and so waits for no time.
+    private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
+        if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
+        if let change = planner.firstFormat(picture) ?? planner.record(picture) { return change }
+        return planner.publication(picture) ?? planner.retirement(picture)
+            ?? planner.removal(picture)
     }
 
     /// Waits until changes have come together, and between two steps of arcs that need not move.
@@ -184,7 +197,9 @@ public struct ControllerInstance: Sendable {
             deadlines.append(due)
             return nil
         }
-        return planner.group(picture, state.watch, at: now)
+        return GroupPlanner(
+            picture, watch: state.watch, balance: state.balance, settings: settings, at: now
+        ).next()
     }
 
     // MARK: Reporting
@@ -199,7 +214,7 @@ public struct ControllerInstance: Sendable {
         }
         for (id, assignment) in picture.groups {
             let voters = picture.facts.votersInForce[id] ?? assignment.voters
-            guard planner.hasLostQuorum(voters, state.watch, at: now) else { continue }
+            guard state.watch.hasLostQuorum(voters, at: now) else { continue }
             troubles.append(.withoutQuorum(id))
         }
         for trouble in troubles where !state.reported.contains(trouble) {

@@ -73,6 +73,37 @@ extension ControllerChange.Reason: Loggable {
                 "controller.proposed_format",
                 "all nodes read format \(format.digits): the cluster writes it from now on",
                 .format(format))
+        case .record(let node):
+            .info("controller.proposed_record", "writing \(node) into the roster", .peer(node))
+        case .gone(let node):
+            .info(
+                "controller.proposed_removal", "\(node) has nothing left and leaves the cluster",
+                .peer(node))
+        case .voterAdded(let group, let node):
+            .info(
+                "controller.proposed_voter", "\(node) should vote in \(group)", .group(group),
+                .peer(node))
+        case .voterRemoved(let group, let node):
+            .info(
+                "controller.proposed_fewer_voters", "\(node) should no longer vote in \(group)",
+                .group(group), .peer(node))
+        case .move(let group, let from, let to):
+            .info(
+                "controller.proposed_move", "a replica of \(group) moves from \(from) to \(to)",
+                .group(group), .peer(to))
+        case .orderExpired(let group):
+            .info(
+                "controller.proposed_release",
+                "an operator chose the voters of \(group) long ago: they may move again",
+                .group(group))
+        case .partitions(let epoch, let count):
+            .info(
+                "controller.proposed_partitions",
+                "partition map \(epoch) has \(count) message groups", .count(count))
+        case .retirement(let group):
+            .info(
+                "controller.proposed_retirement",
+                "all voters have begun the successors of \(group): retiring it", .group(group))
         }
     }
 }

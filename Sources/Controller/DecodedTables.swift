@@ -16,6 +16,9 @@ struct DecodedTables: Sendable {
     private(set) var ring: Ring?
     private(set) var partitions: PartitionMap?
     private(set) var format: ClusterFormat?
+    private(set) var settings: SettingsTable?
+    /// Empty before format 3.
+    private(set) var roster = SortedMap<NodeID, NodeRecord>()
     private(set) var members = SortedMap<NodeID, Member>()
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
     private(set) var deltas: [RingEpoch] = []
@@ -34,6 +37,9 @@ struct DecodedTables: Sendable {
         format = take(RookeryPaths.format, earlier?.format, from: earlier) {
             bytes throws(DecodeFailure) in try FormatTable(decoding: bytes).format
         }
+        settings = take(RookeryPaths.settings, earlier?.settings, from: earlier) {
+            bytes throws(DecodeFailure) in try SettingsTable(decoding: bytes)
+        }
         for (path, znode) in facts.znodes {
             if let id: NodeID = RookeryPaths.number(path, below: RookeryPaths.nodes) {
                 let read = take(path, earlier?.members[id]?.registration, from: earlier) {
@@ -41,6 +47,10 @@ struct DecodedTables: Sendable {
                 }
                 members[id] = Member(
                     registration: read, version: znode.version, created: znode.created)
+            } else if let id: NodeID = RookeryPaths.number(path, below: RookeryPaths.roster) {
+                roster[id] = take(path, earlier?.roster[id], from: earlier) {
+                    bytes throws(DecodeFailure) in try NodeRecord(decoding: bytes)
+                }
             } else if let id: ReplicaGroupID = RookeryPaths.number(
                 path, below: RookeryPaths.groups)
             {
@@ -60,6 +70,23 @@ struct DecodedTables: Sendable {
     func isVacant(_ path: ZnodePath) -> Bool { facts.znodes[path]?.data.isEmpty ?? true }
 
     func version(of path: ZnodePath) -> Int32? { facts.znodes[path]?.version }
+
+    /// A node without a record is active.
+    func state(of node: NodeID) -> NodeRecord.State { roster[node]?.state ?? .active }
+
+    /// Whether the node must give up its replicas.
+    func isLeaving(_ node: NodeID) -> Bool { [.leaving, .gone].contains(state(of: node)) }
+
+    /// Creates the znode, or replaces the version that this picture has.
+    func writing(_ data: Bytes, to path: ZnodePath) -> MultiOperation {
+        version(of: path).map { .setData(SetDataRequest(path: path, data: data, version: $0)) }
+            ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
+    }
+
+    /// Lets a multi fail if the znode has changed since this picture; nil if it is missing.
+    func checking(_ path: ZnodePath) -> MultiOperation? {
+        version(of: path).map { .check(CheckRequest(path: path, version: $0)) }
+    }
 
     private mutating func take<Value>(
         _ path: ZnodePath, _ known: Value?, from earlier: DecodedTables?,

@@ -29,6 +29,7 @@ struct NodeWatch: Sendable {
     private let configured: SortedMap<NodeID, NodeRegistration>
     private let startedAt: Instant
     private var records = SortedMap<NodeID, Record>()
+    private var roster = SortedMap<NodeID, NodeRecord>()
 
     init(
         settings: ControllerSettings, configured: SortedMap<NodeID, NodeRegistration>,
@@ -42,8 +43,10 @@ struct NodeWatch: Sendable {
     /// - Parameter named: nodes that the tables speak of.
     /// - Returns: the nodes that began to flap.
     mutating func update(
-        _ members: SortedMap<NodeID, DecodedTables.Member>, named: Set<NodeID>, at now: Instant
+        _ members: SortedMap<NodeID, DecodedTables.Member>, roster: SortedMap<NodeID, NodeRecord>,
+        named: Set<NodeID>, at now: Instant
     ) -> [NodeID] {
+        self.roster = roster
         var flapping: [NodeID] = []
         for (id, member) in members where arrive(id, member, at: now) { flapping.append(id) }
         for id in records.keys where members[id] == nil { depart(id, at: now) }
@@ -100,6 +103,20 @@ struct NodeWatch: Sendable {
         records[id]?.registration ?? configured[id]
     }
 
+    func place(of id: NodeID) -> PlacementNode? {
+        roster[id].map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
+            ?? registration(of: id).map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
+    }
+
+    /// Whether enough voters are there to agree on another voter.
+    func hasQuorum(_ voters: [NodeID]) -> Bool { voters.count(where: isPresent) > voters.count / 2 }
+
+    /// Whether so many voters have been away for so long that this is worth telling.
+    func hasLostQuorum(_ voters: [NodeID], at now: Instant) -> Bool {
+        let lost = voters.count { isAway($0, for: settings.crashGrace, at: now) }
+        return voters.count - lost <= voters.count / 2
+    }
+
     /// Present, known as what, and not so briefly that it may be gone again.
     func isSteady(_ id: NodeID, at now: Instant) -> Bool {
         records[id].map { isSteady($0, at: now) } ?? false
@@ -127,9 +144,10 @@ struct NodeWatch: Sendable {
     /// The nodes as the ring's planner should see them.
     func ringNodes(owners: [NodeID], at now: Instant) -> [RingNode] {
         records.compactMap { id, record in
-            guard let part = part(record, isOwner: owners.contains(id), at: now) else {
-                return nil
-            }
+            var part = part(record, isOwner: owners.contains(id), at: now)
+            // Nobody waits for a node that an operator has drained.
+            if roster[id]?.state ?? .active != .active { part = isPresent(id) ? .draining : nil }
+            guard let part else { return nil }
             return registration(of: id)?.ringNode(id, part: part) ?? RingNode(id: id, part: part)
         }
     }

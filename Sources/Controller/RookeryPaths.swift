@@ -40,6 +40,16 @@ public enum RookeryPaths {
         self.group(group).child(named: "recovered")
     }
 
+    /// Exists while the group's leader reads runs that it shares with another group.
+    public static func sharedRuns(of group: ReplicaGroupID) -> ZnodePath {
+        self.group(group).child(named: "shared-runs")
+    }
+
+    /// Exists while the node has little space on its disk.
+    public static func lowDisk(of node: NodeID) -> ZnodePath {
+        record(of: node).child(named: "low-disk")
+    }
+
     /// The number that the znode right below `parent` is named after; nil for any other path.
     static func number<ID: Identifier>(_ path: ZnodePath, below parent: ZnodePath) -> ID? {
         guard path.parent == parent, let digits = path.name.text else { return nil }

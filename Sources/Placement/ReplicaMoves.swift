@@ -6,6 +6,7 @@ public import Base
 /// Equal groups and nodes lead to the same change.
 public struct ReplicaMoves: Sendable {
     public typealias Change = (group: ReplicaGroupID, assignment: GroupAssignment)
+    public typealias Move = (group: ReplicaGroupID, from: NodeID, to: NodeID)
 
     private let groups: SortedMap<ReplicaGroupID, GroupAssignment>
     /// The host and zone of every known node, alive or not.
@@ -29,24 +30,87 @@ public struct ReplicaMoves: Sendable {
     }
 
     /// Returns the change that replaces `lost` in `group`, or nil if no candidate is available.
-    ///
-    /// It prefers the zone with the fewest remaining voters, then the host with the fewest, then
-    /// the node with the fewest replicas, then the lowest id.
     public func substitution(
         of lost: NodeID, in group: ReplicaGroupID, among candidates: [NodeID]
     ) -> Change? {
-        guard let assignment = groups[group], assignment.voters.contains(lost) else { return nil }
-        let staying = assignment.voters.filter { $0 != lost }.compactMap { places[$0] }
-        let costs = candidates.filter { !assignment.voters.contains($0) }.compactMap { id in
-            places[id].map { place in
-                (
-                    staying.count { $0.zone == place.zone },
-                    staying.count { $0.host == place.host }, held[id] ?? 0, id
-                )
+        guard let assignment = groups[group], assignment.voters.contains(lost),
+            let best = newcomer(to: group, replacing: lost, among: candidates)
+        else { return nil }
+        return (group, assignment.replacing(lost, with: best))
+    }
+
+    /// Returns the candidate that should become a voter of `group`.
+    ///
+    /// It prefers the zone with the fewest remaining voters, then the host with the fewest, then
+    /// the node with the fewest replicas, then the lowest id.
+    public func newcomer(
+        to group: ReplicaGroupID, replacing old: NodeID? = nil, among candidates: [NodeID]
+    ) -> NodeID? {
+        guard let voters = groups[group]?.voters else { return nil }
+        let staying = voters.filter { $0 != old }
+        return candidates.filter { !voters.contains($0) && places[$0] != nil }.map { id in
+            let near = neighbours(of: id, among: staying)
+            return (near.inZone, near.onHost, held[id] ?? 0, id)
+        }.min(by: <)?.3
+    }
+
+    /// Returns the voter that `group` should give up first: the opposite of `newcomer`, but the
+    /// leader stays if it can.
+    public func mostDispensable(in group: ReplicaGroupID, among candidates: [NodeID]) -> NodeID? {
+        guard let assignment = groups[group] else { return nil }
+        return candidates.map { id in
+            let near = neighbours(of: id, among: assignment.voters)
+            let follows = id == assignment.preferredLeader ? 0 : 1
+            return (near.inZone, near.onHost, follows, held[id] ?? 0, id)
+        }.max(by: <)?.4
+    }
+
+    /// Returns a move from a node that has at least two more replicas of the group's kind than the
+    /// receiver. No move puts more of a group's voters into one zone or onto one host.
+    ///
+    /// The largest difference comes first, and then a replica that does not lead. Each move lowers
+    /// the sum of the squares of the counts, so repeated calls come to an end.
+    public func balancingMove(
+        among movable: [ReplicaGroupID], from givers: [NodeID], to receivers: [NodeID]
+    ) -> Move? {
+        let ofMessages = counts(of: GroupNumbers.storesMessages)
+        let ofMembership = counts {
+            $0 != GroupNumbers.coordination && !GroupNumbers.storesMessages($0)
+        }
+        var best: (move: Move, gain: (Int, Int))?
+        for group in movable {
+            guard let assignment = groups[group] else { continue }
+            let counts = GroupNumbers.storesMessages(group) ? ofMessages : ofMembership
+            for from in assignment.voters where givers.contains(from) {
+                let staying = assignment.voters.filter { $0 != from }
+                let before = neighbours(of: from, among: staying)
+                let follows = from == assignment.preferredLeader ? 0 : 1
+                for to in receivers where !assignment.voters.contains(to) {
+                    let gain = ((counts[from] ?? 0) - (counts[to] ?? 0), follows)
+                    guard gain.0 >= 2, gain > best?.gain ?? (0, 0) else { continue }
+                    let after = neighbours(of: to, among: staying)
+                    guard after.inZone <= before.inZone, after.onHost <= before.onHost else {
+                        continue
+                    }
+                    best = ((group, from, to), gain)
+                }
             }
         }
-        guard let best = costs.min(by: <) else { return nil }
-        return (group, assignment.replacing(lost, with: best.3))
+        return best?.move
+    }
+
+    private func counts(of isCounted: (ReplicaGroupID) -> Bool) -> SortedMap<NodeID, Int> {
+        var counts = SortedMap<NodeID, Int>()
+        for (id, assignment) in groups where isCounted(id) {
+            for voter in assignment.voters { counts[voter, default: 0] += 1 }
+        }
+        return counts
+    }
+
+    private func neighbours(of node: NodeID, among others: [NodeID]) -> (inZone: Int, onHost: Int) {
+        guard let place = places[node] else { return (0, 0) }
+        let known = others.compactMap { places[$0] }
+        return (known.count { $0.zone == place.zone }, known.count { $0.host == place.host })
     }
 
     /// Returns the next change of a leader: away from a node that should not lead, or else from one

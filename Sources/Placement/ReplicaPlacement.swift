@@ -53,6 +53,11 @@ public struct ReplicaPlacement: Equatable, Sendable {
         self.groups = placed
     }
 
+    /// The voters that the coordination group should have if so many nodes may coordinate.
+    public static func coordinationVotersCount(nodesCount: Int) -> Int {
+        nodesCount >= 5 ? 5 : min(3, nodesCount)
+    }
+
     /// The groups that `node` holds a replica of, ascending.
     public func groups(on node: NodeID) -> [ReplicaGroupID] {
         groups.filter { $0.value.voters.contains(node) }.map(\.key)

@@ -1,0 +1,56 @@
+import Base
+import Placement
+import Settings
+
+/// Since when the cluster has had its present nodes and groups, and operators' choices of voters.
+///
+/// The next controller starts anew, and so waits longer.
+struct BalanceWatch: Sendable {
+    private struct Order {
+        let epoch: UInt64
+        let since: Instant
+        /// `replicas` of the settings at that time.
+        let replicas: Int?
+    }
+
+    private let settings: ControllerSettings
+    private var changedAt: Instant
+    private var orders = SortedMap<ReplicaGroupID, Order>()
+
+    init(settings: ControllerSettings, startedAt: Instant) {
+        self.settings = settings
+        changedAt = startedAt
+    }
+
+    mutating func update(_ picture: DecodedTables, after earlier: DecodedTables?, at now: Instant) {
+        if picture.roster != earlier?.roster || picture.groups.keys != earlier?.groups.keys
+            || picture.members.keys != earlier?.members.keys
+        {
+            changedAt = now
+        }
+        let known = orders
+        orders = SortedMap()
+        for (id, assignment) in picture.groups {
+            guard let epoch = assignment.orderedEpoch else { continue }
+            orders[id] =
+                known[id]?.epoch == epoch
+                ? known[id] : Order(epoch: epoch, since: now, replicas: picture.settings?.replicas)
+        }
+    }
+
+    func isCalm(at now: Instant) -> Bool { now >= changedAt + settings.balanceDelay }
+
+    /// Whether an operator chose the group's voters, and has not set `replicas` since.
+    func keepsCount(of group: ReplicaGroupID, replicas: Int) -> Bool {
+        orders[group]?.replicas == replicas
+    }
+
+    func expiredOrders(at now: Instant) -> [ReplicaGroupID] {
+        orders.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
+    }
+
+    func nextDeadline(after now: Instant) -> Instant? {
+        let ends = orders.values.map { $0.since + settings.orderedVotersInterval }
+        return (ends + [changedAt + settings.balanceDelay]).filter { $0 > now }.min()
+    }
+}

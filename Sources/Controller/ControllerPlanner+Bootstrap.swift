@@ -1,0 +1,173 @@
+import Base
+import Placement
+import Settings
+import ZooKeeperWire
+
+/// Writes what the tree lacks.
+extension ControllerPlanner {
+    /// What the tree lacks, parents first; nil when it has all that this change could give it.
+    ///
+    /// - Parameter epochSeen: the last of the ring that this controller knows of.
+    func bootstrap(_ picture: DecodedTables, epochSeen: RingEpoch) -> ControllerChange? {
+        var operations: [MultiOperation] = []
+        for path in [RookeryPaths.root, RookeryPaths.nodes] {
+            found(path, nil, picture, into: &operations)
+        }
+        if picture.isVacant(RookeryPaths.ring) {
+            let ring = firstRing(picture, epochSeen)
+            found(RookeryPaths.ring, ring.encoded(), picture, into: &operations)
+        }
+        var format = picture.format ?? .first
+        if picture.version(of: RookeryPaths.ring) == nil, picture.isVacant(RookeryPaths.format),
+            let common = commonFormat(of: picture.members.keys, picture)
+        {
+            // Nothing was written in an older format yet, unless by a node that is registered.
+            found(RookeryPaths.format, FormatTable(common).encoded(), picture, into: &operations)
+            format = common
+        }
+        foundSettings(picture, in: format, into: &operations)
+        found(RookeryPaths.deltas, nil, picture, into: &operations)
+        var map = picture.partitions
+        if picture.isVacant(RookeryPaths.partitions), let derived = derivedMap(picture) {
+            found(RookeryPaths.partitions, derived.encoded(), picture, into: &operations)
+            map = derived
+        }
+        if format >= .third { foundRoster(picture, into: &operations) }
+        found(RookeryPaths.groups, nil, picture, into: &operations)
+        foundGroups(picture, by: map, in: format, into: &operations)
+        guard !operations.isEmpty else { return nil }
+        return ControllerChange(
+            reason: .bootstrap(znodesCount: operations.count), operations: operations)
+    }
+
+    /// The cluster comes from commit 66b1e09, which knows no such table. It begins to write a newer
+    /// format when all configured nodes are registered and read it. Later on operators decide.
+    func firstFormat(_ picture: DecodedTables) -> ControllerChange? {
+        guard picture.isVacant(RookeryPaths.format),
+            let format = commonFormat(of: foundation.nodes.keys, picture)
+        else { return nil }
+        var operations: [MultiOperation] = []
+        found(RookeryPaths.format, FormatTable(format).encoded(), picture, into: &operations)
+        foundSettings(picture, in: format, into: &operations)
+        return ControllerChange(reason: .format(format), operations: operations)
+    }
+
+    /// A missing table gets the limits in the log, or before the first ones those of the file.
+    private func foundSettings(
+        _ picture: DecodedTables, in format: ClusterFormat, into operations: inout [MultiOperation]
+    ) {
+        guard format >= .rules else { return }
+        let rules = picture.facts.rules
+        var table = SettingsTable(
+            revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
+        if !picture.isVacant(RookeryPaths.settings) {
+            guard let old = picture.settings, old.replicas == nil, format >= .third,
+                old.revision < UInt64(Int64.max)
+            else { return }
+            table = SettingsTable(revision: old.revision + 1, limits: old.limits)
+        }
+        if format >= .third { table.replicas = firstReplicas(picture) }
+        operations.append(picture.writing(table.encoded(), to: RookeryPaths.settings))
+    }
+
+    /// The file's number if the file describes this cluster, or else what most groups have.
+    private func firstReplicas(_ picture: DecodedTables) -> Int {
+        if let replicas = foundation.replicas, fileNamesAllNodes(picture) { return replicas }
+        let groups = picture.groups.isEmpty ? foundation.groups : picture.groups
+        let counts = groups.filter { $0.key != GroupNumbers.coordination }.map(\.value.voters.count)
+        return counts.isEmpty ? 1 : counts.sorted()[counts.count / 2]
+    }
+
+    /// False for a node that joined from seeds, and for a file from before others joined.
+    private func fileNamesAllNodes(_ picture: DecodedTables) -> Bool {
+        picture.roster.allSatisfy { ($0.value.state == .gone) == (foundation.nodes[$0.key] == nil) }
+    }
+
+    /// Later the records follow the registrations alone.
+    private func foundRoster(_ picture: DecodedTables, into operations: inout [MultiOperation]) {
+        guard picture.version(of: RookeryPaths.roster) == nil else { return }
+        found(RookeryPaths.roster, nil, picture, into: &operations)
+        var nodes = foundation.nodes
+        for (id, member) in picture.members { nodes[id] = member.registration ?? nodes[id] }
+        for (id, node) in nodes {
+            found(
+                RookeryPaths.record(of: id), NodeRecord(node).encoded(), picture, into: &operations)
+        }
+    }
+
+    /// Only the groups that the map names, so that a retired group never returns.
+    private func foundGroups(
+        _ picture: DecodedTables, by map: PartitionMap?, in format: ClusterFormat,
+        into operations: inout [MultiOperation]
+    ) {
+        var ranges = SortedMap<ReplicaGroupID, PartitionRange>()
+        for share in map?.shares ?? [] { ranges[share.group] = share.partitions }
+        let named = foundation.groups.keys + picture.facts.votersInForce.keys
+        let others = Set(named.filter { !GroupNumbers.storesMessages($0) }).sorted()
+        for id in others + ranges.keys where operations.count < settings.creationsPerChangeMaximum {
+            let range = format >= .third ? ranges[id] : nil
+            var assignment: GroupAssignment?
+            if picture.isVacant(RookeryPaths.group(id)) {
+                assignment = firstAssignment(of: id, picture, in: format)
+            } else if let old = picture.groups[id], old.partitions == nil, range != nil {
+                assignment = old.led(by: old.preferredLeader)
+            }
+            assignment?.partitions = range
+            guard let assignment else { continue }
+            operations.append(picture.writing(assignment.encoded(), to: RookeryPaths.group(id)))
+        }
+    }
+
+    /// Nil if nobody here knows where the group is. Other nodes than its own would create it empty.
+    private func firstAssignment(
+        of id: ReplicaGroupID, _ picture: DecodedTables, in format: ClusterFormat
+    ) -> GroupAssignment? {
+        guard format >= .third else { return foundation.groups[id] }
+        if let voters = picture.facts.votersInForce[id], voters.count <= Limits.votersMaximum,
+            let first = voters.first
+        {
+            return GroupAssignment(epoch: 1, voters: voters, preferredLeader: first)
+        }
+        return fileNamesAllNodes(picture) ? foundation.groups[id] : nil
+    }
+
+    /// The first map of this cluster, with the successors that have taken over since.
+    private func derivedMap(_ picture: DecodedTables) -> PartitionMap? {
+        let count = Int(picture.facts.rules?.shardsCount ?? 0)
+        let isKnown = (1...Int(Limits.partitionsCount)).contains(count)
+        let first = isKnown ? PartitionMap.balanced(shardsCount: count) : foundation.partitions
+        guard picture.groups.keys.contains(where: GroupNumbers.isSuccessor) else { return first }
+        return Self.map(after: first, picture)
+    }
+
+    /// The newest format that all `nodes` read; nil if that is the first, or one is not registered.
+    private func commonFormat(of nodes: [NodeID], _ picture: DecodedTables) -> ClusterFormat? {
+        var common = foundation.formats
+        for node in nodes {
+            guard let formats = picture.members[node]?.registration?.formats,
+                formats.overlaps(common)
+            else { return nil }
+            common = common.clamped(to: formats)
+        }
+        return common.upperBound > .first ? common.upperBound : nil
+    }
+
+    private func found(
+        _ path: ZnodePath, _ data: Bytes?, _ picture: DecodedTables,
+        into operations: inout [MultiOperation]
+    ) {
+        // An operator empties a table to have it created again.
+        guard picture.version(of: path) == nil || data != nil && picture.isVacant(path) else {
+            return
+        }
+        operations.append(picture.writing(data ?? Bytes(), to: path))
+    }
+
+    /// The configuration's, under an epoch that no ring of this cluster had.
+    private func firstRing(_ picture: DecodedTables, _ epochSeen: RingEpoch) -> Ring {
+        let ring = foundation.ring
+        let before = max(epochSeen, picture.deltas.last ?? epochSeen)
+        guard before >= ring.epoch, before.rawValue < UInt64(Int64.max) else { return ring }
+        return Ring(epoch: RingEpoch(before.rawValue + 1), owners: ring.owners)
+    }
+}

@@ -1,0 +1,40 @@
+import Base
+import Placement
+import ZooKeeperWire
+
+/// Keeps the records of the nodes.
+extension ControllerPlanner {
+    /// Writes what a registered node says of itself into its record. The state stays.
+    func record(_ picture: DecodedTables) -> ControllerChange? {
+        guard picture.format ?? .first >= .third, picture.version(of: RookeryPaths.roster) != nil
+        else { return nil }
+        for (id, member) in picture.members where picture.state(of: id) != .gone {
+            let path = RookeryPaths.record(of: id)
+            guard let registration = member.registration, picture.undecodable[path] == nil,
+                let check = picture.checking(RookeryPaths.node(id))
+            else { continue }
+            let record = NodeRecord(registration, state: picture.state(of: id))
+            guard record != picture.roster[id] else { continue }
+            return ControllerChange(
+                reason: .record(id),
+                operations: [check, picture.writing(record.encoded(), to: path)])
+        }
+        return nil
+    }
+
+    /// Ends the removal of a node that has no arcs, and that no group has or should have.
+    func removal(_ picture: DecodedTables) -> ControllerChange? {
+        for (id, var record) in picture.roster where record.state == .leaving {
+            let voters = picture.groups.values.map(\.voters) + picture.facts.votersInForce.values
+            guard picture.ring?.nodes.contains(id) == false,
+                !voters.contains(where: { $0.contains(id) }),
+                !picture.undecodable.keys.contains(where: { $0.parent == RookeryPaths.groups })
+            else { continue }
+            record.state = .gone
+            return ControllerChange(
+                reason: .gone(id),
+                operations: [picture.writing(record.encoded(), to: RookeryPaths.record(of: id))])
+        }
+        return nil
+    }
+}

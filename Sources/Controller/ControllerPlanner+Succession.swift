@@ -1,0 +1,75 @@
+import Base
+import Placement
+import ZooKeeperWire
+
+/// The controller's steps of a split. They read what the groups have done, not what was planned, so
+/// they also repair a tree that has lost the plan.
+extension ControllerPlanner {
+    /// Gives their partitions to successors that have had a leader.
+    func publication(_ picture: DecodedTables) -> ControllerChange? {
+        guard let old = picture.partitions, let map = Self.map(after: old, picture) else {
+            return nil
+        }
+        return ControllerChange(
+            reason: .partitions(epoch: map.epoch, groupsCount: map.shardsCount),
+            operations: [picture.writing(map.encoded(), to: RookeryPaths.partitions)])
+    }
+
+    /// Nil if no successor is new, or a parent would keep some of its partitions.
+    static func map(after old: PartitionMap, _ picture: DecodedTables) -> PartitionMap? {
+        let begun = picture.groups.compactMap { id, assignment -> GroupShare? in
+            guard GroupNumbers.isSuccessor(id), picture.facts.votersInForce[id] != nil else {
+                return nil
+            }
+            return assignment.partitions.map { GroupShare(id, partitions: $0) }
+        }
+        guard !begun.isEmpty, old.epoch < UInt64(Int64.max) else { return nil }
+        let (before, shares) = (old.shares, old.succeeded(by: begun).shares)
+        let whole = Set(before + begun)
+        guard shares != before, shares.allSatisfy(whole.contains) else { return nil }
+        // One epoch for each split, so that a map that is derived anew is as new as the lost one.
+        let splitsCount = max(1, shares.count - before.count)
+        return PartitionMap(epoch: old.epoch + UInt64(splitsCount), shares: shares)
+    }
+
+    /// Deletes a group whose partitions have passed on, when no successor waits for it any more.
+    func retirement(_ picture: DecodedTables) -> ControllerChange? {
+        guard let map = picture.partitions else { return nil }
+        let serving = Set(map.messageGroups)
+        for (id, assignment) in picture.groups where !serving.contains(id) {
+            guard let range = assignment.partitions,
+                let heirs = map.successors(of: GroupShare(id, partitions: range))?.map(\.group),
+                heirs.allSatisfy({ picture.groups[$0] != nil }),
+                !picture.groups.values.contains(where: { $0.parent == id })
+            else { continue }
+            var operations = heirs.compactMap { picture.checking(RookeryPaths.group($0)) }
+            if let recovery = Self.recovery(of: id, picture) {
+                operations += heirs.filter {
+                    Self.recovery(of: $0, picture)?.era ?? .first < recovery.era
+                }.map { picture.writing(recovery.encoded(), to: RookeryPaths.recovery(of: $0)) }
+            }
+            operations += Self.deletions(of: RookeryPaths.group(id), picture)
+            return ControllerChange(reason: .retirement(id), operations: operations)
+        }
+        return nil
+    }
+
+    private static func recovery(
+        of group: ReplicaGroupID, _ picture: DecodedTables
+    ) -> GroupRecovery? {
+        guard let znode = picture.facts.znodes[RookeryPaths.recovery(of: group)] else { return nil }
+        do throws(DecodeFailure) {
+            return try GroupRecovery(decoding: znode.data)
+        } catch {
+            // No node follows such bytes, and each reports them.
+            return nil
+        }
+    }
+
+    /// Children first.
+    private static func deletions(of root: ZnodePath, _ picture: DecodedTables) -> [MultiOperation]
+    {
+        picture.facts.znodes.filter { $0.key == root || $0.key.isDescendant(of: root) }.reversed()
+            .map { .delete(DeleteRequest(path: $0.key, version: $0.value.version)) }
+    }
+}
