@@ -138,7 +138,7 @@ let modules: [Module] = [
         name: "Backup", layer: .node, kind: .pure,
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
-            "Raft", "LogStorage", "Base", "Settings",
+            "Controller", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
         ]),
     Module(
         name: "ChatClient", layer: .node, kind: .io,

@@ -13,8 +13,8 @@ public struct BackupRequest: AdminShape {
         case state(ReplicaGroupID, offset: Int)
         /// The runs that a captured state needs.
         case runs(ReplicaGroupID)
-        /// All runs of the group that the node has now, also damaged ones. Nodes of format 2 take
-        /// it for `runs`.
+        /// All runs that the node's replica of the group reads now, also damaged ones and those of
+        /// ancestors. Nodes of format 2 take it for `runs`.
         case allRuns(ReplicaGroupID)
         /// A part of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)
@@ -152,6 +152,8 @@ public struct BackupStatus: AdminShape {
 
     public var cluster: String
     public var shardsCount: Int
+    /// The message groups in the order of their partitions; none unless a group was split.
+    public var shares: [GroupShare] = []
     /// All that this node has captured for the backup.
     public var captures: [Capture] = []
     /// Only for the steps `runs` and `allRuns`.
@@ -166,6 +168,7 @@ public struct BackupStatus: AdminShape {
         json.beginObject()
         json.member("cluster", cluster)
         json.member("shards", Int64(shardsCount))
+        if !shares.isEmpty { json.member("groups", shares.map(ShareShape.init)) }
         json.member("captures", captures)
         json.member("runs", runs)
         json.endObject()
@@ -175,12 +178,47 @@ public struct BackupStatus: AdminShape {
         let fields = try AdminFields(value, of: "answer")
         cluster = try fields.text("cluster")
         shardsCount = try fields.size("shards")
+        let groups: [ShareShape] = try fields.listIfAny("groups")
+        shares = groups.map(\.share)
         captures = try fields.list("captures")
         runs = try fields.list("runs")
     }
 }
 
+/// A message group with its first and its last partition.
+private struct ShareShape: AdminShape {
+    let share: GroupShare
+
+    init(_ share: GroupShare) { self.share = share }
+
+    func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("group", numbered: share.group)
+        json.member("first", Int64(share.partitions.lowerBound))
+        json.member("last", Int64(share.partitions.upperBound) - 1)
+        json.endObject()
+    }
+
+    init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "group")
+        let (first, last) = (try fields.partition("first"), try fields.partition("last"))
+        guard first <= last else { throw .invalidField("last", expected: "at least \"first\"") }
+        share = GroupShare(
+            try fields.numbered("group"), partitions: first.rawValue..<last.rawValue + 1)
+    }
+}
+
 extension AdminFields {
+    func partition(_ name: StaticString) throws(AdminFailure) -> PartitionID {
+        guard let number = value(name)?.integer,
+            (0..<Int64(Limits.partitionsCount)).contains(number)
+        else {
+            throw .invalidField(
+                "\(name)", expected: "an integer from 0 to \(Limits.partitionsCount - 1)")
+        }
+        return PartitionID(UInt16(number))
+    }
+
     func size(_ name: StaticString) throws(AdminFailure) -> Int {
         guard let number = value(name)?.integer, (0..<1 << 60).contains(number) else {
             throw .invalidField("\(name)", expected: "an integer from 0 to 2^60")

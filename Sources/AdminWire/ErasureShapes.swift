@@ -84,6 +84,8 @@ public struct ErasurePage: AdminShape {
     public var erasures: [Erasure]
     /// Nil on the last page. Others may be empty.
     public var next: Int?
+    /// Only on pages of the membership group: the message groups that a list must ask too.
+    public var groups: [ReplicaGroupID] = []
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }
 
@@ -91,6 +93,7 @@ public struct ErasurePage: AdminShape {
         json.beginObject()
         json.member("erasures", erasures)
         json.member("next", ifAny: next.map { Int64($0) })
+        if !groups.isEmpty { json.member("groups", ids: groups) }
         json.endObject()
     }
 
@@ -98,6 +101,7 @@ public struct ErasurePage: AdminShape {
         let fields = try AdminFields(value, of: "answer")
         erasures = try fields.list("erasures")
         next = fields.value("next") == nil ? nil : try fields.size("next")
+        groups = try fields.idsIfAny("groups")
     }
 }
 

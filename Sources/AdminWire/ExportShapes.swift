@@ -31,18 +31,24 @@ public struct ViewQuery: AdminShape, AdminInput {
 /// Where a page of a user's entries begins.
 public struct EntriesCursor: AdminShape {
     public var group: ReplicaGroupID
+    /// The group's first one. It finds the place in the successors if the group ends.
+    public var partition: PartitionID?
     /// Nil at the start of the group.
     public var chat: ChatID?
     /// The last entry of the chat that was looked at.
     public var seq: SequenceNumber
 
-    public init(group: ReplicaGroupID, chat: ChatID? = nil, seq: SequenceNumber = .zero) {
-        (self.group, self.chat, self.seq) = (group, chat, seq)
+    public init(
+        group: ReplicaGroupID, partition: PartitionID? = nil, chat: ChatID? = nil,
+        seq: SequenceNumber = .zero
+    ) {
+        (self.group, self.partition, self.chat, self.seq) = (group, partition, chat, seq)
     }
 
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("group", numbered: group)
+        if let partition { json.member("partition", Int64(partition.rawValue)) }
         if let chat { json.member("chat", named: chat) }
         // As a string, since the end of a chat is a number that JSON readers cannot hold.
         json.member("seq", String(seq.rawValue))
@@ -52,6 +58,7 @@ public struct EntriesCursor: AdminShape {
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "cursor")
         group = try fields.numbered("group")
+        partition = fields.value("partition") == nil ? nil : try fields.partition("partition")
         chat = try fields.namedIfAny("chat")
         guard let number = UInt64(try fields.text("seq")) else {
             throw .invalidField("seq", expected: "a string of decimal digits")

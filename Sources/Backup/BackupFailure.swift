@@ -7,7 +7,6 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// The bytes are as they were written, but this program cannot decode them.
     case undecodable(FileName, DecodeFailure)
     case otherCluster(found: String, expected: String)
-    case otherShards(found: Int, expected: Int)
     /// The group does not continue the history that the backup has of it.
     case otherHistory(ReplicaGroupID)
 
@@ -20,8 +19,6 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
         case .otherCluster(let found, let expected):
             "the backup is of the cluster \"\(LogLine.foreign(found))\", and the configuration"
                 + " has cluster: \"\(expected)\""
-        case .otherShards(let found, let expected):
-            "the backup has \(found) message groups, and the configuration has shards: \(expected)"
         case .otherHistory(let group):
             "the backup has another or a longer history of \(group) than the cluster: keep it,"
                 + " and use another folder"

@@ -7,7 +7,9 @@ import Settings
 
 /// The files of a complete backup.
 ///
-///     magic | version | cluster | time | groups | each group's parts and timeline | CRC-32C
+///     magic | version | cluster | time | groups | more of each group | CRC-32C
+///
+/// More of a group: its parts, its timeline, and of a message group its partitions and descent.
 public struct BackupManifest: Hashable, Sendable {
     /// The state of one group, and the runs and parts that it needs.
     public struct Group: Hashable, Sendable {
@@ -21,13 +23,27 @@ public struct BackupManifest: Hashable, Sendable {
         public internal(set) var parts: [AttachmentPart] = []
         /// The one that `index` is of.
         var timeline = TimelineID.unnamed
+        /// Empty for the membership group.
+        public internal(set) var partitions: PartitionRange = 0..<0
+        /// Nil for a group with which the cluster began.
+        public internal(set) var descent: Descent?
 
-        init(_ id: ReplicaGroupID, at index: LogIndex, seal: Seal, state: Bytes) {
-            self.id = id
+        var share: GroupShare { GroupShare(id, partitions: partitions) }
+
+        init(_ share: GroupShare, at index: LogIndex, seal: Seal, state: Bytes) {
+            (id, partitions) = (share.group, share.partitions)
             self.index = index
             self.seal = seal
             stateHash = XXH64.hash(state)
             stateBytes = state.count
+        }
+
+        /// Whether the group can read the run: it has the name of the group that made its seals.
+        public func reads(_ name: RunName) -> Bool {
+            func maker(of seal: UInt64) -> ReplicaGroupID {
+                descent?.ancestors.first { seal <= $0.lastSeal.number }?.share.group ?? id
+            }
+            return maker(of: name.first) == name.group && maker(of: name.last.number) == name.group
         }
 
         /// Named by its content, so a later backup never replaces it with other bytes.
@@ -65,14 +81,14 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    /// Version 1 has no parts, and version 2 no timelines. A backup without timelines is written in
-    /// version 2, which programs of format 2 read.
-    private static let newestVersion: UInt8 = 3
+    /// Version 1 has no parts, version 2 no timelines, and version 3 no successors. A backup is
+    /// written in the oldest version from 2 on that can express it: programs of format 2 read 2.
+    private static let newestVersion: UInt8 = 4
 
     public let cluster: String
     /// The backup has everything that was acknowledged before.
     public let time: WallTime
-    /// In the order of `groups(shardsCount:)`.
+    /// In the order of `BackupGroups`.
     public let groups: [Group]
 
     public init(cluster: String, time: WallTime, groups: [Group]) {
@@ -85,10 +101,9 @@ public struct BackupManifest: Hashable, Sendable {
         self.groups = groups
     }
 
-    /// The groups that a backup has: the membership group, then the message groups.
+    /// The groups of a backup of a cluster that has split none.
     public static func groups(shardsCount: Int) -> [ReplicaGroupID] {
-        [GroupNumbers.membership]
-            + (0..<shardsCount).map { ReplicaGroupID(GroupNumbers.messagesFirst + UInt32($0)) }
+        BackupGroups(shardsCount: shardsCount).ids
     }
 
     /// Whether `Group.stateFile` can have this name.
@@ -98,7 +113,13 @@ public struct BackupManifest: Hashable, Sendable {
             && HexDigits.decode(parts[1])?.count == 8
     }
 
-    public var runs: [Run] { groups.flatMap(\.runs) }
+    public var layout: BackupGroups { BackupGroups(valid: groups.dropFirst().map(\.share)) }
+
+    /// Each once, also if several successors share it.
+    public var runs: [Run] {
+        var seen = Set<Run>()
+        return groups.flatMap(\.runs).filter { seen.insert($0).inserted }
+    }
     public var parts: [AttachmentPart] { groups.flatMap(\.parts) }
     public var files: [FileName] {
         groups.map(\.stateFile) + runs.map(\.name.file) + parts.map(\.file)
@@ -108,49 +129,34 @@ public struct BackupManifest: Hashable, Sendable {
         return (sizes + parts.map(\.range.count)).reduce(0, &+)
     }
 
-    /// Runs name their cluster, and chats never change their group.
-    public func expect(cluster: String, shardsCount: Int) throws(BackupFailure) {
+    /// Runs name their cluster.
+    public func expect(cluster: String) throws(BackupFailure) {
         guard self.cluster.utf8.elementsEqual(cluster.utf8) else {
             throw .otherCluster(found: self.cluster, expected: cluster)
         }
-        guard groups.count - 1 == shardsCount else {
-            throw .otherShards(found: groups.count - 1, expected: shardsCount)
-        }
-    }
-
-    /// Refuses to give this backup up for that of a group which has begun anew or gone back, as far
-    /// as a capture shows that before its state is read.
-    public func expectContinuation(
-        of group: ReplicaGroupID, at index: LogIndex, lineage: UInt64
-    ) throws(BackupFailure) {
-        guard let known = groups.first(where: { $0.id == group }), known.index <= index,
-            known.seal.number == 0 || known.seal.lineage == lineage
-        else { throw .otherHistory(group) }
-    }
-
-    /// The same for a state: its timelines must lead through this backup.
-    func expectContinuation(
-        of group: ReplicaGroupID, at index: LogIndex, timelines: Timelines
-    ) throws(BackupFailure) {
-        guard let known = groups.first(where: { $0.id == group }),
-            timelines.contain(known.index, of: known.timeline, at: index)
-                || isPlanted(.otherTimelineOverwritten)
-        else { throw .otherHistory(group) }
     }
 
     // MARK: Bytes
 
+    private var version: UInt8 {
+        if groups.contains(where: { $0.descent != nil }) { return Self.newestVersion }
+        return groups.contains { $0.timeline != .unnamed } ? 3 : 2
+    }
+
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 4_096)
         writer.write(Self.magic)
-        let hasTimelines = groups.contains { $0.timeline != .unnamed }
-        writer.write(hasTimelines ? Self.newestVersion : 2)
+        let version = version
+        writer.write(version)
         writer.writeCounted(cluster)
         writer.write(time)
         writer.write(list: groups)
         for group in groups {
             writer.write(list: group.parts)
-            if hasTimelines { writer.write(group.timeline) }
+            if version > 2 { writer.write(group.timeline) }
+            if version > 3, group.id != GroupNumbers.membership {
+                writer.write(group.share, group.descent)
+            }
         }
         writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
         return writer.take()
@@ -172,19 +178,43 @@ public struct BackupManifest: Hashable, Sendable {
             let (cluster, time): (String, WallTime) = (
                 try reader.readCountedText(), try reader.read()
             )
-            var groups: [Group] = try reader.readList()
-            for index in groups.indices where version > 1 {
-                groups[index].parts = try reader.readList()
-                if version > 2 { groups[index].timeline = try reader.read() }
-            }
+            let groups = try Self.readGroups(from: &reader, version: version)
             self.init(cluster: cluster, time: time, groups: groups)
             try reader.expectEnd()
         } catch {
             throw .undecodable(Self.file, error)
         }
-        guard groups.count > 1, groups.map(\.id) == Self.groups(shardsCount: groups.count - 1),
+        guard BackupGroups(groups.dropFirst().map(\.share))?.ids == groups.map(\.id),
             (0..<1 << 47).contains(time.milliseconds)
         else { throw .damaged(Self.file, what: "its groups or its time are not valid") }
+    }
+
+    private static func readGroups(
+        from reader: inout ByteReader, version: UInt8
+    ) throws(DecodeFailure) -> [Group] {
+        var groups: [Group] = try reader.readList()
+        let shardsCount = groups.count - 1
+        try reader.expect(
+            (1...Int(Limits.partitionsCount)).contains(shardsCount), "\(groups.count) groups")
+        for index in groups.indices {
+            var group = groups[index]
+            if version > 1 { group.parts = try reader.readList() }
+            if version > 2 { group.timeline = try reader.read() }
+            group.partitions = PartitionMap.balancedShare(of: group.id, shardsCount: shardsCount)
+            if version > 3, group.id != GroupNumbers.membership {
+                let (share, descent): (GroupShare, Descent?) = try reader.readFields()
+                (group.partitions, group.descent) = (share.partitions, descent)
+                try reader.expect(
+                    share.group == group.id && descent?.share ?? share == share,
+                    "the partitions of \(group.id)")
+            }
+            try reader.expect(
+                group.runs.cover(through: group.seal)
+                    && group.runs.allSatisfy { group.reads($0.name) },
+                "the runs of \(group.id)")
+            groups[index] = group
+        }
+        return groups
     }
 }
 
@@ -212,8 +242,5 @@ extension BackupManifest.Group: ByteCodable {
             Run(try reader.read(), bytes: Int(clamping: try reader.read(UInt64.self)))
         }
         try reader.expect(index > .zero && index.rawValue < 1 << 60, "the log index of \(id)")
-        try reader.expect(
-            runs.cover(through: seal) && runs.allSatisfy { $0.name.group == id },
-            "the runs of \(id)")
     }
 }

@@ -15,16 +15,21 @@ public struct CutCheck: Sendable {
         public let applied: UInt64
     }
 
-    private let partitions: PartitionMap
+    private let groups: BackupGroups
     private let previous: BackupManifest?
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
 
     /// - Parameter previous: the backup that the new one will replace. `add` refuses a state that
     ///   does not continue it.
-    public init(shardsCount: Int, continuing previous: BackupManifest? = nil) {
-        partitions = .balanced(shardsCount: shardsCount)
+    public init(of groups: BackupGroups, continuing previous: BackupManifest? = nil) {
+        self.groups = groups
         self.previous = previous
+    }
+
+    /// For a cluster that has split no group.
+    public init(shardsCount: Int, continuing previous: BackupManifest? = nil) {
+        self.init(of: BackupGroups(shardsCount: shardsCount), continuing: previous)
     }
 
     /// Returns the group for the manifest, still without its runs.
@@ -34,14 +39,16 @@ public struct CutCheck: Sendable {
     public mutating func add(
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
-        let group = BackupManifest.Group(id, at: index, seal: .none, state: state)
+        let share = groups.share(of: id)
+        let group = BackupManifest.Group(share, at: index, seal: .none, state: state)
         let image = try group.image(in: state)
-        try previous?.expectContinuation(of: id, at: index, timelines: image.rules.timelines)
         let messages = try messages(of: group, in: image)
         var added = BackupManifest.Group(
-            id, at: index, seal: messages?.lastSeal ?? .none, state: state)
+            share, at: index, seal: messages?.lastSeal ?? .none, state: state)
         added.parts = messages?.sealedContents.parts ?? []
         added.timeline = image.rules.timelines.current?.id ?? .unnamed
+        added.descent = image.rules.descent
+        try previous?.expectContinuation(by: added, timelines: image.rules.timelines)
         return added
     }
 
@@ -60,7 +67,7 @@ public struct CutCheck: Sendable {
         guard group.id != GroupNumbers.membership else {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             accounts.forEachChat { chat, versions in
-                expected[partitions.group(of: chat), default: []].append((chat, versions))
+                expected[groups.map.group(of: chat), default: []].append((chat, versions))
             }
             return nil
         }

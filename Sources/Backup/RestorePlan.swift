@@ -1,10 +1,12 @@
 public import Base
+import Controller
 import Coordination
 public import LogStorage
 import Placement
 import Raft
 import Replication
 public import Settings
+import ZooKeeperWire
 
 /// Makes the data directories of a new cluster from the states of a backup. Each voter gets a
 /// snapshot of its group, and a log that names it.
@@ -26,13 +28,36 @@ public struct RestorePlan: Sendable {
     /// Of all states so far. The ids of replicas follow from it.
     private var statesHash: UInt64 = 0
     private var seeded: [Seeded] = []
+    /// Of the message groups so far.
+    private var shares: [GroupShare] = []
     /// The newest of all states so far.
     private var rules = MachineRules()
 
-    /// - Parameter groups: those of the new cluster's configuration.
+    /// - Parameter groups: the coordination group and those of the backup, with their voters.
     public init(cluster: String, groups: [GroupPlan]) {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
         self.groups = groups
+    }
+
+    /// Places the groups of the backup on the nodes, as a new cluster places its own.
+    ///
+    /// - Parameter configured: the groups of the new cluster's configuration. They give the voters
+    ///   of the coordination group and the number of replicas.
+    public init(of manifest: BackupManifest, on nodes: [NodeDescription], configured: [GroupPlan]) {
+        let placement = ReplicaPlacement(
+            groups: manifest.groups.map(\.id),
+            nodes: nodes.filter { $0.roles.contains(.storage) }.map {
+                PlacementNode(id: $0.id, host: $0.host, zone: $0.zone)
+            },
+            replicas: configured.first { $0.kind == .membership }?.voters.count ?? 1)
+        let placed = placement.groups.map { id, group in
+            GroupPlan(
+                id: id, kind: GroupNumbers.storesMessages(id) ? .messages : .membership, shard: nil,
+                voters: group.voters, preferredLeader: group.preferredLeader)
+        }
+        self.init(
+            cluster: manifest.cluster,
+            groups: configured.filter { $0.kind == .coordination } + placed)
     }
 
     public func voters(of group: ReplicaGroupID) -> [NodeID] {
@@ -48,17 +73,36 @@ public struct RestorePlan: Sendable {
         image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
         image.rules.timelines.markRestored(at: group.index)
+        if !group.partitions.isEmpty { shares.append(group.share) }
         statesHash = XXH64.hash(group.stateHash, seed: statesHash)
         return seed(group.id, with: image, at: group.index)
     }
 
-    /// An empty tree with the rules of the other groups, from which the controller takes the
-    /// cluster's limits. Call it after those groups.
+    /// A tree that says which groups there are, and where. It has the rules of the other groups,
+    /// from which the controller takes the cluster's limits.
+    ///
+    /// - Precondition: all groups of the manifest have their snapshots, in its order.
     public mutating func coordinationSnapshot() -> SnapshotFile {
-        let tree = CoordinationMachine(group: GroupNumbers.coordination).snapshot.encode()
-        rules.timelines = Timelines()
+        let tree = CoordinationMachine(group: GroupNumbers.coordination, znodes: tables)
+            .snapshot.encode()
+        (rules.timelines, rules.descent, rules.end) = (Timelines(), nil, nil)
         let image = StateImage(time: WallTime(milliseconds: 0), rules: rules, machine: tree)
         return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
+    }
+
+    /// No assignment has a `parent`: all voters get their snapshots from the restore.
+    private var tables: [(path: ZnodePath, data: Bytes)] {
+        let assignments = groups.map { group in
+            var assignment = GroupAssignment(
+                epoch: 1, voters: group.voters, preferredLeader: group.preferredLeader)
+            assignment.partitions = shares.first { $0.group == group.id }?.partitions
+            return (path: RookeryPaths.group(group.id), data: assignment.encoded())
+        }
+        return [
+            (RookeryPaths.root, Bytes()),
+            (RookeryPaths.partitions, PartitionMap(epoch: 1, shares: shares).encoded()),
+            (RookeryPaths.groups, Bytes()),
+        ] + assignments
     }
 
     private mutating func seed(

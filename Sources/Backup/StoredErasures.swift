@@ -23,7 +23,9 @@ public struct StoredErasures: Sendable {
         erasedUsers = machine.erasedUsers
         do throws(DecodeFailure) {
             let found = try machine.deletedMessages(from: 0, limit: .max).found
-            messages = found.map { ($0.chat, $0.seq, $0.notAfter) }
+            // A successor also has the notes of its siblings' chats.
+            let own = found.filter { group.partitions.contains(.of(chat: $0.chat)) }
+            messages = own.map { ($0.chat, $0.seq, $0.notAfter) }
         } catch {
             throw .undecodable(group.stateFile, error)
         }

@@ -83,7 +83,7 @@ struct BackupFolder {
             if let file = manifest.files.first(where: { !present.contains($0.text) }) {
                 throw ControlFailure.bad("\(folder.path): the backup lacks the file \(file)")
             }
-            var check = CutCheck(shardsCount: manifest.groups.count - 1)
+            var check = CutCheck(of: manifest.layout)
             for group in manifest.groups {
                 try check.open(group, state: try folder.read(group.stateFile.text))
             }

@@ -28,21 +28,27 @@ struct BackupSession {
     private var joined: Set<NodeID> = []
     /// Why nodes have left since the last `begin`.
     private var failures: [AdminCallFailure] = []
+    /// The newest groups that any node has named since the last `begin`.
+    private var groups: BackupGroups?
+    /// Those of the last capture.
+    private var captured: BackupGroups?
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
     var hasLostNode: Bool { !failures.isEmpty }
 
-    /// Of the configuration's nodes, those that take no part now.
+    /// Whether a group has ended since the capture. Its nodes may remove its runs.
+    var hasLostGroup: Bool { groups != captured }
+
+    /// Of the cluster's nodes, those that take no part now.
     var absentNodes: [NodeID] { endpoints.nodes.map(\.id).filter { !takesPart($0) } }
 
     private func takesPart(_ node: NodeID) -> Bool { nodes.contains { $0.id == node } }
 
     // MARK: Capturing
 
-    /// Has each group captured by its leader. Begins anew while one has none.
-    mutating func capture() throws(ControlFailure) -> [Source] {
-        let groups = BackupManifest.groups(shardsCount: endpoints.configuration.shardsCount)
+    /// Has each group captured by its leader. Begins anew while one has none, or has ended.
+    mutating func capture() throws(ControlFailure) -> (groups: BackupGroups, sources: [Source]) {
         let deadline = SystemClock.instant() + Self.waitMaximum
         while true {
             try begin()
@@ -52,21 +58,24 @@ struct BackupSession {
             }
             _ = try askAll(.keep)
             // Two nodes have a group if its leader changed meanwhile.
-            let newest = groups.map { group in
+            let ids = groups?.ids ?? []
+            let newest = ids.map { group in
                 sources.filter { $0.capture.group == group && takesPart($0.node.id) }
                     .max { $0.capture.index < $1.capture.index }
             }
-            guard let missing = newest.firstIndex(where: { $0 == nil }) else {
-                return newest.compactMap(\.self)
+            let missing = newest.firstIndex { $0 == nil }
+            if let groups, missing == nil {
+                captured = groups
+                return (groups, newest.compactMap(\.self))
             }
             // Wait only for a cluster that was there: a wrong address or token stays wrong.
             guard !joined.isEmpty, SystemClock.instant() < deadline else {
                 if nodes.isEmpty, let worst = failures.max(by: { $0.weight < $1.weight }) {
                     throw worst.asControlFailure()
                 }
+                let group = missing.map { "\(ids[$0])" } ?? "the cluster"
                 throw .bad(
-                    "\(groups[missing]) had no leader among the nodes that answer for"
-                        + " \(Self.waitMaximum)")
+                    "\(group) had no leader among the nodes that answer for \(Self.waitMaximum)")
             }
             try pause(.seconds(1))
         }
@@ -82,15 +91,8 @@ struct BackupSession {
         let running = try endpoints.askAll(AdminRoutes.health()).filter(\.isReached).map(\.node)
         nodes = running.isEmpty ? endpoints.nodes : running
         (number, keptAt, failures) = (SystemRandom.seed(), SystemClock.instant(), [])
-        let configuration = endpoints.configuration
-        for (node, status) in try askAll(.begin)
-        where status.cluster != configuration.cluster
-            || status.shardsCount != configuration.shardsCount
-        {
-            throw .usage(
-                "\(node.id) has cluster: \"\(Table.printable(status.cluster))\" and shards:"
-                    + " \(status.shardsCount), and the configuration has other values")
-        }
+        groups = nil
+        _ = try askAll(.begin)
         joined.formUnion(nodes.map(\.id))
         if !nodes.isEmpty { failures = [] }
     }
@@ -107,7 +109,23 @@ struct BackupSession {
                 drop(answer.node, for: error)
             }
         }
+        for (node, status) in statuses { try note(status, of: node.id) }
         return statuses
+    }
+
+    /// Each answer of a node names its cluster and the groups that it knows.
+    mutating func note(_ status: BackupStatus, of node: NodeID) throws(ControlFailure) {
+        let cluster = endpoints.configuration.cluster
+        guard status.cluster == cluster else {
+            throw .usage(
+                "\(node) has cluster: \"\(Table.printable(status.cluster))\", and the"
+                    + " configuration has \"\(cluster)\"")
+        }
+        guard (1...Int(Limits.partitionsCount)).contains(status.shardsCount),
+            let named = status.shares.isEmpty
+                ? BackupGroups(shardsCount: status.shardsCount) : BackupGroups(status.shares)
+        else { throw .bad("the message groups that \(node) names do not have each partition once") }
+        groups = groups?.merged(with: named) ?? named
     }
 
     private mutating func drop(_ node: NodeConfiguration, for failure: AdminCallFailure) {
@@ -115,10 +133,11 @@ struct BackupSession {
         failures.append(failure)
     }
 
-    /// Whether another capture may find files that this one lacks, because nodes have left. Waits
-    /// for a node that left before this capture.
+    /// Whether another capture may find files that this one lacks, because nodes have left or a
+    /// group has ended. Waits for a node that left before this capture.
     mutating func mayOfferMore() throws(ControlFailure) -> Bool {
-        if hasLostNode { return true }
+        _ = try askAll(.keep)
+        if hasLostNode || hasLostGroup { return true }
         let away = endpoints.nodes.filter { joined.contains($0.id) && !takesPart($0.id) }
         let deadline = SystemClock.instant() + Self.waitMaximum
         while !away.isEmpty, SystemClock.instant() < deadline {

@@ -55,10 +55,10 @@ struct BackupTransfer {
     private mutating func copy() throws(ControlFailure) -> BackupManifest {
         while capturesCount < Self.capturesMaximum {
             let time = SystemClock.now().wall
-            let sources = try session.capture()
+            let (layout, sources) = try session.capture()
             capturesCount += 1
             let before = Set(mismatches)
-            guard var groups = try copyStates(from: sources) else { continue }
+            guard var groups = try copyStates(of: layout, from: sources) else { continue }
             // A difference that two captures share does not come from their moments.
             guard before.isSuperset(of: mismatches) else {
                 setback =
@@ -83,7 +83,7 @@ struct BackupTransfer {
 
     /// Nil if a node has failed.
     private mutating func copyStates(
-        from sources: [BackupSession.Source]
+        of layout: BackupGroups, from sources: [BackupSession.Source]
     ) throws(ControlFailure) -> [BackupManifest.Group]? {
         let (target, previous) = (self.target, self.previous)
         try target.access {
@@ -93,7 +93,7 @@ struct BackupTransfer {
             }
         }
         try target.removeLeftovers(beside: previous)
-        var check = CutCheck(shardsCount: configuration.shardsCount, continuing: previous)
+        var check = CutCheck(of: layout, continuing: previous)
         var groups: [BackupManifest.Group] = []
         for source in sources {
             guard let state = try readState(from: source) else { return nil }

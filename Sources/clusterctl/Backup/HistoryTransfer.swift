@@ -32,7 +32,7 @@ struct HistoryTransfer {
     ) throws(ControlFailure) -> [String] {
         (missing, rescuedRuns) = ([], [])
         for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
-            let runs = try copyRuns(through: groups[place].seal, from: source, in: &session)
+            let runs = try copyRuns(of: groups[place], from: source, in: &session)
             groups[place].runs = runs
             for part in groups[place].parts { try obtain(part, first: source.node, in: &session) }
         }
@@ -65,10 +65,10 @@ struct HistoryTransfer {
 
     /// Merges and repairs replace runs meanwhile, so each failure asks for new lists.
     private mutating func copyRuns(
-        through seal: Seal, from source: BackupSession.Source, in session: inout BackupSession
+        of group: BackupManifest.Group, from source: BackupSession.Source,
+        in session: inout BackupSession
     ) throws(ControlFailure) -> [Run] {
-        let group = source.capture.group
-        var choice = RunChoice(of: group, through: seal, earlier: earlier)
+        var choice = RunChoice(of: group, earlier: earlier)
         var deadline: Instant?
         while true {
             try list(into: &choice, from: source, in: &session)
@@ -88,10 +88,10 @@ struct HistoryTransfer {
             let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
             deadline = end
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
-                SystemClock.instant() < end
+                !session.hasLostGroup, SystemClock.instant() < end
             else {
                 rescuedRuns += runs.filter { choice.holder(of: $0) == .folder }
-                missing += Self.describe(gaps, of: group, choice, session)
+                missing += Self.describe(gaps, of: group.id, choice, session)
                 return runs
             }
             try pause(.milliseconds(50))
@@ -108,7 +108,9 @@ struct HistoryTransfer {
                 case .success(let body?) = try session.ask(.allRuns(source.capture.group), of: node)
             else { continue }
             let holder: RunChoice.Holder = node.id == source.node.id ? .source : .otherNode
-            for file in try target.access({ try BackupStatus.decode(body) }).runs {
+            let status = try target.access { try BackupStatus.decode(body) }
+            try session.note(status, of: node.id)
+            for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
                     throw .bad("\(node.id) calls \"\(Table.printable(file.name))\" a run")
                 }
@@ -130,7 +132,7 @@ struct HistoryTransfer {
                 }
             }
             return [
-                "cannot copy the files history-\(group.digits)-… of the seals \(gap.lowerBound) to"
+                "cannot copy the files history-… of the seals \(gap.lowerBound) to"
                     + " \(gap.upperBound), without which older messages of the chats in \(group)"
                     + " cannot be read: \(session.explanation(["no node lists them"]))"
             ]

@@ -1,3 +1,4 @@
+import Backup
 import Base
 import HistoryStorage
 
@@ -28,17 +29,17 @@ struct RunChoice {
         var last: (piece: Piece, after: UInt64)?
     }
 
-    private let group: ReplicaGroupID
-    private let seal: Seal
+    private let group: BackupManifest.Group
+    private var seal: Seal { group.seal }
     private var earlier: [Run]
     private var named: [Run: Holder] = [:]
     /// The runs that could not be had, and why.
     private var failures: [Run: String] = [:]
 
     /// - Parameter earlier: the runs of the backup that the cluster continues.
-    init(of group: ReplicaGroupID, through seal: Seal, earlier: [Run]) {
-        (self.group, self.seal) = (group, seal)
-        self.earlier = earlier.filter { $0.name.group == group }
+    init(of group: BackupManifest.Group, earlier: [Run]) {
+        self.group = group
+        self.earlier = earlier.filter { group.reads($0.name) }
         distrustEarlier(ifAgainst: seal)
     }
 
@@ -67,7 +68,7 @@ struct RunChoice {
 
     /// A run that was purged after the capture has a generation that the state does not know.
     private func fits(_ name: RunName) -> Bool {
-        name.group == group && name.last.lineage == seal.lineage && name.generation <= seal.number
+        group.reads(name) && name.last.lineage == seal.lineage && name.generation <= seal.number
             && (name.last.number < seal.number || name.last == seal)
     }
 

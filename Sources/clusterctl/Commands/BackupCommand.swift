@@ -38,10 +38,7 @@ struct BackupCommand: Command {
         let lock = try FolderLock.take(target.folder)
         defer { withExtendedLifetime(lock) {} }
         let previous = try target.manifest()
-        try target.access {
-            try previous?.expect(
-                cluster: configuration.cluster, shardsCount: configuration.shardsCount)
-        }
+        try target.access { try previous?.expect(cluster: configuration.cluster) }
         var transfer = BackupTransfer(from: endpoints, to: target, after: previous)
         let manifest = try transfer.run()
         try target.complete(manifest)

@@ -16,7 +16,8 @@ struct RestoreCommand: Command {
         ],
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
-            "cluster" and "shards". All data directories must be empty. Start the nodes when each
+            "cluster". The groups are those of the backup, whatever "shards" says.
+            All data directories must be empty. Start the nodes when each
             has its directory, from any call with this backup and configuration. No node is asked.
             --check needs no configuration; with --config it also checks that the backup fits it.
             JSON: {cluster, time, shards, runs, bytes, directories}.
@@ -50,10 +51,7 @@ struct RestoreCommand: Command {
         let (source, manifest) = try BackupFolder.open(path)
         var folders: SortedMap<NodeID, Folder> = SortedMap()
         if let configuration {
-            try source.access {
-                try manifest.expect(
-                    cluster: configuration.cluster, shardsCount: configuration.shardsCount)
-            }
+            try source.access { try manifest.expect(cluster: configuration.cluster) }
             if !onlyChecks { folders = try directories(of: configuration) }
         }
         try expectEmpty(folders, source)
@@ -107,7 +105,7 @@ struct RestoreCommand: Command {
         into folders: SortedMap<NodeID, Folder>
     ) throws {
         var plan = RestorePlan(
-            cluster: configuration.cluster, groups: configuration.groups)
+            of: manifest, on: configuration.descriptions, configured: configuration.groups)
         func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
             let bytes = snapshot.encode()
             for node in plan.voters(of: snapshot.group) {
@@ -119,15 +117,15 @@ struct RestoreCommand: Command {
             try save(try plan.snapshot(of: group, state: state))
         }
         try save(plan.coordinationSnapshot())
-        for run in manifest.runs {
-            for folder in plan.voters(of: run.name.group).compactMap({ folders[$0] }) {
+        for (node, folder) in folders {
+            let groups = manifest.groups.filter { plan.voters(of: $0.id).contains(node) }
+            // Successors may share a run.
+            var copied = Set<Run>()
+            for run in groups.flatMap(\.runs) where copied.insert(run).inserted {
                 try Self.copy(run, from: source.folder, to: folder)
             }
-        }
-        for part in manifest.parts {
-            let bytes = try source.folder.read(part.file.text)
-            for node in plan.voters(of: part.group) {
-                try folders[node]?.replace(part.file.text, by: bytes)
+            for name in groups.flatMap(\.parts).map(\.file.text) {
+                try folder.replace(name, by: try source.folder.read(name))
             }
         }
         for folder in folders.values { try folder.synchronize() }

@@ -13,11 +13,14 @@ import SystemIO
 struct ErasureList {
     /// How long a group may be without a leader.
     private static let waitMaximum = Duration.seconds(15)
+    /// Each split makes the list begin anew.
+    private static let attemptsMaximum = 10
 
     let cluster: String
     /// The list has all that was acknowledged before.
     let time: WallTime
-    private let shardsCount: Int
+    /// The message groups that were read.
+    private var groups: [ReplicaGroupID] = []
     private var deletedAccounts: Set<UserID> = []
     /// With the number of message groups that have erased the user.
     private var erasedUsers: [UserID: Int] = [:]
@@ -25,7 +28,8 @@ struct ErasureList {
 
     init(inBackup path: String) throws(ControlFailure) {
         let (source, manifest) = try BackupFolder.open(path)
-        (cluster, time, shardsCount) = (manifest.cluster, manifest.time, manifest.groups.count - 1)
+        (cluster, time) = (manifest.cluster, manifest.time)
+        groups = manifest.groups.dropFirst().map(\.id)
         for group in manifest.groups {
             let stored = try source.access {
                 try StoredErasures(of: group, state: try source.folder.read(group.stateFile.text))
@@ -37,16 +41,30 @@ struct ErasureList {
     }
 
     init(asking endpoints: AdminEndpoints) throws(ControlFailure) {
-        let configuration = endpoints.configuration
-        (cluster, shardsCount) = (configuration.cluster, configuration.shardsCount)
-        time = SystemClock.now().wall
-        try Self.expectConfiguredCluster(endpoints)
-        for group in BackupManifest.groups(shardsCount: shardsCount) {
+        (cluster, time) = (endpoints.configuration.cluster, SystemClock.now().wall)
+        let name = try endpoints.read(AdminRoutes.status()).cluster
+        guard name == cluster else {
+            throw .usage(
+                "the nodes have cluster: \"\(Table.printable(name))\", and the configuration has"
+                    + " \"\(cluster)\"")
+        }
+        for _ in 0..<Self.attemptsMaximum {
+            if try readAllGroups(endpoints) { return }
+        }
+        throw .bad("groups were split during each of \(Self.attemptsMaximum) attempts: try again")
+    }
+
+    /// Begins anew. Returns false if a group has ended meanwhile.
+    private mutating func readAllGroups(_ endpoints: AdminEndpoints) throws(ControlFailure) -> Bool
+    {
+        (deletedAccounts, erasedUsers, messages) = ([], [:], [:])
+        groups = try Self.messageGroups(endpoints)
+        for group in [BackupGroups.membership] + groups {
             for subject in ErasureQuery.Subject.allCases {
                 var next: Int? = 0
                 while let position = next {
                     let query = ErasureQuery(subject, of: group, from: position)
-                    let page = try Self.ask(query, endpoints)
+                    guard let page = try Self.ask(query, endpoints) else { return false }
                     guard page.next ?? .max > position else {
                         throw .bad("the pages of \(group) do not move on from \(position)")
                     }
@@ -55,36 +73,25 @@ struct ErasureList {
                 }
             }
         }
+        return true
     }
 
-    /// With too few shards in the configuration, whole groups would be left out.
-    private static func expectConfiguredCluster(_ endpoints: AdminEndpoints) throws(ControlFailure)
-    {
-        let configuration = endpoints.configuration
-        let name = try endpoints.read(AdminRoutes.status()).cluster
-        guard name == configuration.cluster else {
-            throw .usage(
-                "the nodes have cluster: \"\(Table.printable(name))\", and the configuration has"
-                    + " \"\(configuration.cluster)\"")
+    /// The membership group has no deleted messages, so this page only names the groups.
+    private static func messageGroups(
+        _ endpoints: AdminEndpoints
+    ) throws(ControlFailure) -> [ReplicaGroupID] {
+        let query = ErasureQuery(.messages, of: BackupGroups.membership, from: 0)
+        guard let groups = try ask(query, endpoints)?.groups, !groups.isEmpty else {
+            throw .bad("the leader of \(query.group) names no message groups")
         }
-        guard let extra = BackupManifest.groups(shardsCount: configuration.shardsCount + 1).last
-        else { return }
-        let probe = AdminRoutes.erasures(ErasureQuery(.users, of: extra, from: 0))
-        for answer in try endpoints.askAll(probe) {
-            // Only a node that knows the group answers, or says that it does not lead it.
-            guard case .success(let response) = answer.outcome,
-                [200, 409].contains(response.status)
-            else { continue }
-            throw .usage(
-                "\(answer.node.id) has more message groups than shards:"
-                    + " \(configuration.shardsCount) in the configuration")
-        }
+        return groups
     }
 
-    /// A read may be repeated, so every failure leads on to the next node.
+    /// A read may be repeated, so every failure leads on to the next node. Nil if the group has
+    /// ended.
     private static func ask(
         _ query: ErasureQuery, _ endpoints: AdminEndpoints
-    ) throws(ControlFailure) -> ErasurePage {
+    ) throws(ControlFailure) -> ErasurePage? {
         let deadline = SystemClock.instant() + waitMaximum
         while true {
             var worst = AdminCallFailure.notReached("there is no node to ask")
@@ -93,12 +100,15 @@ struct ErasureList {
                     continue
                 }
                 do throws(AdminCallFailure) {
-                    return try answer.shape()
+                    return try answer.shape(ErasurePage.self)
                 } catch {
                     if error.weight >= worst.weight { worst = error }
                 }
             }
-            guard !worst.isNotFound, SystemClock.instant() < deadline else {
+            let isAccounts = query.group == BackupGroups.membership
+            if !isAccounts, try !messageGroups(endpoints).contains(query.group) { return nil }
+            let isEarlier = isAccounts && worst.isNotFound
+            guard !isEarlier, SystemClock.instant() < deadline else {
                 let hint = worst.isNotFound ? " (earlier versions need a backup and --from)" : ""
                 throw worst.asControlFailure(
                     "no leader of \(query.group) has listed its erasures\(hint): ")
@@ -139,6 +149,6 @@ struct ErasureList {
     /// Whether nothing of it is left to do. The erasure of a user may have missed some groups.
     func hasFinished(_ erasure: Erasure) -> Bool {
         guard case .erasedUser(let user) = erasure else { return lists(erasure) }
-        return erasedUsers[user] == shardsCount
+        return erasedUsers[user] == groups.count
     }
 }

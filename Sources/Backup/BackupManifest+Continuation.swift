@@ -1,0 +1,33 @@
+public import Base
+import Placement
+import Settings
+
+/// A folder gives its backup up only for one of the same history. A successor continues the log
+/// indexes, seals and timelines of its ancestors, so it continues their backups too.
+extension BackupManifest {
+    /// Refuses a group that has begun anew or gone back, as far as a capture shows that before its
+    /// state is read. Only the state names the ancestors of a successor.
+    public func expectContinuation(
+        of group: ReplicaGroupID, at index: LogIndex, lineage: UInt64
+    ) throws(BackupFailure) {
+        let known = groups.first { $0.id == group }
+        if known == nil, GroupNumbers.isSuccessor(group) { return }
+        guard let known, known.index <= index,
+            known.seal.number == 0 || known.seal.lineage == lineage
+        else { throw .otherHistory(group) }
+    }
+
+    /// The same for a state: this backup has the group or an ancestor, and the state's timelines
+    /// lead through it.
+    func expectContinuation(by group: Group, timelines: Timelines) throws(BackupFailure) {
+        let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
+        let line = (group.descent?.ancestors ?? []) + [own]
+        let isContinued = groups.contains { known in
+            line.contains { $0.share == known.share && known.index <= $0.lastIndex }
+                && (known.seal.number == 0 || known.seal.lineage == group.seal.lineage)
+                && (timelines.contain(known.index, of: known.timeline, at: group.index)
+                    || isPlanted(.otherTimelineOverwritten))
+        }
+        guard isContinued else { throw .otherHistory(group.id) }
+    }
+}
