@@ -38,13 +38,8 @@ public struct BackupManifest: Hashable, Sendable {
             stateBytes = state.count
         }
 
-        /// Whether the group can read the run: it has the name of the group that made its seals.
-        public func reads(_ name: RunName) -> Bool {
-            func maker(of seal: UInt64) -> ReplicaGroupID {
-                descent?.ancestors.first { seal <= $0.lastSeal.number }?.share.group ?? id
-            }
-            return maker(of: name.first) == name.group && maker(of: name.last.number) == name.group
-        }
+        /// Which runs it can read: its own and those of its ancestors.
+        public var scope: RunScope { RunScope(of: id, descent: descent) }
 
         /// Named by its content, so a later backup never replaces it with other bytes.
         public var stateFile: FileName {
@@ -209,9 +204,7 @@ public struct BackupManifest: Hashable, Sendable {
                     "the partitions of \(group.id)")
             }
             try reader.expect(
-                group.runs.cover(through: group.seal)
-                    && group.runs.allSatisfy { group.reads($0.name) },
-                "the runs of \(group.id)")
+                group.runs.cover(through: group.seal, in: group.scope), "the runs of \(group.id)")
             groups[index] = group
         }
         return groups

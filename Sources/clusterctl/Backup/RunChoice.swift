@@ -39,7 +39,7 @@ struct RunChoice {
     /// - Parameter earlier: the runs of the backup that the cluster continues.
     init(of group: BackupManifest.Group, earlier: [Run]) {
         self.group = group
-        self.earlier = earlier.filter { group.reads($0.name) }
+        self.earlier = earlier.filter { group.scope.includes($0.name) }
         distrustEarlier(ifAgainst: seal)
     }
 
@@ -68,7 +68,8 @@ struct RunChoice {
 
     /// A run that was purged after the capture has a generation that the state does not know.
     private func fits(_ name: RunName) -> Bool {
-        group.reads(name) && name.last.lineage == seal.lineage && name.generation <= seal.number
+        group.scope.includes(name) && name.last.lineage == seal.lineage
+            && name.generation <= seal.number
             && (name.last.number < seal.number || name.last == seal)
     }
 
