@@ -21,7 +21,7 @@ public struct HistoryWork: Sendable {
         case seal(RunSealer)
         case merge(RunMerger)
         case assemble(RunAssembler, fetched: Bytes)
-        case list(ReplicaGroupID)
+        case list(RunScope)
         case check(RunScanner)
         case checkLog(LogCheck)
     }
@@ -102,7 +102,7 @@ public struct HistoryWorker: Sendable {
         case .assemble(var assembler, let fetched):
             let piece = try assembler.nextPiece(with: fetched, from: files)
             return .assembled(assembler, piece: piece)
-        case .list(let group): return list(group, files)
+        case .list(let scope): return list(scope, files)
         case .check(var scanner):
             try scanner.check(bytes: settings.stepBytes, from: files)
             return .checked(scanner)
@@ -120,13 +120,13 @@ public struct HistoryWorker: Sendable {
     }
 
     private func list(
-        _ group: ReplicaGroupID, _ files: some ListedRunFiles
+        _ scope: RunScope, _ files: some ListedRunFiles
     ) -> HistoryResult.Outcome {
         var (runs, parts): ([Run], [AttachmentPart]) = ([], [])
         do throws(UnreadableFile) {
             let names = try files.fileNames()
-            parts = names.compactMap(AttachmentPart.init).filter { $0.group == group }
-            for name in names.compactMap(RunName.init) where name.group == group {
+            parts = names.compactMap(AttachmentPart.init)
+            for name in names.compactMap(RunName.init) where scope.includes(name) {
                 runs.append(Run(name, bytes: try files.byteCount(of: name.file)))
             }
         } catch {

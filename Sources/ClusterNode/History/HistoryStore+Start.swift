@@ -9,11 +9,16 @@ extension HistoryStore {
     func checkRuns(among files: [FileName], of replicas: ReplicaSet) throws(NodeStartFailure) {
         for replica in replicas.messages where replica.machine.lastSeal.number > 0 {
             let (group, lineage) = (replica.group, replica.machine.lastSeal.lineage)
-            for name in files.compactMap(RunName.init)
-            where name.group == group && name.last.lineage != lineage {
-                throw .otherLineage(name.file)
+            let (holes, scope) = (missingSeals(of: group), scope(of: group))
+            for name in files.compactMap(RunName.init) where name.last.lineage != lineage {
+                // Another replica of this node may own an ancestor's run of another history. It
+                // shows a mistake only where it stands in the place of a missing one.
+                let isInPlace =
+                    name.group == scope.maker(ofSeal: name.first)
+                    && holes.contains { $0.overlaps(name.seals) }
+                if name.group == group || isInPlace { throw .otherLineage(name.file) }
             }
-            if replica.runSources.isEmpty, let seals = missingSeals(of: group).first {
+            if replica.runSources.isEmpty, let seals = holes.first {
                 throw .runsMissing(group, seals: seals)
             }
         }

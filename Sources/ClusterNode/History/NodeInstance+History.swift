@@ -115,13 +115,8 @@ extension NodeInstance {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         guard isReady else { return }
         storage.renewLog(afterErasures: replicas.takeErasures(), at: now)
-        for group in history.orphans where !storage.isRemoving(group) {
-            // The runs of a log that was left may be the last ones until the node is whole again.
-            let isElsewhere =
-                !isFenced && !storage.hasLeftFiles
-                && tables.assignments[group]?.voters.contains(plan.node) == false
-            if isElsewhere || replicas.wasRemoved(group) { history.discard(group) }
-        }
+        history.discardOrphans(
+            of: plan.node, tables: tables, replicas: replicas, storage: storage, isFenced: isFenced)
     }
 
     private mutating func repair(_ damage: LogDamage, at moment: Moment) {

@@ -8,6 +8,8 @@ import Settings
 ///       └─ no answer: the next replica is asked. After all of them, the next part has its turn
 extension HistoryStore {
     struct PartFetching: Sendable {
+        /// The one that needs the part. Its name may have the number of an ancestor.
+        let group: ReplicaGroupID
         var part: AttachmentPart
         var attempt: Int
         /// Questions for this part that were in vain.
@@ -21,7 +23,8 @@ extension HistoryStore {
         }
         let job = nextJob()
         groups.update(group) { $0.partFetching = job }
-        ask(job, PartFetching(part: part, attempt: groups[group]?.attempt ?? 0), at: now)
+        let attempt = groups[group]?.attempt ?? 0
+        ask(job, PartFetching(group: group, part: part, attempt: attempt), at: now)
     }
 
     private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
@@ -35,7 +38,7 @@ extension HistoryStore {
     private mutating func ask(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
         jobs[job] = .partFetching(fetching)
         let place = SealedPlace(fetching.part)
-        ask(job, .wantChunks(place), of: fetching.part.group, attempt: fetching.attempt, at: now)
+        ask(job, .wantChunks(place), of: fetching.group, attempt: fetching.attempt, at: now)
     }
 
     mutating func continuePartFetching(
@@ -51,14 +54,14 @@ extension HistoryStore {
             else { return fail(job, fetching, at: now) }
             fetching.failures = 0
             guard bytes.count < space.freeBytes else { return retry(job, fetching, at: now) }
-            prefer(attempt: fetching.attempt, in: part.group)
+            prefer(attempt: fetching.attempt, in: fetching.group)
             fetching.isWriting = true
             jobs[job] = .partFetching(fetching)
             directives.append(
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             noteFetched(bytes.count, at: now)
-        case .answered(.gone, _) where groups[part.group]?.parts.lacking.contains(part) == true:
-            groups.update(part.group) { $0.parts.giveUp(part) }
+        case .answered(.gone, _) where groups[fetching.group]?.parts.lacking.contains(part) == true:
+            groups.update(fetching.group) { $0.parts.giveUp(part) }
             pause(job, until: now)
             proceed(at: now)
         case .answered(.gone, _):
@@ -73,16 +76,14 @@ extension HistoryStore {
         case .written:
             fetching.isWriting = false
             jobs[job] = .partFetching(fetching)
-            if groups.update(part.group, { $0.parts.add(part) }) == true {
-                noteRepair(of: part.file)
-            }
+            if add(part, for: fetching.group) { noteRepair(of: part.file) }
             pause(job, until: max(now, fetchesFreeAt))
             proceed(at: now)
-        case .woke where fetching.failures > 0 && groups[part.group]?.parts.wants(part) == true:
+        case .woke where fetching.failures > 0 && groups[fetching.group]?.parts.wants(part) == true:
             ask(job, fetching, at: now)
         case .woke:
-            guard let next = nextPart(of: part.group, after: part) else {
-                groups.update(part.group) { $0.partFetching = nil }
+            guard let next = nextPart(of: fetching.group, after: part) else {
+                groups.update(fetching.group) { $0.partFetching = nil }
                 return end(job)
             }
             (fetching.part, fetching.failures) = (next, 0)
@@ -96,8 +97,8 @@ extension HistoryStore {
         fetching.failures += 1
         if fetching.failures == Self.failuresMaximum {
             fetching.failures = 0
-            groups.update(fetching.part.group) { $0.parts.noteUnsupplied(fetching.part) }
-            searchIfDue(fetching.part.group)
+            groups.update(fetching.group) { $0.parts.noteUnsupplied(fetching.part) }
+            searchIfDue(fetching.group)
         }
         retry(job, fetching, at: now)
     }
@@ -110,13 +111,23 @@ extension HistoryStore {
     }
 
     /// Whether this replica has applied the part's seal, and a later command that removed it.
-    func isGone(_ part: AttachmentPart) -> Bool {
-        guard let state = groups[part.group] else { return false }
+    func isGone(_ part: AttachmentPart, in group: ReplicaGroupID) -> Bool {
+        guard let state = groups[group] else { return false }
         return part.seal <= state.runs.seal.number && !state.parts.needs(part)
     }
 
+    /// The file is durable, also for the other groups that want it. Returns whether that has
+    /// repaired a damaged one.
+    @discardableResult
+    mutating func add(_ part: AttachmentPart, for group: ReplicaGroupID) -> Bool {
+        let takers = groups.filter { $0.key == group || $0.value.parts.wants(part) }.map(\.key)
+        return takers.map { taker in groups.update(taker) { $0.parts.add(part) } }.contains(true)
+    }
+
     mutating func noteDamage(of part: AttachmentPart, at now: Instant) {
-        guard groups.update(part.group, { $0.parts.noteDamage(of: part) }) == true else { return }
+        let readers = groups.filter { $0.value.parts.stored.contains(part) }.map(\.key)
+        guard !readers.isEmpty else { return }
+        for group in readers { groups.update(group) { $0.parts.noteDamage(of: part) } }
         noteDamage(of: part.file, "the file is missing, or its hash is wrong")
         proceed(at: now)
     }

@@ -61,6 +61,12 @@ struct PartSet: Sendable {
     var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
 
     func has(_ part: AttachmentPart) -> Bool { stored.contains(part) || spare.contains(part) }
+
+    /// Whether it is one of `all`.
+    func lists(_ part: AttachmentPart) -> Bool {
+        has(part) || damaged.contains(part) || removed.values.contains { $0.contains(part) }
+    }
+
     func needs(_ part: AttachmentPart) -> Bool { stored.contains(part) || missing.contains(part) }
 
     func wants(_ part: AttachmentPart) -> Bool { missing.contains(part) || lacking.contains(part) }
@@ -130,12 +136,10 @@ struct PartSet: Sendable {
         removed[seal, default: []] += parts
     }
 
-    /// Returns false unless the part counted as intact.
-    mutating func noteDamage(of part: AttachmentPart) -> Bool {
-        guard stored.remove(part) else { return false }
+    mutating func noteDamage(of part: AttachmentPart) {
+        guard stored.remove(part) else { return }
         missing.insert(part)
         damaged.insert(part)
-        return true
     }
 
     /// Takes those that neither a durable snapshot at this seal nor a later state needs.

@@ -2,6 +2,8 @@ import Base
 import Settings
 
 /// Copies the chunks of neighbouring runs into one. It checks them, so damage is never copied.
+///
+/// If the name has partitions, it leaves out the chats of all others.
 struct RunMerger: Sendable {
     private struct Input: Sendable {
         var scanner: RunScanner
@@ -13,23 +15,32 @@ struct RunMerger: Sendable {
     private var inputs: [Input]
     private(set) var writer: RunWriter
     private let settings: HistorySettings
+    private let partitions: PartitionRange?
     var purge: (texts: any HistoryPurge, cleanThrough: UInt64)?
 
     init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {
         inputs = runs.map { Input(scanner: RunScanner(RunFile($0, cluster: cluster))) }
         writer = RunWriter(name, cluster: cluster, settings: settings)
         self.settings = settings
+        partitions = name.partitions
     }
 
+    /// May be empty, if a step has met only chats that it leaves out.
     mutating func nextPiece(from files: some RunFiles) throws(RunDamage) -> Bytes {
         writer.expect(settings.stepBytes + settings.blockBytes)
-        while writer.pieceBytes < settings.stepBytes {
+        var skippedBytes = 0
+        while max(writer.pieceBytes, skippedBytes) < settings.stepBytes {
             guard let input = try nextInput(files) else {
                 writer.finish()
                 break
             }
-            let chunk = try purged(inputs[input].chunks[inputs[input].next], of: input)
+            let stored = inputs[input].chunks[inputs[input].next]
             inputs[input].next += 1
+            guard partitions?.contains(stored.partition) != false else {
+                skippedBytes += stored.bytes.count
+                continue
+            }
+            let chunk = try purged(stored, of: input)
             guard writer.accepts(chunk) else {
                 throw inputs[input].scanner.file.damage(
                     "\(chunk.chat):\(chunk.first) does not follow the run before")
@@ -64,6 +75,16 @@ struct RunMerger: Sendable {
             if best.map({ chat < $0.chat }) ?? true { best = (input, chat) }
         }
         return best?.input
+    }
+}
+
+extension EntryChunk {
+    /// `Messages` stores a chat's index of amendments under the chat's id with this bit.
+    private static let indexBit: UInt64 = 1 << 63
+
+    fileprivate var partition: PartitionID {
+        if isPlanted(.trimDropsAmendments) { return .of(chat: chat) }
+        return .of(chat: ChatID(chat.rawValue & ~Self.indexBit))
     }
 }
 

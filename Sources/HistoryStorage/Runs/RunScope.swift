@@ -34,10 +34,6 @@ public struct RunScope: Hashable, Sendable {
     public func shares(_ name: RunName) -> Bool {
         name.group != group && name.partitions != descent?.share.partitions
     }
-
-    func descends(from other: ReplicaGroupID) -> Bool {
-        descent?.ancestors.contains { $0.share.group == other } == true
-    }
 }
 
 extension [Run] {

@@ -17,9 +17,7 @@ extension HistoryStore {
 
     /// Work that reads a part of a run; nil if the run is not here, or ends before `offset`.
     public func copying(_ name: RunName, from offset: Int, count: Int) -> HistoryWork? {
-        guard let run = groups[name.group]?.runs.intact.first(where: { $0.name == name }),
-            (0..<run.bytes).contains(offset)
-        else { return nil }
+        guard let run = intactRun(name), (0..<run.bytes).contains(offset) else { return nil }
         let range = offset..<min(offset + count, run.bytes)
         return HistoryWork(step: .copy(RunFile(run, cluster: cluster), range), urgency: .reading)
     }

@@ -149,7 +149,7 @@ extension HistoryStore {
         _ run: Run, from node: NodeID?, _ job: HistoryJob, _ fetching: Fetching, at now: Instant
     ) {
         var fetching = fetching
-        guard let runs = groups[fetching.group]?.runs, run.name.group == fetching.group,
+        guard let runs = groups[fetching.group]?.runs, scope(of: fetching.group).includes(run.name),
             run.bytes > 0, run.name.last.lineage == runs.wanted.lineage
         else { return fail(job, fetching, at: now) }
         guard run.name.last.number <= runs.wanted.number else {
@@ -157,14 +157,18 @@ extension HistoryStore {
             fetching.failures = min(fetching.failures, Self.failuresBeforeNaming)
             return retry(job, fetching, at: now)
         }
-        if runs.ahead.contains(run) {
+        if isAtHand(run, for: fetching.group) {
             setAside(&fetching)
             groups.update(fetching.group) { $0.runs.add(run, isConfirmed: true) }
             return end(job, of: fetching.group, at: now)
         }
         if fetching.download?.run != run {
             setAside(&fetching)
-            fetching.download = beginDownload(of: run, beside: runs)
+            guard !isFetched(run.name, byOtherThan: fetching.group) else {
+                fetching.failures = 0
+                return retry(job, fetching, at: now)
+            }
+            fetching.download = beginDownload(of: run, for: fetching.group, beside: runs)
         }
         guard run.bytes - (fetching.download?.output.bytes ?? 0) < space.freeBytes else {
             directives.append(.observe(.outOfSpace(run.name)))
@@ -178,12 +182,15 @@ extension HistoryStore {
         advance(job, fetching, at: now)
     }
 
-    private mutating func beginDownload(of run: Run, beside runs: RunSet) -> Download {
+    private mutating func beginDownload(
+        of run: Run, for group: ReplicaGroupID, beside runs: RunSet
+    ) -> Download {
         var download = Download(run: run, output: RunOutput(fetching: run.name))
-        if let partial = groups[run.name.group]?.partial,
-            partial.name.seals.overlaps(run.name.seals)
-        {
-            groups.update(run.name.group) { $0.partial = nil }
+        for (id, state) in groups {
+            guard let partial = state.partial,
+                id == group ? partial.name.seals.overlaps(run.name.seals) : partial.name == run.name
+            else { continue }
+            groups.update(id) { $0.partial = nil }
             if partial.name == run.name, partial.bytes < run.bytes {
                 download.output = partial
             } else {

@@ -4,9 +4,11 @@ import Settings
 
 /// Neighbouring runs become one, so that a page needs fewer reads. Nothing waits for a merge.
 ///
-/// A purge is a merge of one run.
+/// A purge is a merge of one run. So is a trim: each merge of inherited runs keeps only the chats
+/// of the group's partitions.
 extension HistoryStore {
     struct Merging: Sendable {
+        let group: ReplicaGroupID
         var output: RunOutput
         /// Nil while a worker has it.
         var merger: RunMerger?
@@ -25,20 +27,18 @@ extension HistoryStore {
 
     mutating func mergeIfDue() {
         guard merging == nil, space.isAmple, !isMergingPaused else { return }
-        if isPurging, groups.values.allSatisfy(\.isPurged) {
+        if isPurging, groups.keys.allSatisfy(isPurged) {
             isPurging = false
             directives.append(.observe(.purged))
         }
-        let smallest = groups.values.compactMap { $0.merges(under: settings).first }
-            .map { (runs: $0, bytes: $0.reduce(0) { $0 + $1.bytes }) }
-            .min { $0.bytes < $1.bytes }
-        guard let (runs, bytes) = smallest, 2 * bytes < space.freeBytes else { return }
+        guard let (group, runs) = nextMerge(), let state = groups[group] else { return }
         let job = nextJob()
         let first = runs[0].name
-        let purge = groups[first.group]?.purge.flatMap { first.first <= $0.generation ? $0 : nil }
+        let purge = state.purge.flatMap { first.first <= $0.generation ? $0 : nil }
         let name = RunName(
             group: first.group, first: first.first, last: runs[runs.count - 1].name.last,
-            generation: purge?.generation ?? 0)
+            generation: purge?.generation ?? 0,
+            partitions: first.group == group ? nil : state.descent?.share.partitions)
         var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
         let stale = runs.map(\.name).filter { $0.generation < name.generation }
         if let purge, let clean = stale.map({ max($0.generation, $0.first - 1) }).min() {
@@ -46,8 +46,39 @@ extension HistoryStore {
             if stale.contains(where: { $0.first <= purge.generation }) { isPurging = true }
         }
         merging = job
-        jobs[job] = .merging(Merging(output: RunOutput(name, by: job), inputs: runs))
+        jobs[job] = .merging(Merging(group: group, output: RunOutput(name, by: job), inputs: runs))
         work(job, .merge(merger), .upkeep)
+    }
+
+    /// The smallest of the groups' first merges, unless a shared run waits for its last readers.
+    private func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
+        var smallest: (group: ReplicaGroupID, runs: [Run])?
+        for (group, state) in groups where !isFrozen(state) {
+            var merges = state.merges(in: scope(of: group), under: settings)
+            if hasAncestor(state) { merges.removeAll { $0[0].name.group != group } }
+            for runs in merges where 2 * runs.bytes < space.freeBytes {
+                if runs.contains(where: { isPartlyTrimmed($0, besides: group) }) {
+                    return (group, runs)
+                }
+            }
+            if let runs = merges.first, runs.bytes < smallest?.runs.bytes ?? .max {
+                smallest = (group, runs)
+            }
+        }
+        return smallest.flatMap { 2 * $0.runs.bytes < space.freeBytes ? $0 : nil }
+    }
+
+    func mergingJob(of group: ReplicaGroupID) -> HistoryJob? {
+        guard let merging, case .merging(let state)? = jobs[merging] else { return nil }
+        return state.group == group ? merging : nil
+    }
+
+    /// An awaited snapshot may bring another purge. Waiting for it saves a node that catches up
+    /// from replacing its log once for each group.
+    private func isPurged(_ group: ReplicaGroupID) -> Bool {
+        guard let state = groups[group] else { return true }
+        return state.purgeGeneration <= state.runs.keptCount && state.runs.awaited == nil
+            && unpurged(of: group).isEmpty
     }
 
     mutating func continueMerging(
@@ -68,12 +99,14 @@ extension HistoryStore {
         case .written where merging.output.isNamed:
             let run = merging.output.run
             end(job)
-            groups.update(run.name.group) { $0.runs.add(run, isConfirmed: true) }
+            groups.update(merging.group) { $0.runs.add(run, isConfirmed: true) }
             directives.append(.observe(.wrote(run)))
             return proceed(at: now)
         case .written: pause(job, until: merging.nextStep)
         case .woke:
-            guard space.isAmple, let merger = merging.merger.take() else {
+            guard space.isAmple, groups[merging.group].map(isFrozen) == false,
+                let merger = merging.merger.take()
+            else {
                 return abandon(job, merging)
             }
             work(job, .merge(merger), .upkeep)
@@ -93,14 +126,12 @@ extension HistoryStore {
     }
 }
 
+extension [Run] {
+    fileprivate var bytes: Int { reduce(0) { $0 + $1.bytes } }
+}
+
 extension HistoryStore.Group {
     var purgeGeneration: UInt64 { purge?.generation ?? 0 }
-
-    /// An awaited snapshot may bring another purge. Waiting for it saves a node that catches up
-    /// from replacing its log once for each group.
-    var isPurged: Bool {
-        purgeGeneration <= runs.keptCount && runs.awaited == nil && unpurged.isEmpty
-    }
 
     /// The runs that may have texts which the last purge covers.
     var unpurged: [Run] {
@@ -108,11 +139,11 @@ extension HistoryStore.Group {
         return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(generation) }
     }
 
-    /// The merges that are due, then the purges.
-    func merges(under settings: HistorySettings) -> [[Run]] {
+    /// The merges that are due, then the purges, then the trims.
+    func merges(in scope: RunScope, under settings: HistorySettings) -> [[Run]] {
         // A generation counts once the durable snapshot has it. A fetched run may be further.
         let generation = purge?.generation ?? 0
-        guard generation <= runs.keptCount else { return [] }
+        guard generation <= runs.keptCount, !isEnded else { return [] }
         let merges = runs.merges(under: settings).filter { runs in
             runs.allSatisfy { $0.name.generation <= generation }
         }
@@ -120,6 +151,11 @@ extension HistoryStore.Group {
             run.name.last.number <= runs.keptCount && runs.intact.contains(run)
                 && !merges.contains { $0.contains(run) }
         }
-        return merges + purges.map { [$0] }
+        let trims = runs.intact.filter { run in
+            scope.shares(run.name) && run.name.last.number <= runs.keptCount
+                && run.name.generation <= generation && !purges.contains(run)
+                && !merges.contains { $0.contains(run) }
+        }
+        return merges + (purges + trims).map { [$0] }
     }
 }

@@ -23,9 +23,13 @@ extension HistoryStore {
     public mutating func beginScrub(at now: Instant) {
         guard nextScrub != nil else { return }
         if let scrub { end(scrub.job) }
-        let runs = groups.values.flatMap(\.runs.intact)
+        // Several replicas may read one file.
+        var (seenRuns, seenParts) = (Set<Run>(), Set<AttachmentPart>())
+        let runs = groups.values.flatMap(\.runs.intact).filter { seenRuns.insert($0).inserted }
         let start = random.below(runs.count + 1)
-        let parts = groups.values.flatMap(\.parts.stored.all)
+        let parts = groups.values.flatMap(\.parts.stored.all).filter {
+            seenParts.insert($0).inserted
+        }
         let firstPart = parts.isEmpty ? 0 : random.below(parts.count)
         let job = nextJob()
         jobs[job] = .scrubbing
@@ -77,7 +81,7 @@ extension HistoryStore {
         scrub.doneBytes += scrub.scanner.take()?.file.run.bytes ?? 0
         while let run = scrub.waiting.popLast() {
             // A merge has checked the runs that it has replaced.
-            guard groups[run.name.group]?.runs.intact.contains(run) == true else {
+            guard intactRun(run.name) == run else {
                 scrub.doneBytes += run.bytes
                 continue
             }

@@ -26,7 +26,7 @@ extension HistoryStore {
         let job = nextJob()
         groups.update(group) { $0.searching = job }
         jobs[job] = .searching(Searching(group: group))
-        work(job, .list(group), .upkeep)
+        work(job, .list(scope(of: group)), .upkeep)
     }
 
     mutating func continueSearching(
@@ -48,11 +48,12 @@ extension HistoryStore {
             (searching.scanner, searching.isRepeat) = (next, false)
             jobs[job] = .searching(searching)
             return work(job, .check(next), .upkeep)
-        case .worked(.checked(let scanner)): adopt(scanner.file.run, at: now)
+        case .worked(.checked(let scanner)): adopt(scanner.file.run, for: searching.group, at: now)
         case .worked(.damaged): searching.failed += [searching.scanner].compactMap(\.self)
-        case .worked(.bytes): adopt(searching.parts.removeLast(), at: now)
+        case .worked(.bytes): adopt(searching.parts.removeLast(), for: searching.group, at: now)
         case .worked(.unreadable): searching.parts.removeLast()
-        case .woke where state.isUnsupplied: return work(job, .list(searching.group), .upkeep)
+        case .woke where state.isUnsupplied:
+            return work(job, .list(scope(of: searching.group)), .upkeep)
         case .woke:
             groups.update(searching.group) { $0.searching = nil }
             return end(job)
@@ -77,9 +78,9 @@ extension HistoryStore {
         jobs[job] = .searching(searching)
     }
 
-    private mutating func adopt(_ run: Run, at now: Instant) {
-        guard let runs = groups[run.name.group]?.runs, runs.canAdopt(run.name) else { return }
-        groups.update(run.name.group) { $0.runs.add(run, isConfirmed: true) }
+    private mutating func adopt(_ run: Run, for group: ReplicaGroupID, at now: Instant) {
+        guard let runs = groups[group]?.runs, runs.canAdopt(run.name) else { return }
+        groups.update(group) { $0.runs.add(run, isConfirmed: true) }
         // The repair of a damaged run is reported when all its seals are covered.
         if !runs.damaged.contains(where: { $0.name.seals.overlaps(run.name.seals) }) {
             noteRepair(of: run.name.file)
@@ -87,9 +88,10 @@ extension HistoryStore {
         proceed(at: now)
     }
 
-    private mutating func adopt(_ part: AttachmentPart, at now: Instant) {
-        guard groups[part.group]?.parts.missing.contains(part) == true else { return }
-        groups.update(part.group) { _ = $0.parts.add(part) }
+    private mutating func adopt(_ part: AttachmentPart, for group: ReplicaGroupID, at now: Instant)
+    {
+        guard groups[group]?.parts.missing.contains(part) == true else { return }
+        add(part, for: group)
         noteRepair(of: part.file)
         proceed(at: now)
     }

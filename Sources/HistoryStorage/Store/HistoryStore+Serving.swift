@@ -5,6 +5,7 @@ import Settings
 extension HistoryStore {
     /// A piece of a run on its way to another replica.
     struct Copying: Sendable {
+        let group: ReplicaGroupID
         let name: RunName
         let offset: Int
         let question: HistoryJob
@@ -34,13 +35,15 @@ extension HistoryStore {
             guard let run = runs.lendable(name), offset < run.bytes else { break }
             let job = nextJob()
             jobs[job] = .copying(
-                Copying(name: name, offset: offset, question: question.job, peer: peer))
+                Copying(
+                    group: group, name: name, offset: offset, question: question.job, peer: peer))
             let range = offset..<min(offset + count, run.bytes)
             let isLent = range.upperBound < run.bytes && !isPlanted(.lentRunRemoved)
             let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
             groups.update(group) { $0.loans[peer.node] = loan }
             return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)
-        case .wantChunks(let place) where place.part.map(isGone) == true: answer = .gone
+        case .wantChunks(let place) where place.part.map({ isGone($0, in: group) }) == true:
+            answer = .gone
         case .wantChunks(let place):
             return begin(
                 ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
@@ -59,10 +62,8 @@ extension HistoryStore {
         } else if case .worked(.damaged(let damage)) = event {
             noteDamage(damage, at: now)
         }
-        directives.append(
-            .answer(
-                copying.name.group, HistoryMessage(job: copying.question, answer), to: copying.peer)
-        )
+        let message = HistoryMessage(job: copying.question, answer)
+        directives.append(.answer(copying.group, message, to: copying.peer))
     }
 
     /// The runs that a transfer reads: those that are lent, and the donors of this node's fetch.

@@ -69,12 +69,14 @@ extension HistoryStore {
 
     /// The bytes of the merges that are due.
     public func mergeDebtBytes(of group: ReplicaGroupID) -> Int {
-        groups[group]?.merges(under: settings).joined().reduce(0) { $0 + $1.bytes } ?? 0
+        groups[group]?.merges(in: scope(of: group), under: settings).joined().reduce(0) {
+            $0 + $1.bytes
+        } ?? 0
     }
 
     /// The number of runs that may still have texts of the last purge.
     public func unpurgedRunsCount(of group: ReplicaGroupID) -> Int {
-        groups[group]?.unpurged.count ?? 0
+        unpurged(of: group).count
     }
 
     /// The number of the replica's runs that still have chats of other groups.

@@ -62,12 +62,14 @@ public struct HistoryStore: Sendable {
         var runs = RunSet()
         var parts = PartSet()
         var purge: (any HistoryPurge)?
-        /// Nil also while an empty replica of a successor waits for its first snapshot.
+        /// Nil also for a successor that has not received a snapshot with a seal yet.
         var descent: Descent?
         /// Of the awaited snapshot.
         var awaited = SealedContents()
         /// Whether the node has a replica.
         var isOpen = false
+        /// Whether that replica's group has ended.
+        var isEnded = false
         /// Seals without a run, the oldest first.
         var unwritten: [any MachineSealing] = []
         var sealing: HistoryJob?
@@ -175,11 +177,11 @@ public struct HistoryStore: Sendable {
     ) {
         let trustsAll = isPlanted(.otherLineageAccepted)
         groups[group, default: Group()].isOpen = true
-        let attempt = random.below(64)
+        inherit(contents, after: .none, by: group)
+        let (attempt, scope) = (random.below(64), scope(of: group))
         groups.update(group) {
             $0.attempt = attempt
-            $0.descent = contents.descent
-            $0.runs.open(at: seal, trustsAll: trustsAll)
+            $0.runs.open(at: seal, in: scope, trustsAll: trustsAll)
             $0.parts.replace(with: contents.parts, at: seal.number)
             $0.purge = contents.purge
         }
@@ -188,26 +190,29 @@ public struct HistoryStore: Sendable {
     /// The replica was removed. Its readings still get an answer.
     public mutating func close(_ group: ReplicaGroupID, at now: Instant) {
         guard var state = groups[group] else { return }
-        for job in [state.sealing, state.fetching, merging].compactMap(\.self) {
-            guard let output = output(of: job), output.name.group == group else { continue }
+        for case let job? in [state.sealing, state.fetching, mergingJob(of: group)] {
+            guard let output = output(of: job) else { continue }
             if output.isNamed { state.runs.add(output.run, isConfirmed: false) }
             remove([output.file])
             end(job)
         }
-        remove(partsInFlight(of: state).flatMap { [$0.file, $0.unfinishedFile] })
+        let inFlight = partsInFlight(of: state)
         for case let job? in [state.fetching, state.partFetching, state.searching] { end(job) }
         state.runs.close()
         state.parts.close()
         groups[group] = Group(runs: state.runs, parts: state.parts, partial: state.partial)
+        remove(inFlight.map(\.unfinishedFile))
+        release(inFlight)
         proceed(at: now)
     }
 
-    /// Removes the runs of a group without a replica here.
+    /// Removes the files of a group without a replica here, but for those that other groups list.
     public mutating func discard(_ group: ReplicaGroupID) {
         guard leftovers == nil, let state = groups[group], !state.isOpen else { return }
         groups[group] = nil
-        let partial = state.partial.map { [$0.file] } ?? []
-        remove(state.runs.all.map(\.name.file) + state.parts.all.map(\.file) + partial)
+        remove(state.partial.map { [$0.file] } ?? [])
+        release(state.runs.all)
+        release(state.parts.all)
     }
 
     /// The groups that have runs here, but no replica.
@@ -242,11 +247,11 @@ public struct HistoryStore: Sendable {
         _ seal: Seal?, _ contents: SealedContents = SealedContents(), of group: ReplicaGroupID,
         at now: Instant
     ) {
+        inherit(contents, after: groups[group]?.runs.seal ?? .none, by: group)
         groups.update(group) {
             $0.runs.expect(seal)
             $0.parts.expect(contents.parts)
             $0.awaited = contents
-            $0.descent = contents.descent ?? $0.descent
             $0.hasArrived = false
         }
         // A run of the replica's own seals belongs to its history, whatever snapshot comes.
@@ -352,11 +357,11 @@ public struct HistoryStore: Sendable {
     }
 
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
-        if !isMergingPaused {
+        if !isMergingPaused, groups[group].map(isFrozen) == false {
             let parts = groups.update(group) {
                 $0.parts.takeUseless(keptThrough: $0.runs.keptCount)
             }
-            remove(parts?.map(\.file) ?? [])
+            release(parts ?? [])
         }
         guard var state = groups[group] else { return }
         let holes = state.runs.holes
@@ -365,23 +370,23 @@ public struct HistoryStore: Sendable {
         let isWhole = holes.isEmpty && state.parts.lacking.first == nil
         let awaited = isWhole ? state.runs.awaited : nil
         let repaired = state.runs.takeRepaired()
-        var useless = state.runs.takeUselessAhead(
+        let useless = state.runs.takeUselessAhead(
             at: awaited == nil ? state.runs.seal : state.runs.wanted,
             purge: state.purge?.generation ?? 0)
-        useless += state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
-        // A run of the same name has replaced the file, or is about to.
-        let kept =
-            state.runs.all.map(\.name)
-            + [state.sealing, state.fetching, merging].compactMap { job in
-                job.flatMap(output).flatMap { $0.isNamed ? $0.name : nil }
-            }
-        remove((repaired + useless).map(\.name).filter { !kept.contains($0) }.map(\.file))
-        for run in repaired { noteRepair(of: run.name.file) }
-        if let awaited, !state.hasArrived {
-            state.hasArrived = true
-            directives.append(.arrived(group, awaited))
-        }
+        let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
+        let arrived = state.hasArrived ? nil : awaited
+        state.hasArrived = state.hasArrived || awaited != nil
         groups[group] = state
+        if !useless.isEmpty { distrust(useless, of: group) }
+        release(repaired + useless + displaced)
+        if isPlanted(.sharedRunRemovedEarly) {
+            remove(displaced.map(\.name).filter(scope(of: group).shares).map(\.file))
+        }
+        for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
+        {
+            noteRepair(of: run.name.file)
+        }
+        if let arrived { directives.append(.arrived(group, arrived)) }
     }
 
     /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
@@ -398,7 +403,7 @@ public struct HistoryStore: Sendable {
         remove([partial.file])
     }
 
-    private func output(of job: HistoryJob) -> RunOutput? {
+    func output(of job: HistoryJob) -> RunOutput? {
         switch jobs[job] {
         case .sealing(let sealing): sealing.output
         case .merging(let merging): merging.output
@@ -463,11 +468,16 @@ public struct HistoryStore: Sendable {
         directives.append(.disk(files.map(StorageDirective.remove) + [.synchronizeDirectory]))
     }
 
+    /// Nil unless a replica reads the run, and knows of no damage.
+    func intactRun(_ name: RunName) -> Run? {
+        groups.values.lazy.compactMap { $0.runs.intact.first { $0.name == name } }.first
+    }
+
     /// Returns false if the run is gone, or was known to be damaged.
     @discardableResult
     mutating func noteDamage(_ damage: RunDamage, at now: Instant) -> Bool {
-        guard groups.update(damage.run.group, { $0.runs.noteDamage(of: damage.run) }) == true
-        else { return false }
+        guard intactRun(damage.run) != nil else { return false }
+        for group in groups.keys { groups.update(group) { $0.runs.noteDamage(of: damage.run) } }
         noteDamage(of: damage.run.file, damage.what)
         proceed(at: now)
         return true

@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-/// The runs of one group on this disk. Their names say what they cover, so no manifest exists.
+/// The runs of one group on this disk, with those that it has inherited. Their names say what they
+/// cover, so no manifest exists.
 struct RunSet: Sendable {
     /// Ascending. None contains another.
     private(set) var intact: [Run] = []
@@ -24,6 +25,13 @@ struct RunSet: Sendable {
 
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
     var all: [Run] { intact + damaged + displaced.map(\.run) + ahead }
+
+    func lists(_ name: RunName) -> Bool { all.contains { $0.name == name } }
+
+    /// Whether the seal is known to be of the history that the replica has or awaits.
+    func knows(_ seal: Seal) -> Bool {
+        intact.contains { $0.name.last == seal } || confirmed.contains { $0.last == seal }
+    }
 
     /// Runs that only a transfer still needs.
     var lingering: [Run] { displaced.filter { $0.until <= keptCount }.map(\.run) }
@@ -76,9 +84,11 @@ struct RunSet: Sendable {
     // MARK: The replica's state
 
     /// A replica begins with a snapshot at `seal`. Runs up to there were written for it.
-    mutating func open(at seal: Seal, trustsAll: Bool) {
+    mutating func open(at seal: Seal, in scope: RunScope, trustsAll: Bool) {
         (self.seal, keptCount) = (seal, seal.number)
-        let trusted = ahead.filter { $0.name.last.number <= seal.number || trustsAll }
+        let trusted = ahead.filter {
+            scope.includes($0.name) && ($0.name.last.number <= seal.number || trustsAll)
+        }
         ahead.removeAll(where: trusted.contains)
         intact = trusted.sorted { $0.name.first < $1.name.first }
     }
@@ -128,11 +138,16 @@ struct RunSet: Sendable {
         intact.insert(run, at: intact.indices.lowerBound { intact[$0].name.first < name.first })
     }
 
-    /// Returns false unless the run counted as intact.
-    mutating func noteDamage(of name: RunName) -> Bool {
-        guard let index = intact.firstIndex(where: { $0.name == name }) else { return false }
+    /// This group or another one has found damage in the run. That one lists the file from now on.
+    mutating func noteDamage(of name: RunName) {
+        confirmed.removeAll { $0 == name }
+        dropUnconfirmed(name)
+        guard let index = intact.firstIndex(where: { $0.name == name }) else { return }
         damaged.append(intact.remove(at: index))
-        return true
+    }
+
+    mutating func dropUnconfirmed(_ name: RunName) {
+        if !confirmed.contains(name) { ahead.removeAll { $0.name == name } }
     }
 
     /// Takes the damaged runs whose seals are covered again.
@@ -187,7 +202,8 @@ struct RunSet: Sendable {
     /// Groups of runs that can become one, the smallest first.
     ///
     /// Seals 1 to 8, 9 to 16, ..., then 1 to 64, and so on: every node merges the same ranges, each
-    /// at its own time. A node that is behind skips the smaller ones.
+    /// at its own time. A node that is behind skips the smaller ones. No run has the seals of two
+    /// groups.
     func merges(under settings: HistorySettings) -> [[Run]] {
         var merges: [(runs: [Run], bytes: Int)] = []
         var start = 0
@@ -206,7 +222,7 @@ struct RunSet: Sendable {
             let name = intact[index].name
             bytes += intact[index].bytes
             guard name.first == reached + 1, name.last.number <= keptCount,
-                bytes <= settings.runBytesMaximum
+                name.group == intact[start].name.group, bytes <= settings.runBytesMaximum
             else { break }
             reached = name.last.number
             var count: UInt64 = 1

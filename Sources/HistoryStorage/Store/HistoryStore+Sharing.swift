@@ -1,0 +1,129 @@
+public import Base
+import LogStorage
+import Settings
+
+/// After a split, several replicas of a node read the same files. Each lists them for itself, and
+/// a file goes when the last one lets it go. A group without a replica lists its files too, until
+/// it is discarded. So a successor finds them, however late it is opened.
+extension HistoryStore {
+    /// The group has ended. Its files and its successors' stay as they are until it is closed.
+    public mutating func end(_ group: ReplicaGroupID) {
+        groups.update(group) { $0.isEnded = $0.isOpen }
+    }
+
+    /// Whether the replica, or that of an ancestor, has ended and is still here.
+    func isFrozen(_ state: Group) -> Bool {
+        state.isEnded
+            || state.descent?.ancestors.contains { groups[$0.share.group]?.isOpen == true } == true
+    }
+
+    // MARK: Taking files
+
+    /// Lists the files that a state needs and that other groups have here. The replica trusts
+    /// these runs no more than those that a start finds.
+    ///
+    /// - Parameter seal: the replica has the runs up to here, or fetches them.
+    mutating func inherit(_ contents: SealedContents, after seal: Seal, by group: ReplicaGroupID) {
+        guard var state = groups[group] else { return }
+        for part in contents.parts where !state.parts.has(part) {
+            if groups.values.contains(where: { $0.parts.has(part) }) { state.parts.add(part) }
+        }
+        defer { groups[group] = state }
+        guard let descent = contents.descent else { return }
+        state.descent = descent
+        let scope = RunScope(of: group, descent: descent)
+        for run in groups.values.flatMap(\.runs.all)
+        where scope.includes(run.name) && run.name.last.number > seal.number {
+            if !state.runs.lists(run.name) { state.runs.add(run, isConfirmed: false) }
+        }
+        for ancestor in descent.ancestors {
+            groups.update(ancestor.share.group) { other in
+                other.isEnded = other.isOpen
+                guard !other.isOpen, state.partial == nil, let name = other.partial?.name else {
+                    return
+                }
+                if scope.includes(name) { state.partial = other.partial.take() }
+            }
+        }
+    }
+
+    /// Whether the file that a replica has named is here, so that `group` need not fetch it.
+    func isAtHand(_ run: Run, for group: ReplicaGroupID) -> Bool {
+        let isDamaged = groups[group]?.runs.damaged.contains(run) == true
+        return groups.contains { id, state in
+            id != group && state.runs.intact.contains(run)
+                || (id == group || !isDamaged) && state.runs.ahead.contains(run)
+        }
+    }
+
+    /// Two replicas must not fetch one run at the same time, because they would write one file.
+    func isFetched(_ name: RunName, byOtherThan group: ReplicaGroupID) -> Bool {
+        groups.contains { $0.key != group && $0.value.fetching.flatMap(output)?.name == name }
+    }
+
+    // MARK: Letting files go
+
+    /// Removes those of the runs that no group lists, and that no job is about to name.
+    mutating func release(_ runs: [Run]) {
+        guard !runs.isEmpty else { return }
+        let named = jobs.keys.compactMap(output).filter(\.isNamed).map(\.name)
+        let names = runs.map(\.name).filter { name in
+            !named.contains(name) && !groups.values.contains { $0.runs.lists(name) }
+        }
+        remove(names.map(\.file))
+    }
+
+    /// Removes those of the parts that no group lists or is writing.
+    mutating func release(_ parts: [AttachmentPart]) {
+        guard !parts.isEmpty else { return }
+        let inFlight = Set(groups.values.flatMap(partsInFlight))
+        let unlisted = parts.filter { part in
+            !inFlight.contains(part) && !groups.values.contains { $0.parts.lists(part) }
+        }
+        remove(unlisted.map(\.file))
+    }
+
+    /// The replica has given up these runs, which no other replica had named. They may be of a
+    /// history that has branched off, and its next start would trust them. So only a replica that
+    /// reads them may keep them.
+    mutating func distrust(_ runs: [Run], of group: ReplicaGroupID) {
+        guard let own = groups[group]?.runs else { return }
+        let scope = scope(of: group)
+        for run in runs where scope.includes(run.name) && !own.knows(run.name.last) {
+            for other in groups.keys { groups.update(other) { $0.runs.dropUnconfirmed(run.name) } }
+        }
+    }
+
+    // MARK: Trims
+
+    /// Whether another reader has replaced the run. Its trim comes first then, so that the disk
+    /// needs room for one run.
+    func isPartlyTrimmed(_ run: Run, besides group: ReplicaGroupID) -> Bool {
+        run.name.group != group
+            && groups.contains { id, state in
+                state.descent != nil && scope(of: id).includes(run.name)
+                    && !state.runs.intact.contains(run)
+            }
+    }
+
+    /// Whether an ancestor still lists its files. A trim would free no space.
+    func hasAncestor(_ state: Group) -> Bool {
+        state.descent?.ancestors.contains { groups[$0.share.group] != nil } == true
+    }
+
+    /// The runs on this disk that may have texts which the replica's last purge covers, also those
+    /// that only other groups still read.
+    func unpurged(of group: ReplicaGroupID) -> [Run] {
+        guard let state = groups[group] else { return [] }
+        var runs = state.unpurged
+        guard state.descent != nil, state.purgeGeneration > 0 else { return runs }
+        let scope = scope(of: group)
+        for (id, other) in groups where id != group {
+            runs += other.runs.all.filter {
+                scope.includes($0.name) && $0.name.awaitsPurge(state.purgeGeneration)
+                    && !runs.contains($0)
+            }
+        }
+        return runs
+    }
+}
