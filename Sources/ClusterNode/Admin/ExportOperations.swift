@@ -43,33 +43,49 @@ struct ShowUserView: AdminOperation {
 /// A page of the entries that a user has added. The pages go through all message groups.
 struct ListUserEntries: AdminOperation {
     static let route = AdminRoutes.userEntries
-    let input: EntriesQuery
+    private let input: EntriesQuery
+    /// The group that was asked. The map may change before it answers.
+    private var asked: GroupShare?
+
+    init(input: EntriesQuery) { self.input = input }
 
     /// An export changes nothing, but the audit log must show who has read a user's data.
     var change: AuditedChange.Request? {
         input.cursor == nil ? .export(input.user) : nil
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let groups = node.tables.partitions.messageGroups
-        guard let group = input.cursor?.group ?? groups.first, groups.contains(group) else {
-            return [.respond(.refusal(400, "invalid_field", "\"from\" names no message group"))]
-        }
-        let place = input.cursor.flatMap { cursor in
-            cursor.chat.map { AuthoredPlace(chat: $0, seq: cursor.seq) }
-        }
-        let query = MessageQuery.authored(AuthoredEntries(of: input.user, after: place))
-        return [.audit, .ask(.groupQuery(query, group))]
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let first = ask(by: node.tables.partitions)
+        return asked == nil ? [first] : [.audit, first]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
-        let groups = node.tables.partitions.messageGroups
-        guard let group = input.cursor?.group ?? groups.first else { return nil }
+    private mutating func ask(by map: PartitionMap) -> AdminDirective {
+        switch ExportPlace(of: input.cursor, in: map) {
+        case .unknown:
+            return .respond(.refusal(400, "invalid_field", "\"from\" names no message group"))
+        case .within(let share) where share != asked:
+            asked = share
+            let place = input.cursor.flatMap { cursor in
+                cursor.chat.map { AuthoredPlace(chat: $0, seq: cursor.seq) }
+            }
+            let query = MessageQuery.authored(AuthoredEntries(of: input.user, after: place))
+            return .ask(.groupQuery(query, share.group))
+        case .within, .ahead:
+            return .respond(.refusal(503, "not_ready", "a group was just split: ask again"))
+        }
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        guard let asked else { return nil }
+        let (group, map) = (asked.group, node.tables.partitions)
         switch response {
+        case .failed(.groupEnded): return [ask(by: map)]
         case .page(.authored(let page)):
             let next =
                 page.next.map { EntriesCursor(group: group, chat: $0.chat, seq: $0.seq) }
-                ?? groups.drop { $0 != group }.dropFirst().first.map { EntriesCursor(group: $0) }
+                ?? ExportPlace.cursor(after: asked, in: map)
             let entries = page.entries.map { String(decoding: $0.document.array, as: UTF8.self) }
             return [respond(EntriesPage(entries, next: next))]
         case .page(.refused(.undecodable)):

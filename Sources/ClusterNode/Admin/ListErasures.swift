@@ -9,7 +9,7 @@ import Replication
 /// A page of all that a group has ever deleted or erased.
 ///
 /// The leader reads its own state after a linearizable read, so no other node has to know a query
-/// for this.
+/// for this. An ended group refuses, and `clusterctl` begins the list anew with its successors.
 struct ListErasures: AdminOperation {
     static let route = AdminRoutes.erasures
     private static let erasuresMaximum = 1_000
@@ -30,8 +30,11 @@ struct ListErasures: AdminOperation {
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
         if case .failed = response { return nil }
         do throws(DecodeFailure) {
-            guard node.replicas.isLeader(of: input.group), let page = try page(in: node.replicas)
+            guard node.replicas.isLeader(of: input.group), var page = try page(in: node.replicas)
             else { return [notLeader(node.replicas)] }
+            if input.group == GroupNumbers.membership {
+                page.groups = node.tables.partitions.messageGroups
+            }
             return [respond(page)]
         } catch {
             let message = "\"from\" must be 0 or the \"next\" of a page: \(error)"
@@ -51,7 +54,8 @@ struct ListErasures: AdminOperation {
         guard input.group == GroupNumbers.membership else {
             guard let replica = replicas.messages.first(where: { $0.machine.group == input.group })
             else { return nil }
-            return try page(of: replica.machine)
+            let own = replicas.loggedRules(of: input.group)?.descent?.share.partitions
+            return try page(of: replica.machine, in: own ?? .allPartitions)
         }
         guard input.subject == .users else { return ErasurePage([], next: nil) }
         return replicas.readMembership { machine in
@@ -60,7 +64,10 @@ struct ListErasures: AdminOperation {
         }
     }
 
-    private func page(of machine: MessageMachine) throws(DecodeFailure) -> ErasurePage {
+    /// A successor has all notes of its parent, and lists those of its own chats.
+    private func page(of machine: MessageMachine, in partitions: PartitionRange)
+        throws(DecodeFailure) -> ErasurePage
+    {
         switch input.subject {
         case .users:
             let users = machine.erasedUsers
@@ -72,8 +79,9 @@ struct ListErasures: AdminOperation {
         case .messages:
             let page = try machine.deletedMessages(
                 from: input.position, limit: Self.erasuresMaximum)
+            let own = page.found.filter { partitions.contains(.of(chat: $0.chat)) }
             return ErasurePage(
-                page.found.map { .deletedMessage($0.chat, $0.seq, notAfter: $0.notAfter) },
+                own.map { .deletedMessage($0.chat, $0.seq, notAfter: $0.notAfter) },
                 next: page.next)
         }
     }

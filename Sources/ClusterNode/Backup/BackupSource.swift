@@ -160,9 +160,9 @@ package struct BackupSource: Sendable {
         in replicas: ReplicaSet
     ) {
         if case .failed = response { return confirmed(group, backup: backup, state: nil) }
-        confirmed(
-            group, backup: backup,
-            state: replicas.isLeader(of: group) ? replicas.captured(group) : nil)
+        // The group may have ended since the read. Its successors then have newer states.
+        let serves = replicas.isLeader(of: group) && replicas.loggedRules(of: group)?.end == nil
+        confirmed(group, backup: backup, state: serves ? replicas.captured(group) : nil)
     }
 
     mutating func completed(_ work: BackupWork, with result: WorkResult) {
@@ -227,7 +227,7 @@ package struct BackupSource: Sendable {
         for group in wanted { directives.append(.confirm(group, backup: open.backup)) }
     }
 
-    /// - Parameter state: nil if the read failed, or this node no longer leads the group.
+    /// - Parameter state: nil if the read failed, the group has ended, or another node leads it.
     package mutating func confirmed(
         _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?
     ) {
@@ -288,6 +288,16 @@ package struct BackupSource: Sendable {
 enum BackupWork: Sendable {
     case encoding(ReplicaGroupID, backup: UInt64)
     case copying(for: ConnectionID)
+}
+
+extension BackupStatus {
+    /// Until a group is split, the number of the groups says which they are.
+    init(cluster: String, partitions: PartitionMap) {
+        self.init(cluster: cluster, shardsCount: partitions.shardsCount)
+        if partitions.messageGroups.contains(where: GroupNumbers.isSuccessor) {
+            shares = partitions.shares
+        }
+    }
 }
 
 extension AdminAnswer {

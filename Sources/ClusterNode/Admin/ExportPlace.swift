@@ -1,0 +1,38 @@
+import AdminWire
+import Base
+import Placement
+
+/// The message group in which the next page of an export begins.
+///
+/// Pages go through the partitions in their order, and a split only adds a border between two of
+/// them. So the cursor of an ended group is also a place in one of its successors.
+package enum ExportPlace: Hashable, Sendable {
+    case within(GroupShare)
+    /// Another node has made the cursor, and knows of a split that this one does not.
+    case ahead
+    case unknown
+
+    package init(of cursor: EntriesCursor?, in map: PartitionMap) {
+        let shares = map.shares
+        guard let cursor else {
+            self = .within(shares[0])
+            return
+        }
+        let partition = cursor.chat.map { PartitionID.of(chat: $0) } ?? cursor.partition
+        let found =
+            shares.first { $0.group == cursor.group }
+            ?? partition.flatMap { partition in shares.first { $0.partitions.contains(partition) } }
+        guard let found, GroupNumbers.storesMessages(cursor.group) else {
+            self = .unknown
+            return
+        }
+        self = found.group < cursor.group ? .ahead : .within(found)
+    }
+
+    /// The start of the partitions after `share`; nil after the last ones.
+    package static func cursor(after share: GroupShare, in map: PartitionMap) -> EntriesCursor? {
+        guard share.partitions.upperBound < Limits.partitionsCount else { return nil }
+        let first = PartitionID(share.partitions.upperBound)
+        return EntriesCursor(group: map.group(of: first), partition: first)
+    }
+}
