@@ -89,7 +89,8 @@ extension GroupEnd: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
-            of: try reader.read(), successors: try reader.read(), voters: try reader.read(),
+            of: try reader.read(), successors: try reader.readList(),
+            voters: try reader.readList(),
             index: try reader.read(), term: Term(try reader.read(UInt64.self)))
         try reader.expect(
             successors.divide(parent) && (1...Limits.votersMaximum).contains(voters.count),

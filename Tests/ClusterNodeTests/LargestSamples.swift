@@ -489,6 +489,8 @@ enum LargestSamples {
         case .reconfigurationRefused: bytes(64)
         // A part of a run, or a block with the largest entry.
         case .noSpace: Bytes()
+        // Each partition can have a successor.
+        case .streamEnd: bytes(128 + 8 * Int(Limits.partitionsCount))
         case .history: bytes(128 + HistoryMessage.partBytesMaximum)
         case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)

@@ -118,7 +118,7 @@ struct SettingsTests {
     // MARK: Shards
 
     @Test(
-        "a node whose configuration has another number of shards does not start",
+        "a node whose configuration has another number of shards follows the tables",
         arguments: [1, 3, 8])
     func keepsShards(count: Int) throws {
         var cluster = try Cluster(1, shards: 2)
@@ -126,26 +126,12 @@ struct SettingsTests {
         let chat = try cluster.createGroup(anna, [anna], at: 0)
         _ = try cluster.post(1, "hello", to: chat, by: anna, at: 0)
         cluster.kill(0)
-        let files = cluster.nodes[0].files
-        let plan = cluster.nodes[0].plan
         cluster.nodes[0].plan = Cluster.plans(1, shards: count)[0]
-        do throws(NodeStartFailure) {
-            try cluster.start(0)
-            Issue.record("started")
-        } catch {
-            guard case .settings(let text) = error else {
-                Issue.record("\(error)")
-                return
-            }
-            #expect(text.contains("shards is \(count)") && text.hasSuffix("set shards to 2"))
-        }
-        #expect(cluster.nodes[0].files == files)
-        cluster.nodes[0].plan = plan
         try cluster.start(0)
         #expect(try cluster.texts(of: chat, by: anna, at: 0) == ["hello"])
     }
 
-    @Test("nor does it serve with an empty disk while the others live; corrected, it comes back")
+    @Test("so does one with an empty disk, while the others live")
     func keepsShardsOfOthers() throws {
         var cluster = try Cluster(3, shards: 2)
         let anna = try cluster.register("anna")
@@ -153,17 +139,8 @@ struct SettingsTests {
         _ = try cluster.post(1, "hello", to: chat, by: anna, at: 0)
         cluster.pass(.seconds(1))
         cluster.kill(2)
-        let plan = cluster.nodes[2].plan
         cluster.nodes[2].plan = Cluster.plans(3, shards: 4)[2]
         cluster.nodes[2].files = SortedMap()
-        try cluster.start(2)
-        let isHalted = cluster.run(atMost: .seconds(30)) { $0.nodes[2].halt != nil }
-        #expect(isHalted)
-        #expect(cluster.nodes[2].halt?.hasSuffix("set shards to 2") == true)
-        #expect(!cluster.serves(2))
-        cluster.kill(2)
-        cluster.nodes[2].halt = nil
-        cluster.nodes[2].plan = plan
         try cluster.start(2)
         let isBack = cluster.run(atMost: .seconds(60)) { $0.serves(2) && $0.hasConverged }
         #expect(isBack)

@@ -169,7 +169,8 @@ struct ReplicaCluster {
         case .restore(let position, let restoration):
             members[index].works.append(.restore(position, restoration))
         case .save(let material): members[index].saves.append(material)
-        case .read, .release, .reply, .observe, .observeSnapshotFailure, .observeUnknownRules,
+        case .ended, .makeSuccessor, .read, .release, .reply, .observe, .observeSnapshotFailure,
+            .observeUnknownRules,
             .observeCorrectedTime, .lookUp, .seal, .keepRuns, .awaitRuns:
             break
         }
@@ -346,6 +347,8 @@ extension ReplicaDirective {
         case .release: "release"
         case .read: "read"
         case .lookUp, .seal, .keepRuns, .awaitRuns: "history"
+        case .ended: "ended"
+        case .makeSuccessor(let group, _): "make(\(group))"
         case .save: "save"
         case .observe: "observe"
         case .observeSnapshotFailure: "snapshotFailure"

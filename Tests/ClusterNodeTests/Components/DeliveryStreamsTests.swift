@@ -64,6 +64,8 @@ struct DeliveryStreamsTests {
                 case .recovered: "recovered"
                 case .advanced(_, let index): "through \(index)"
                 case .findLeader: "find leader"
+                case .succeeded(let parent, _): "\(parent) succeeded"
+                case .groups: "groups"
                 }
             }
         }

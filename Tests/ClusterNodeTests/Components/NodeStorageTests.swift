@@ -40,6 +40,7 @@ struct NodeStorageTests {
                 case .replicaCreated(let group, _, _): lines.append("created \(group)")
                 case .durable(_, .write(let token)): lines.append("durable \(token.rawValue)")
                 case .durable: lines.append("snapshot recorded")
+                case .successorBegan: lines.append("successor began")
                 case .recovered: lines.append("recovered")
                 case .snapshotSaved(_, _, let file): lines.append("saved \(file)")
                 case .snapshotWanted(let group): lines.append("wants snapshot of \(group)")

@@ -41,7 +41,7 @@ struct ReplicaSetTests {
                     case .record, .send, .wantPart, .sendPart, .sendPartResult, .encode, .save,
                         .restore, .release, .read, .lookUp, .seal, .keepRuns, .awaitRuns,
                         .observe, .observeSnapshotFailure, .observeUnknownRules,
-                        .observeCorrectedTime:
+                        .observeCorrectedTime, .ended, .makeSuccessor:
                         break
                     }
                 }

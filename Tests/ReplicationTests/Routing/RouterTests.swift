@@ -226,6 +226,7 @@ extension RequestRouter<UInt64> {
             case .reply(let result, let requester, _):
                 "reply \(result) to \(requester.node) \(requester.request)"
             case .finished(let number, let result, _): "r\(number) \(result)"
+            case .handedOver(let group, _): "\(group) handed over"
             }
         }
     }

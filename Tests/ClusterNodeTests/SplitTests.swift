@@ -1,0 +1,125 @@
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import HTTPWire
+import Placement
+import Settings
+import Testing
+
+@Suite("Splits of message groups")
+struct SplitTests {
+    private static let first = ReplicaGroupID(100)
+    private static let halves = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)]
+
+    /// Six chats in one message group, with sealed and open entries. Nodes 0 to 2 store it.
+    private struct Scene {
+        var cluster: Cluster
+        let anna: Person
+        let bert: Person
+        var chats: [ChatID] = []
+        var texts: [String] = []
+
+        init(nodes: Int = 3) throws {
+            cluster = try Cluster(nodes, shards: 1, replicas: 3) {
+                $0.replica.sealBytes = 2_000
+                $0.gateway.goawayPerSecondMaximum = 0
+                $0.controller.balanceDelay = .seconds(3_600)
+            }
+            (anna, bert) = (try cluster.register("anna"), try cluster.register("bert"))
+            for _ in 0..<6 { chats.append(try cluster.createGroup(anna, [bert], at: 0)) }
+            for _ in 0..<5 { try write() }
+            cluster.pass(.seconds(2))
+        }
+
+        mutating func write(at node: Int = 0) throws {
+            texts.append("message \(texts.count)")
+            for chat in chats {
+                cluster.pass(.milliseconds(2))
+                _ = try cluster.post(
+                    UInt64(texts.count), texts[texts.count - 1], to: chat, by: anna, at: node)
+            }
+        }
+
+        mutating func split(_ group: ReplicaGroupID = SplitTests.first, at node: Int = 0) throws {
+            let answer = try cluster.ask(AdminRoutes.splitGroup(group), at: node)
+            try #require(answer.status == 200, "\(answer.body.text ?? "")")
+        }
+
+        mutating func retires(_ group: ReplicaGroupID = SplitTests.first) -> Bool {
+            cluster.run(atMost: .seconds(30)) { cluster in
+                cluster.nodes.indices.allSatisfy { cluster.replica(of: group, at: $0) == nil }
+            }
+        }
+
+        mutating func isWhole(at node: Int) throws -> Bool {
+            for chat in chats where try cluster.texts(of: chat, by: bert, at: node) != texts {
+                return false
+            }
+            return true
+        }
+    }
+
+    @Test("a reader on a node without a replica gets each entry once, and no gap")
+    func streamsGoOn() throws {
+        var scene = try Scene(nodes: 4)
+        var phone = try Phone(scene.bert, at: 3, in: &scene.cluster)
+        scene.cluster.pass(.seconds(1))
+        try scene.split()
+        for _ in 0..<3 { try scene.write(at: 3) }
+        #expect(scene.retires())
+        try scene.split(Self.halves[1])
+        try scene.write(at: 3)
+        #expect(scene.retires(Self.halves[1]))
+        try phone.read(&scene.cluster)
+        for chat in scene.chats {
+            #expect(phone.positions(of: chat) == [7, 8, 9, 10])
+            #expect(phone.gaps(of: chat).isEmpty)
+        }
+        #expect(try scene.isWhole(at: 3))
+    }
+
+    @Test("a repeat finds the message that the parent has stored")
+    func repeatsAreFound() throws {
+        var scene = try Scene()
+        let (chat, draft) = (scene.chats[0], scene.cluster.draft(99, "once"))
+        let sent: SendReceipt = try scene.cluster.get(
+            .postMessage(chat), draft, by: scene.anna, at: 0)
+        try scene.split()
+        #expect(scene.retires())
+        let again: SendReceipt = try scene.cluster.get(
+            .postMessage(chat), draft, by: scene.anna, at: 1)
+        #expect(again.seq == sent.seq)
+    }
+
+    @Test(
+        "after a crash of all nodes at any moment the split goes on", arguments: [0, 5, 60, 1_500])
+    func survivesCrashes(afterMilliseconds delay: Int) throws {
+        var scene = try Scene()
+        try scene.split()
+        scene.cluster.pass(.milliseconds(delay))
+        for node in 0..<3 { scene.cluster.kill(node) }
+        for node in 0..<3 { try scene.cluster.start(node) }
+        #expect(scene.retires())
+        try scene.write(at: 1)
+        #expect(try scene.isWhole(at: 2))
+        scene.cluster.pass(.seconds(1))
+        for group in Self.halves { #expect(scene.cluster.agrees(on: group)) }
+    }
+
+    @Test("the parent waits for a voter that has missed the end, which then begins the successors")
+    func waitsForVoter() throws {
+        var scene = try Scene()
+        let away = try scene.cluster.follower(of: Self.first)
+        let (here, replica) = ((away + 1) % 3, scene.cluster.replica(of: Self.first, at: away))
+        scene.cluster.kill(away)
+        try scene.split(at: here)
+        try scene.write(at: here)
+        scene.cluster.pass(.seconds(10))
+        #expect(scene.cluster.replica(of: Self.first, at: here) != nil)
+        try scene.cluster.start(away)
+        #expect(scene.retires())
+        for group in Self.halves { #expect(scene.cluster.replica(of: group, at: away) == replica) }
+        #expect(try scene.isWhole(at: away))
+    }
+}
