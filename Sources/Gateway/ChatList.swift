@@ -80,7 +80,7 @@ struct ChatList: Sendable {
     ///
     /// - Parameter count: how many of the chats that were found are used.
     func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
-        var groups = cursor.unfinished?.groups ?? cursor.raised(to: found.positions)
+        var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
         if !found.missing.isEmpty {
             // The next list begins where this one did, for the chats that are left out.
             groups = groups.compactMap { position in
@@ -107,10 +107,10 @@ extension SyncCursor {
     }
 
     /// The cursor's positions and the new ones. The higher one counts for each group. A position of
-    /// another timeline stays, so that it leads to a `reset`.
-    func raised(to positions: [HeadsPosition]) -> [GroupPosition] {
+    /// another timeline stays, so that it leads to a `reset`. Groups that have ended drop out.
+    func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
-        for next in headsPositions + positions {
+        for next in headsPositions + found.positions where !found.ended.contains(next.group) {
             let known = merged[next.group] ?? next
             merged[next.group] = known.timeline == next.timeline ? max(known, next) : known
         }

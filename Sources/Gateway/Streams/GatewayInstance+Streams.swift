@@ -16,6 +16,27 @@ extension GatewayInstance {
         end(&directives)
     }
 
+    /// The stream of `parent` has ended. The streams of its successors go on from its last index.
+    public mutating func groupSucceeded(
+        _ parent: ReplicaGroupID, by successors: [ReplicaGroupID], at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        gaps.succeeded(parent, by: successors)
+        askForMissed()
+        end(&directives)
+    }
+
+    /// These are all message groups that stream. New sessions wait until each has begun.
+    public mutating func streamingGroupsChanged(
+        to groups: [ReplicaGroupID], at now: Moment, into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        gaps.follow(groups)
+        continueKnown()
+        end(&directives)
+    }
+
     /// Effects of a group after `index` were missed. Must be called after its stream has started
     /// again, so that the group's answer covers the missing part. Each chat that has changed
     /// becomes a `gap` for the sessions here.

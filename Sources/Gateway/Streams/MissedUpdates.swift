@@ -64,6 +64,21 @@ struct MissedUpdates: Sendable {
         }
     }
 
+    /// The successors of a group that has ended are asked in its place, from the same index. An
+    /// answer of the parent that is still on its way tells nothing.
+    mutating func pass(_ parent: ReplicaGroupID, to successors: [ReplicaGroupID]) {
+        guard let debts = groups.removeValue(forKey: parent) else { return }
+        for user in debts.byUser.sortedKeys() {
+            guard var debt = debts.byUser[user] else { continue }
+            (debt.isAsked, debt.isRenewed) = (false, false)
+            for group in successors {
+                let isNew = groups[group]?.byUser[user] == nil
+                add(user, of: group, since: debt.since)
+                if isNew { _ = update(user, of: group) { $0 = debt } }
+            }
+        }
+    }
+
     /// The next group to ask; nil while enough were asked.
     mutating func next(at now: Instant) -> Query? {
         for group in groups.keys {

@@ -34,7 +34,7 @@ struct StreamGaps: Sendable {
     /// Of each message group.
     private static let recentEntriesCount: UInt64 = 1_000
 
-    private let groups: StreamingGroups
+    private var groups: StreamingGroups
     /// How far the stream of each group has come; without those that have not begun.
     private var streams: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
     /// In order of their changes.
@@ -47,7 +47,7 @@ struct StreamGaps: Sendable {
     init(_ groups: StreamingGroups) { self.groups = groups }
 
     /// Whether each group has begun to stream.
-    var hasAllStreams: Bool { streams.count >= groups.count }
+    var hasAllStreams: Bool { groups.areAll(among: streams) }
 
     /// Whether no user can have missed anything, which is the usual case.
     var isEmpty: Bool { missed.isEmpty && uncertain.isEmpty }
@@ -63,6 +63,38 @@ struct StreamGaps: Sendable {
         return true
     }
 
+    // MARK: - Groups that end
+
+    /// The successors continue the parent's log indexes, so its positions and debts hold for them.
+    mutating func succeeded(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
+        if let index = streams[parent] {
+            for group in successors where streams[group] == nil { streams[group] = index }
+        }
+        replace(parent, by: successors)
+    }
+
+    /// Only these message groups stream from now on. If one is gone and its successors were not
+    /// named, they are among the groups that have not begun.
+    mutating func follow(_ messageGroups: [ReplicaGroupID]) {
+        let fresh = messageGroups.filter { streams[$0] == nil }
+        groups.name(messageGroups)
+        for group in streams.keys where !isMembershipGroup(group) && !messageGroups.contains(group)
+        {
+            replace(group, by: fresh.isEmpty ? messageGroups : fresh)
+        }
+    }
+
+    private mutating func replace(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
+        streams[parent] = nil
+        groups.replace(parent, by: successors)
+        missed.pass(parent, to: successors)
+    }
+
+    /// Lists and uncertain users may name a group that has ended since.
+    private mutating func addMissed(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
+        for serving in groups.serving(for: group) { missed.add(user, of: serving, since: since) }
+    }
+
     // MARK: - Causes
 
     /// The stream of a group could not continue after `index`.
@@ -70,7 +102,7 @@ struct StreamGaps: Sendable {
         _ group: ReplicaGroupID, since index: LogIndex, for sessions: SessionTable
     ) {
         for user in sessions.users where sessions.isReceiving(user) {
-            missed.add(user, of: group, since: index)
+            addMissed(user, of: group, since: index)
         }
     }
 
@@ -80,7 +112,7 @@ struct StreamGaps: Sendable {
         guard !found.missing.isEmpty, sessions.isPresent(found.user),
             !isPlanted(.missingGroupForgotten)
         else { return false }
-        for part in found.missing { missed.add(found.user, of: part.group, since: part.index) }
+        for part in found.missing { addMissed(found.user, of: part.group, since: part.index) }
         return true
     }
 
@@ -110,7 +142,7 @@ struct StreamGaps: Sendable {
                 uncertainHeads[first.user] = nil
             }
             for (group, index) in first.positions {
-                missed.add(first.user, of: group, since: index)
+                addMissed(first.user, of: group, since: index)
             }
         }
     }
@@ -178,6 +210,9 @@ struct StreamGaps: Sendable {
             let unknown = missed.answered(user, of: group, list.updates)
             return .push(unknown.map { .change(UserChange($0)) })
         case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
+        case .failed(.groupEnded) where groups.messageGroups?.contains(group) == false:
+            // It has never streamed here, so any group may be its successor.
+            missed.pass(group, to: groups.messageGroups ?? [])
         case .page, .list, .found, .failed, .membership, .message, .treeIndex:
             missed.fail(user, of: group, at: now)
         }
