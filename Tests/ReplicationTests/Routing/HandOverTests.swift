@@ -11,7 +11,8 @@ struct HandOverTests {
         GroupShare(ReplicaGroupID(2_001), partitions: 512..<1_024),
     ]
     private static let ended = RequestResult.ended(successors: halves)
-    private let (now, leader) = (Instant(nanoseconds: 0), NodeID(2))
+    private let now = Instant(nanoseconds: 0)
+    private let leader = NodeID(2)
     private var router = RequestRouter<String>(
         own: NodeID(1), groups: SortedMap(), numberedFrom: 0, settings: RouterSettings())
 
