@@ -16,6 +16,10 @@ enum GroupDirective: Sendable {
     case end(GroupShare, successors: [GroupShare])
     /// Send this node's requests to that leader.
     case route(ReplicaGroupID, to: NodeID)
+    /// Begin a change for which no operator waits. The next check repeats a refused one.
+    case change(ReplicaGroupID, ConfigurationChange)
+    /// Create or delete a znode that tells the controller where no replica should move.
+    case mark(MultiOperation, for: ReplicaGroupID)
     /// Add a replica for which no operator waits.
     case addLearner(ReplicaGroupID, RaftMember)
     /// Raft refuses while a new replica lags or another change runs. The next check tries again.

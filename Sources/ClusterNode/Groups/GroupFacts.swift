@@ -14,7 +14,12 @@ struct GroupFacts: Sendable {
     struct Node: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
-
+        /// Empty before format 3.
+        let roster: SortedMap<NodeID, NodeRecord>
+        /// Whether an operator has drained this node, or removes it.
+        let isDrained: Bool
+        /// As the configuration file plans them.
+        let filedGroups: [GroupPlan]
         let coordinationGroup: ReplicaGroupID?
         let isReady: Bool
         let isStopping: Bool
@@ -33,7 +38,8 @@ struct GroupFacts: Sendable {
         ) {
             id = plan.node
             clusterNodes = tables.nodes
-
+            (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
+            filedGroups = plan.groups
             coordinationGroup = plan.coordinationGroup?.id
             self.isReady = isReady
             self.isStopping = isStopping
@@ -67,6 +73,8 @@ struct GroupFacts: Sendable {
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
     let recovery: GroupRecovery?
+    /// The voters that the group should have; nil if the cluster has no such group.
+    let wantedVotersCount: Int?
     /// Nil if the cluster has no such group.
     let plan: GroupPlan?
     /// Whether the tree has the assignment now.
@@ -95,7 +103,9 @@ struct GroupFacts: Sendable {
         assignment = tables.assignments[group]
         writtenVoters = tables.voters[group]
         recovery = tables.recoveries[group]
+        let planned = node.filedGroups.first { $0.id == group }
         plan = tables.plan(of: group)
+        wantedVotersCount = tables.wantedVotersCount(of: group) ?? (planned ?? plan)?.voters.count
         isAssigned = tables.version(of: RookeryPaths.group(group)) != nil
         rules = replicas.loggedRules(of: group)
         let partitions = GroupNumbers.storesMessages(group) ? rules?.partitions(of: group) : nil

@@ -7,8 +7,8 @@ import Settings
 /// Decides which node leads which group.
 ///
 /// The preferred leader asks for its groups. A node that stops, or whose clock is off, transfers
-/// its own. A node whose disk is low or hangs offers its own, and keeps those that no voter with a
-/// sound disk asks for. A group rests after each move.
+/// its own. A node that is drained, or whose disk is low or hangs, offers its own, and keeps those
+/// that no sound voter asks for. A group rests after each move.
 package struct LeaderBalancer: Sendable {
     /// Between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
@@ -46,7 +46,7 @@ package struct LeaderBalancer: Sendable {
     /// Asks the leader for its group, if this node could take over at once.
     static func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
         let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 } ?? false
-        guard group.node.isRunning, group.node.space == .ample, !isDiskSlow,
+        guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
             !group.node.isStalled || isPlanted(.stalledNodeTakesLeadership),
             let raft = group.raft, raft.role == .follower, raft.leader != nil,
             raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
@@ -72,13 +72,14 @@ package struct LeaderBalancer: Sendable {
 
     // MARK: Giving a group away
 
-    /// Call it once a second. A node whose disk is low or hangs offers the group to its voters.
+    /// Call it once a second. A node that should not lead offers the group to its voters.
     ///
-    /// A stalled node also campaigns last. It still may win, since it serves more than no leader.
+    /// A stalled or drained node also campaigns last. It still may win, since it serves more than no leader.
     func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
         var directives: [GroupDirective] = []
-        if group.node.isStalled || group.leader != nil {
-            directives.append(.setPriority(group.id, group.node.isStalled ? 0 : .max))
+        let campaignsLast = group.node.isStalled || group.node.isDrained
+        if campaignsLast || group.leader != nil {
+            directives.append(.setPriority(group.id, campaignsLast ? 0 : .max))
         }
         guard Self.offersGroups(group.node), group.node.format >= .rules, group.isLeader,
             canTransfer(group.id, at: now), let raft = group.raft
@@ -90,7 +91,8 @@ package struct LeaderBalancer: Sendable {
     }
 
     private static func offersGroups(_ node: GroupFacts.Node) -> Bool {
-        node.space > .ample || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
+        node.isDrained || node.space > .ample
+            || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
     }
 
     /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was

@@ -32,6 +32,7 @@ extension NodeInstance {
         for group in ledGroups {
             carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
         }
+        carryOutGroups(BalanceMarks(of: self).changes, at: moment)
         storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         for group in groups {
             sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))
@@ -74,6 +75,12 @@ extension NodeInstance {
             case .route(let group, let leader): router.leaderChanged(of: group, to: leader, at: now)
             case .addLearner(let group, let member): addLearner(member, to: group, at: moment)
             case .setVoters(let group, let nodes): _ = change(group, .setVoters(nodes), at: moment)
+            case .change(let group, let wanted): _ = change(group, wanted, at: moment)
+            case .mark(let operation, let group):
+                guard coordination?.session.isChanging(.assignment(group)) == false else {
+                    continue
+                }
+                writeTables([operation], for: .assignment(group), at: moment)
             case .propose(let wanted, let request):
                 let outcome = change(request.group, wanted, at: moment)
                 answerOperators(reconciler.changes.wasProposed(request, outcome, at: now))

@@ -81,7 +81,7 @@ package struct PendingGroupChanges: Sendable {
         // Moving a replica may leave one voter fewer for a while. One more, and the loss of a node
         // could lose the group.
         guard !change.allowsFewerReplicas, change.action == .demote || change.action == .remove,
-            let planned = group.plan?.voters.count, let voters = group.raft?.configuration.voters,
+            let planned = group.wantedVotersCount, let voters = group.raft?.configuration.voters,
             voters.contains(where: { $0.node == change.node })
         else { return nil }
         let left = voters.count - 1

@@ -19,6 +19,8 @@ package struct VoterReconciler: Sendable {
     private var orders: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
     /// Since when a group's voters have differed from the table.
     private var differsSince: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+    /// The voters with which this node, as the leader in that term, last saw the table agree.
+    private var agreed: SortedMap<ReplicaGroupID, (term: Term, voters: [NodeID])> = SortedMap()
 
     // MARK: Following the table
 
@@ -33,12 +35,50 @@ package struct VoterReconciler: Sendable {
             let path = ClusterTables.voters(of: group.id)
             directives.append(.writeVoters(group.id, NodeList(voters).encoded(), to: path))
         }
+        if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             votersMatchTable(of: group.id)
-            return directives
+            if group.assignment != nil { agreed[group.id] = (raft.term, voters) }
+            let gone = raft.configuration.learners.first {
+                group.node.roster[$0.node]?.state == .gone
+            }
+            return directives + (gone.map { [.change(group.id, .remove($0.node))] } ?? [])
+        }
+        // The table has changed and the voters have not, so no order can be on its way.
+        if let last = agreed[group.id], last.term == raft.term, last.voters == voters {
+            differsSince[group.id] = now + (.zero - Self.tableDelay)
         }
         guard votersDiffer(of: group.id, at: now) else { return directives }
-        return directives + Self.move(group.id, from: raft.configuration, to: assigned)
+        guard group.isCoordinationGroup, group.node.format >= .third else {
+            return directives + Self.move(group.id, from: raft.configuration, to: assigned)
+        }
+        return directives + Self.shift(group.id, from: raft.configuration, to: assigned)
+    }
+
+    /// The controller writes a deleted assignment only if its file knows where the group is.
+    private static func lostAssignment(of group: GroupFacts, voters: [NodeID]) -> GroupDirective? {
+        guard !group.isAssigned, !group.node.roster.isEmpty, !group.node.isFenced,
+            group.plan != nil, !group.isRetired, group.rules?.end == nil,
+            !GroupNumbers.isSuccessor(group.id), voters.contains(group.node.id)
+        else { return nil }
+        let assignment = GroupAssignment(epoch: 1, voters: voters, preferredLeader: group.node.id)
+        return .write(
+            assignment.encoded(), to: RookeryPaths.group(group.id), for: .assignment(group.id))
+    }
+
+    /// Every node needs its replica of the tree. So that group promotes and demotes, one by one.
+    private static func shift(
+        _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
+    ) -> [GroupDirective] {
+        let voters = configuration.voterNodes
+        let missing = assigned.filter { !voters.contains($0) }
+        guard !missing.isEmpty, voters.count < Limits.votersMaximum else {
+            return voters.filter { !assigned.contains($0) }.prefix(1).map {
+                .change(group, .demote($0))
+            }
+        }
+        // Raft begins the first whose learner is in step.
+        return missing.map { .change(group, .promote($0)) }
     }
 
     package mutating func votersMatchTable(of group: ReplicaGroupID) { differsSince[group] = nil }
@@ -70,7 +110,7 @@ package struct VoterReconciler: Sendable {
     /// A node has a replica that the group does not contain, and no operator waits for it. It
     /// becomes a learner if the tables want it. Otherwise Raft has it removed.
     static func place(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective] {
-        if group.id == GroupNumbers.coordination
+        if group.id == GroupNumbers.coordination && group.node.roster[member.node]?.state != .gone
             || group.assignment?.voters.contains(member.node) == true
         {
             return [.addLearner(group.id, member)]
@@ -101,7 +141,8 @@ package struct VoterReconciler: Sendable {
                 orders[group] = nil
                 continue
             }
-            let next = current.next(voters: voters, leader: current.preferredLeader)
+            var next = current.next(voters: voters, leader: current.preferredLeader)
+            if tables.format >= .third { next.orderedEpoch = next.epoch }
             directives.append(.writeVoters(group, next.encoded(), to: RookeryPaths.group(group)))
         }
         return directives

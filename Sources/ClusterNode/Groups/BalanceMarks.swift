@@ -1,0 +1,42 @@
+import Base
+import Controller
+import Coordination
+import CoordinationService
+import HistoryStorage
+import Placement
+import ZooKeeperWire
+
+/// Tells the controller what only this node knows: that its disk is low, and which of the groups
+/// that it leads share runs. Each fact is a znode that exists while the fact holds.
+struct BalanceMarks {
+    /// What the tree lacks, or still has.
+    private(set) var changes: [GroupDirective] = []
+
+    init(of node: borrowing NodeInstance) {
+        guard !node.isFenced, let tree = node.replicas.tree,
+            node.tables.roster[node.plan.node] != nil
+        else { return }
+        let disk = RookeryPaths.lowDisk(of: node.plan.node)
+        set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
+        for group in node.ledGroups
+        where GroupNumbers.isSuccessor(group)
+            && node.tables.version(of: RookeryPaths.group(group)) != nil
+        {
+            let shares = node.history.sharedRunsCount(of: group) > 0
+            set(RookeryPaths.sharedRuns(of: group), exists: shares, for: group, in: tree)
+        }
+    }
+
+    private mutating func set(
+        _ path: ZnodePath, exists: Bool, for group: ReplicaGroupID, in tree: CoordinationMachine
+    ) {
+        do throws(ZooKeeperError) {
+            _ = try tree.data(at: path, for: ClusterTables.reader)
+            if !exists { changes.append(.mark(.delete(DeleteRequest(path: path)), for: group)) }
+        } catch {
+            // The znode does not exist.
+            let request = CreateRequest(path: path, data: Bytes(), mode: .persistent)
+            if exists { changes.append(.mark(.create(request), for: group)) }
+        }
+    }
+}

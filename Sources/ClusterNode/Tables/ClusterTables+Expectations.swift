@@ -1,0 +1,37 @@
+import AdminWire
+import Base
+import Placement
+import Settings
+
+/// What the roster and the settings expect of nodes and groups.
+extension ClusterTables {
+    /// Whether an operator has drained the node, or removes it.
+    func isDrained(_ node: NodeID) -> Bool { roster[node]?.state ?? .active != .active }
+
+    /// As far as there are nodes for them; nil before format 3, when the files say it.
+    func wantedVotersCount(of group: ReplicaGroupID) -> Int? {
+        guard let replicas = settings?.replicas, !roster.isEmpty else { return nil }
+        func staying(_ role: NodeRole) -> Int {
+            roster.count { $0.value.has(role) && ![.leaving, .gone].contains($0.value.state) }
+        }
+        return group == GroupNumbers.coordination
+            ? ReplicaPlacement.coordinationVotersCount(nodesCount: staying(.coordination))
+            : min(replicas, staying(.storage))
+    }
+
+    /// The groups that should serve: no successor that has no partitions yet, and no parent that
+    /// has given its own away. Nil before format 3.
+    var plannedGroups: [PlannedGroup]? {
+        guard let stored = wantedVotersCount(of: GroupNumbers.membership),
+            let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
+        else { return nil }
+        return groups.filter { $0.kind != .messages || $0.shard != nil }.map { group in
+            var planned = PlannedGroup(group, replicasCount: .max)
+            // A parent's voters never move.
+            if assignments[group.id]?.successors.isEmpty != false {
+                planned.votersCount = UInt16(group.kind == .coordination ? coordinating : stored)
+            }
+            return planned
+        }
+    }
+}
