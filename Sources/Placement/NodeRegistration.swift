@@ -24,6 +24,8 @@ public struct NodeRegistration: Hashable, Sendable {
     public var formats = ClusterFormat.supported
     /// It is about to stop: its users shall move away, and before long it shall lead nothing.
     public var isDraining: Bool
+    /// Nil if the node does not say them.
+    public var files: FileHashes?
 
     public init(
         host: String, zone: String, incarnation: Incarnation,
@@ -70,6 +72,10 @@ extension NodeRegistration {
         json.endArray()
         json.member("draining", isDraining)
         json.member("formats", numbers: [formats.lowerBound.rawValue, formats.upperBound.rawValue])
+        if let files {
+            json.key("files")
+            files.write(into: &json)
+        }
         json.endObject()
         return json.take()
     }
@@ -105,6 +111,7 @@ extension NodeRegistration {
         version = object["version"]?.string ?? ""
         isDraining = object["draining"]?.bool ?? false
         formats = try Self.formats(object["formats"])
+        if let value = object["files"] { files = try FileHashes(value) }
     }
 
     static func formats(

@@ -1,0 +1,40 @@
+public import Base
+
+/// Hashes of what must be equal in the files of all nodes. They reveal no secret.
+public struct FileHashes: Hashable, Sendable {
+    public var hooks: UInt64
+    public var appKeys: UInt64
+    public var tokens: UInt64
+
+    public init(hooks: UInt64, appKeys: UInt64, tokens: UInt64) {
+        self.hooks = hooks
+        self.appKeys = appKeys
+        self.tokens = tokens
+    }
+
+    /// What differs, under the names that operators know.
+    public func differences(from other: FileHashes) -> [String] {
+        (hooks == other.hooks ? [] : ["hooks"])
+            + (appKeys == other.appKeys ? [] : ["accounts.appKeys"])
+            + (tokens == other.tokens ? [] : ["the secret tokens"])
+    }
+}
+
+/// As a JSON object. The numbers are text, since they need all 64 bits.
+extension FileHashes {
+    func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("hooks", String(hooks, radix: 16))
+        json.member("app_keys", String(appKeys, radix: 16))
+        json.member("tokens", String(tokens, radix: 16))
+        json.endObject()
+    }
+
+    init(_ object: JSONValue) throws(DecodeFailure) {
+        let numbers = ["hooks", "app_keys", "tokens"].compactMap { (key: String) -> UInt64? in
+            object[key]?.string.flatMap { UInt64($0, radix: 16) }
+        }
+        guard numbers.count == 3 else { throw .invalid(what: "a node's files", offset: 0) }
+        self.init(hooks: numbers[0], appKeys: numbers[1], tokens: numbers[2])
+    }
+}
