@@ -1,4 +1,4 @@
-public import Base
+import Base
 
 /// Hashes of what must be equal in the files of all nodes. They reveal no secret.
 public struct FileHashes: Hashable, Sendable {
@@ -31,7 +31,7 @@ extension FileHashes {
     }
 
     init(_ object: JSONValue) throws(DecodeFailure) {
-        let numbers = ["hooks", "app_keys", "tokens"].compactMap { (key: String) -> UInt64? in
+        let numbers = ["hooks", "app_keys", "tokens"].compactMap { (key: StaticString) -> UInt64? in
             object[key]?.string.flatMap { UInt64($0, radix: 16) }
         }
         guard numbers.count == 3 else { throw .invalid(what: "a node's files", offset: 0) }
