@@ -18,9 +18,22 @@ public struct ClusterSurvey: AdminShape {
     /// Leaves out groups that only nodes without a report may know.
     public var groups: [GroupSummary] {
         GroupSummary.summarize(
-            reports.flatMap(\.groups), planned: unreported.isEmpty ? planned : [],
+            reports.flatMap(\.groups), planned: unreported.isEmpty ? groupsInTables ?? planned : [],
             queried: reports.map(\.node.node) + silent)
     }
+
+    /// The report of the node with the newest tables, among those that tell what these expect.
+    var newestReport: StatusReport? {
+        func applied(_ report: StatusReport) -> LogIndex {
+            report.groups.first { $0.kind == .coordination }?.applied ?? .zero
+        }
+        return reports.filter { $0.health?.planned.isEmpty == false }.max {
+            applied($0) < applied($1)
+        }
+    }
+
+    /// These count more than `planned`: a file knows nothing of splits or of `set replicas`.
+    var groupsInTables: [PlannedGroup]? { newestReport?.health?.planned }
 
     /// Of all nodes together.
     public var figures: Figures {

@@ -13,8 +13,11 @@ public struct Diagnosis {
 
     /// The most severe first, including pending ones.
     public static func problems(in survey: ClusterSurvey) -> [Problem] {
+        // A parent without partitions and a successor without them yet serve nobody.
+        let serving = survey.groupsInTables.map { Set($0.map(\.group)) }
         let diagnosis = Diagnosis(
-            survey: survey, groups: survey.groups, nodes: survey.reports.map(\.node),
+            survey: survey, groups: survey.groups.filter { serving?.contains($0.group) ?? true },
+            nodes: survey.reports.map(\.node),
             symptoms: survey.reports.flatMap { $0.health?.symptoms ?? [] })
         return ProblemCode.allCases.flatMap(diagnosis.problems)
     }
@@ -40,7 +43,12 @@ public struct Diagnosis {
             survey.unreported.map { problem(code, "\($0) sends no report", on: $0) }
         case .backupOld: Array(distinct(code).prefix(1))
         case .versionsMixed: distinct(code) + mixedCommits
-        case .hookParked: distinct(code)
+        case .hookParked, .filesDiffer: distinct(code)
+        case .changeStuck: stuckChanges
+        case .nodeDraining:
+            seen(code).compactMap { symptom in
+                symptom.node.map { problem(code, "\($0) \(symptom.detail)", on: $0) }
+            }
         case .pushFailing: failingServices
         case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused, .diskStalled, .restartBlocked:
@@ -211,14 +219,30 @@ public struct Diagnosis {
     }
 
     private var missingVoters: [Problem] {
-        groups.compactMap { group in
+        let planned = survey.groupsInTables ?? survey.planned
+        return groups.compactMap { group in
             guard group.leader != nil,
-                let wanted = survey.planned.first(where: { $0.group == group.group })?.votersCount,
+                let wanted = planned.first(where: { $0.group == group.group })?.votersCount,
                 group.voters.count < wanted
             else { return nil }
             return problem(
                 .votersMissing, "\(group.group) has \(group.voters.count) of \(wanted) voters",
                 on: nil, seconds: age(.votersMissing, in: [group.group]))
+        }
+    }
+
+    /// All nodes watch each change. The one that has seen it stand still for longest counts.
+    private var stuckChanges: [Problem] {
+        var shown: [Symptom] = []
+        for symptom in seen(.changeStuck).sorted(by: { $0.seconds > $1.seconds })
+        where !shown.contains(where: { $0.node == symptom.node && $0.group == symptom.group }) {
+            shown.append(symptom)
+        }
+        return shown.map { symptom in
+            var found = problem(
+                .changeStuck, symptom.detail, on: symptom.node, seconds: symptom.seconds)
+            if symptom.isCritical { found.severity = ProblemCode.Severity.critical.rawValue }
+            return found
         }
     }
 
@@ -303,6 +327,7 @@ extension ProblemCode {
         case .replicaDamaged, .nodeNotReady: node.map { "journalctl -u rookery@\($0.digits)" }
         case .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing: "clusterctl groups"
         case .replicasDiffer: "clusterctl groups --digests"
+        case .changeStuck, .nodeDraining: "clusterctl node list"
         case .diskFull, .diskFullSoon: "df -h; df -i"
         case .diskStalled: "journalctl -k"
         case .historyUnreadable: "clusterctl storage"
@@ -311,7 +336,7 @@ extension ProblemCode {
         case .clockOff: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .linkBroken: "clusterctl events --level warn"
-        case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice: nil
+        case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer: nil
         }
     }
 }

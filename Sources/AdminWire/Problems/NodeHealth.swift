@@ -16,6 +16,8 @@ public struct NodeHealth: AdminShape {
     public var groupsLackingHistory: [ReplicaGroupID] = []
     /// Empty from version 0.4.
     public var secrets: [SecretPrints] = []
+    /// The groups that should serve, as the node's tables say. Empty before format 3.
+    public var planned: [PlannedGroup] = []
 
     public init() {}
 
@@ -31,6 +33,7 @@ public struct NodeHealth: AdminShape {
             json.member("lacks_history", ids: groupsLackingHistory)
         }
         if !secrets.isEmpty { json.member("secrets", secrets) }
+        if !planned.isEmpty { json.member("planned", planned) }
         json.endObject()
     }
 
@@ -44,5 +47,6 @@ public struct NodeHealth: AdminShape {
         digested = try fields.listIfAny("digested")
         groupsLackingHistory = try fields.idsIfAny("lacks_history")
         secrets = try fields.listIfAny("secrets")
+        planned = try fields.listIfAny("planned")
     }
 }

@@ -1,7 +1,7 @@
 public import Base
 public import Settings
 
-/// A group of the configuration file.
+/// A group that should serve, as the tables say, or before format 3 the configuration file.
 public struct PlannedGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind

@@ -15,6 +15,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case nodeNotReady = "node_not_ready"
     case replicaBehind = "replica_behind"
     case votersMissing = "voters_missing"
+    case changeStuck = "change_stuck"
+    case filesDiffer = "files_differ"
     case diskFullSoon = "disk_full_soon"
     case diskSlow = "disk_slow"
     case memoryFullSoon = "memory_full_soon"
@@ -25,6 +27,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
+    case nodeDraining = "node_draining"
     case nodeNotice = "node_notice"
 
     public enum Severity: String, Sendable {
@@ -44,9 +47,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
-            .hookParked, .pushFailing:
+            .hookParked, .pushFailing, .changeStuck, .filesDiffer:
             .warning
-        case .nodeNotice: .notice
+        case .nodeDraining, .nodeNotice: .notice
         }
     }
 
@@ -56,13 +59,13 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
-            .backupOld, .pushFailing:
+            .backupOld, .pushFailing, .filesDiffer, .nodeDraining:
             0
         case .groupLeaderless: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
         case .nodeNotReady: 10
         case .replicaBehind: 30
-        case .diskSlow, .clientsRefused: 60
+        case .diskSlow, .clientsRefused, .changeStuck: 60
         case .versionsMixed: 86_400
         }
     }
@@ -87,7 +90,12 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeNotReady: "A node has been starting or stopping for 10 s."
         case .replicaBehind:
             "A voter is not in step with its leader, and its lag has not shrunk for 30 s."
-        case .votersMissing: "A group has fewer voters than `replicas` in the configuration."
+        case .votersMissing: "A group has fewer voters than the setting `replicas` asks for."
+        case .changeStuck:
+            "A removal or a split has made no progress for a minute. It is critical while partitions wait."
+        case .filesDiffer:
+            "The nodes' files name different `hooks` or `accounts.appKeys`."
+        case .nodeDraining: "An operator has drained a node, or removes it."
         case .diskFullSoon:
             "A disk is nearly full, or will be in 24 hours at the rate of the last hour."
         case .diskSlow: "Syncs of the log have taken over 20 ms on average for a minute."
@@ -128,6 +136,12 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeNotReady: "Load balancers send it no clients."
         case .replicaBehind: "The group may stall if it loses another voter."
         case .votersMissing: "The group survives fewer failures than planned."
+        case .changeStuck:
+            "The node cannot leave, or no other group can split. While partitions wait, nobody serves their chats."
+        case .filesDiffer:
+            "A leader without a hook holds up its events, and a key works on some nodes only."
+        case .nodeDraining:
+            "The node gives up its arcs and leaderships. Load balancers send it no clients."
         case .diskFullSoon: "On a full disk the node rejects writes."
         case .diskSlow: "Messages wait longer for their answers."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."
@@ -174,6 +188,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .votersMissing:
             "Wait for the controller, or use `clusterctl group add-learner` and `group"
                 + " promote`."
+        case .changeStuck:
+            "Remove the obstacle that it names. The change then goes on by itself. `clusterctl"
+                + " node undrain` ends a removal."
+        case .filesDiffer: "Make the files agree, and restart the nodes whose files changed."
+        case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."
         case .diskFullSoon: "Free or add space."
         case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."
         case .memoryFullSoon: "Add memory or raise the limit."

@@ -73,7 +73,9 @@ public struct StopCheck {
     }
 
     private var lostClients: [String] {
+        let drained = found(.nodeDraining).map(\.node)
         let ready = survey.reports.map(\.node).filter { $0.state == .ready }.map(\.node)
+            .filter { !drained.contains($0) }
         return ready == [node] ? ["no other node is ready for clients"] : []
     }
 

@@ -23,8 +23,11 @@ struct CheckReadiness: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let body = Bytes("{\"status\":\"\(node.state.rawValue)\"}")
-        return [.respond(AdminAnswer(status: node.state == .ready ? 200 : 503, body: body))]
+        // A drained node serves whoever asks, but load balancers should send it nobody.
+        let isDrained = node.state == .ready && node.tables.isDrained(node.plan.node)
+        let body = Bytes("{\"status\":\"\(isDrained ? "draining" : node.state.rawValue)\"}")
+        let isReady = node.state == .ready && !isDrained
+        return [.respond(AdminAnswer(status: isReady ? 200 : 503, body: body))]
     }
 }
 

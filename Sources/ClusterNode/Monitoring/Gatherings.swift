@@ -28,7 +28,7 @@ struct Gatherings: Sendable {
     private var lastRequest: UInt64 = 0
 
     mutating func begin(
-        _ new: Gathering, plan: NodePlan, peers: PeerLinks, at now: Instant
+        _ new: Gathering, on own: NodeID, nodes: [NodeID], peers: PeerLinks, at now: Instant
     ) -> [Directive] {
         guard waiting.count < Self.countMaximum else { return [.refuse(new.connection)] }
         var gathering = new
@@ -38,8 +38,8 @@ struct Gatherings: Sendable {
             kind: .query, payload: Bytes(gathering.question.target))
         let section = PeerSection(kind: .request, group: Gathering.group, body: question.encoded())
         var directives: [Directive] = []
-        gathering.awaited = [plan.node]
-        for node in plan.nodes.map(\.id) where node != plan.node {
+        gathering.awaited = [own]
+        for node in nodes where node != own {
             let mayBeIdle = peers.isOpen(node, .bulk) && peers.format(of: node) == .first
             if mayBeIdle || peers.silence(of: node, at: now) == nil {
                 gathering.awaited.append(node)

@@ -50,7 +50,7 @@ extension NodeInstance {
         _ request: MonitorRequest?, for connection: ConnectionID, at moment: Moment
     ) {
         let directives = monitor.gather(
-            request, for: connection, plan: plan, peers: peers, at: agreed(moment))
+            request, for: connection, plan: plan, tables: tables, peers: peers, at: agreed(moment))
         carryOutGatherings(directives, at: moment)
     }
 

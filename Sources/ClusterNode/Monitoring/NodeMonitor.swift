@@ -115,6 +115,7 @@ struct NodeMonitor: Sendable {
                 name: $0.name, signs: HexDigits.encode($0.signing),
                 accepts: $0.accepted.map { HexDigits.encode($0) })
         }
+        health.planned = readings.planned ?? []
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)
         health.digested = digested.filter { $0.replica == replicas.replicaID(of: $0.group) }
@@ -169,15 +170,20 @@ struct NodeMonitor: Sendable {
     ///   - request: nil for `/metrics`.
     ///   - moment: with the wall time that the nodes agree on.
     mutating func gather(
-        _ request: MonitorRequest?, for connection: ConnectionID, plan: NodePlan, peers: PeerLinks,
+        _ request: MonitorRequest?, for connection: ConnectionID, plan: NodePlan,
+        tables: ClusterTables, peers: PeerLinks,
         at moment: Moment
     ) -> [Gatherings.Directive] {
-        let planned = plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) }
+        let planned =
+            tables.plannedGroups
+            ?? plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) }
         let gathering = Gathering(
             connection: connection, request: request,
             deadline: moment.monotonic + Gathering.timeout,
             survey: ClusterSurvey(time: moment.wall, planned: planned))
-        return gatherings.begin(gathering, plan: plan, peers: peers, at: moment.monotonic)
+        return gatherings.begin(
+            gathering, on: plan.node, nodes: tables.nodes.map(\.id), peers: peers,
+            at: moment.monotonic)
     }
 
     mutating func receive(

@@ -2,7 +2,9 @@ import AdminWire
 import Base
 import Gateway
 import HistoryStorage
+import Placement
 import Replication
+import Settings
 
 /// The state and the counters of a node's components at one moment. The status, the samples, the
 /// symptoms and the metrics are made from them.
@@ -35,6 +37,12 @@ struct NodeReadings: Sendable {
     let scarceInodes: Int?
     let stalls: [DiskStall]
     let shortfalls: [HistoryShortfall]
+    /// The nodes that are not gone.
+    let nodes: [NodeID]
+    /// This node's state in the roster.
+    let rosterState: NodeRecord.State
+    /// The groups that should serve; nil before format 3, when the configuration file says it.
+    let planned: [PlannedGroup]?
 
     init(of node: borrowing NodeInstance, at moment: Moment) {
         self.moment = moment
@@ -51,6 +59,8 @@ struct NodeReadings: Sendable {
         (space, spaceLevel) = (node.storage.space, node.storage.level)
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
+        (nodes, planned) = (node.tables.nodes.map(\.id), node.tables.plannedGroups)
+        rosterState = node.tables.roster[node.plan.node]?.state ?? .active
     }
 
     /// Why the node takes no part, or not in all groups, until an operator acts.

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Peering
+import Placement
 import Raft
 import Settings
 
@@ -33,25 +34,26 @@ struct SymptomFinder {
         let now = readings.moment.monotonic
         var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
-        seen += linkSymptoms(peers.statuses)
+        seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
         seen += backupSymptoms(plan.settings)
-        for node in plan.nodes where node.id != plan.node {
-            guard let silence = peers.silence(of: node.id, at: now) else { continue }
-            var symptom = Symptom(.nodeSilent, node: node.id)
+        for node in readings.nodes where node != plan.node {
+            guard let silence = peers.silence(of: node, at: now) else { continue }
+            var symptom = Symptom(.nodeSilent, node: node)
             symptom.seconds = UInt32(clamping: silence.components.seconds)
             seen.append(symptom)
         }
         var lags: [Symptom: Int] = [:]
-        for group in plan.groups where replicas.hasReplica(of: group.id) {
-            if replicas.leader(of: group.id) == nil {
-                seen.append(Symptom(.groupLeaderless, group: group.id))
+        let filed = { plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) } }
+        for planned in readings.planned ?? filed() where replicas.hasReplica(of: planned.group) {
+            let group = planned.group
+            if replicas.leader(of: group) == nil {
+                seen.append(Symptom(.groupLeaderless, group: group))
             }
-            guard replicas.isLeader(of: group.id), let raft = replicas.raft(of: group.id) else {
+            guard replicas.isLeader(of: group), let raft = replicas.raft(of: group) else {
                 continue
             }
-            let wanted = PlannedGroup(group, replicasCount: replicasCount).votersCount
-            if raft.configuration.voters.count < wanted {
-                seen.append(Symptom(.votersMissing, group: group.id))
+            if raft.configuration.voters.count < planned.votersCount {
+                seen.append(Symptom(.votersMissing, group: group))
             }
             let inStep = raft.membersInStep(at: now)
             for follower in raft.followers where !inStep.contains(follower.member) {
@@ -59,7 +61,7 @@ struct SymptomFinder {
                 guard peers.silence(of: follower.member.node, at: now) == nil else {
                     continue
                 }
-                let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group.id)
+                let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group)
                 lags[symptom] = follower.match.distance(to: raft.lastIndex)
                 seen.append(symptom)
             }
@@ -73,6 +75,9 @@ struct SymptomFinder {
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
         if readings.isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
         if !readings.isFenced, readings.state != .ready { seen.append(own(.nodeNotReady)) }
+        if readings.rosterState != .active {
+            seen.append(own(.nodeDraining, "is \(readings.rosterState.rawValue)"))
+        }
         if !readings.obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
         if hasMixedVersions {
             seen.append(Symptom(.versionsMixed, detail: "the nodes run different versions"))
