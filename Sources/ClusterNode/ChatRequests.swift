@@ -19,7 +19,8 @@ package struct ChatRequests: Sendable {
         case lookUp(MembershipQuery, for: RequestID)
         /// Ask the group, and report the answer to `received`.
         case query(MessageQuery, ReplicaGroupID, for: RequestID)
-        case propose(MessageCommand, ReplicaGroupID)
+        /// Report the answer to `proposed`.
+        case propose([Mark], ReplicaGroupID)
         case answer(RequestID, ClusterResponse)
     }
 
@@ -34,6 +35,8 @@ package struct ChatRequests: Sendable {
         var stream: UInt64 = 0
         /// What the membership group said; nil in format 1.
         var account: UserChatList?
+        /// Names the groups that were asked. It follows the node's map only where one has ended.
+        var partitions: PartitionMap?
         /// The newest query to each group.
         var queries: SortedMap<ReplicaGroupID, MessageQuery> = SortedMap()
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
@@ -80,6 +83,18 @@ package struct ChatRequests: Sendable {
         marks.add(mark, to: group, at: now)
     }
 
+    /// If their group has ended, the marks are divided among its successors.
+    package mutating func proposed(
+        _ sent: [Mark], to group: ReplicaGroupID, _ answer: ClusterResponse,
+        _ partitions: PartitionMap, at now: Instant
+    ) {
+        guard case .failed(.groupEnded) = answer else { return }
+        for mark in sent {
+            let successor = partitions.group(of: mark.chat)
+            if successor != group { marks.add(mark, to: successor, at: now) }
+        }
+    }
+
     package var nextDeadline: Instant? {
         Instant.earliest(marks.nextDeadline, deadlines.first?.at)
     }
@@ -87,7 +102,7 @@ package struct ChatRequests: Sendable {
     package mutating func timeDidAdvance(to now: Instant) {
         while let first = deadlines.first, first.at <= now { finish(first.request) }
         for (group, marks) in marks.take(at: now) {
-            directives.append(.propose(.mark(marks), group))
+            directives.append(.propose(marks, group))
         }
     }
 
@@ -115,26 +130,16 @@ package struct ChatRequests: Sendable {
         _ answer: ClusterResponse, _ partitions: PartitionMap, for request: RequestID,
         at now: Instant
     ) {
-        guard let wanted = pending[request]?.wanted, let time = pending[request]?.time else {
-            return
-        }
+        guard let wanted = pending[request]?.wanted else { return }
         let (stream, queries): (UInt64, [(MessageQuery, ReplicaGroupID)])
         switch answer {
         case .found(.chatList(let list)):
-            pending.update(request) { $0.account = list }
-            var shards = SortedMap<ShardID, Bool>()
-            for partition in list.partitions where shards.count < partitions.shardsCount {
-                shards[partitions.shard(of: partition)] = true
-            }
-            let groups = shards.keys.map { partitions.group(of: $0) }
-            let uncounted = zip(list.settings, list.values).filter { !$1.isCounted(at: time) }.map(
-                \.0)
+            let groups = partitions.groups(of: list.partitions)
             // Chats are spread evenly, so a group seldom has much more than its share of a page.
             let share = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
-            let cleared = list.cleared
             stream = list.position
-            queries = groups.map { (wanted.query(to: $0, limit: share, uncounted, cleared), $0) }
-            pending.update(request) { $0.share = share }
+            pending.update(request) { ($0.account, $0.share) = (list, share) }
+            queries = pending[request]?.firstQueries(to: groups) ?? []
         case .found(.chats(let position, let listed)):
             (stream, queries) = (
                 position, Self.queries(for: listed.map(\.chat), wanted, partitions)
@@ -143,7 +148,7 @@ package struct ChatRequests: Sendable {
             pending.removeValue(forKey: request)
             return directives.append(.answer(request, answer))
         }
-        pending.update(request) { $0.stream = stream }
+        pending.update(request) { ($0.stream, $0.partitions) = (stream, partitions) }
         deadlines.append(ListDeadline(request: request, at: now + Self.answerTimeout))
         ask(queries, for: request)
     }
@@ -176,8 +181,14 @@ package struct ChatRequests: Sendable {
     }
 
     package mutating func received(
-        _ answer: ClusterResponse, from group: ReplicaGroupID, for request: RequestID
+        _ answer: ClusterResponse, from group: ReplicaGroupID, _ partitions: PartitionMap,
+        for request: RequestID
     ) {
+        if case .failed(.groupEnded) = answer,
+            let queries = pending.update(request, { $0.replace(group, in: partitions) }) ?? nil
+        {
+            return ask(queries, for: request)
+        }
         if case .page(.refused(.undecodable)) = answer,
             let earlier = pending[request]?.queries[group]?.earlierForm
         {
@@ -219,6 +230,17 @@ package struct ChatRequests: Sendable {
     }
 }
 
+extension PartitionMap {
+    /// Each once, in the order of the shards.
+    fileprivate func groups(of partitions: [PartitionID]) -> [ReplicaGroupID] {
+        var shards = SortedMap<ShardID, Bool>()
+        for partition in partitions where shards.count < shardsCount {
+            shards[shard(of: partition)] = true
+        }
+        return shards.keys.map { group(of: $0) }
+    }
+}
+
 extension ListRequest {
     fileprivate func position(of group: ReplicaGroupID) -> LogIndex? {
         since.first { $0.group == group }?.index
@@ -238,6 +260,39 @@ extension ListRequest {
 }
 
 extension ChatRequests.PendingList {
+    fileprivate func firstQueries(to groups: [ReplicaGroupID]) -> [(MessageQuery, ReplicaGroupID)] {
+        guard let account else { return [] }
+        let uncounted = zip(account.settings, account.values).filter { !$1.isCounted(at: time) }
+            .map(\.0)
+        let cleared = account.cleared
+        return groups.map { (wanted.query(to: $0, limit: share, uncounted, cleared), $0) }
+    }
+
+    /// Returns the queries that replace the one to a group that has ended; nil if `newer` does not
+    /// have its successors.
+    fileprivate mutating func replace(
+        _ parent: ReplicaGroupID, in newer: PartitionMap
+    ) -> [(MessageQuery, ReplicaGroupID)]? {
+        guard let account, let ended = partitions?.shares.first(where: { $0.group == parent }),
+            let successors = newer.successors(of: ended)
+        else { return nil }
+        unanswered[parent] = nil
+        guard positions[parent] == nil else {
+            // Its first answer holds. The page ends there, and the successors give the next one.
+            ends.update(parent) { $0.isShare = false }
+            return []
+        }
+        partitions = partitions?.succeeded(by: successors)
+        let own = account.partitions.filter { ended.partitions.contains($0) }
+        return firstQueries(to: newer.groups(of: own))
+    }
+
+    /// The message groups of the cursor that the map does not have.
+    private func endedGroups(_ accountsGroup: ReplicaGroupID?) -> [ReplicaGroupID] {
+        guard let serving = partitions?.messageGroups else { return [] }
+        return wanted.since.map(\.group).filter { $0 != accountsGroup && !serving.contains($0) }
+    }
+
     fileprivate mutating func add(
         _ some: [ChatHead], _ isDone: Bool, _ counted: UnreadTotals, at position: HeadsPosition
     ) {
@@ -259,12 +314,13 @@ extension ChatRequests.PendingList {
     }
 
     /// Whether the client may have stored something that a group has lost.
-    private func followsLoss(_ present: [HeadsPosition], _ accountsGroup: ReplicaGroupID) -> Bool {
+    private func followsLoss(_ page: ListedChats, _ accountsGroup: ReplicaGroupID) -> Bool {
         guard !isPlanted(.staleCursorAccepted) else { return false }
-        // The cursor lacks a group if the user's first chats there came later, as pushes.
-        let isBeforeRecovery =
-            wanted.position(of: accountsGroup).map { $0 < account?.lastRecovery ?? .zero } ?? false
-        return present.contains { position in
+        // The cursor lacks a group if the user's first chats there came later, as pushes, or if
+        // it has the group's parent. A cursor of format 1 is older than every timeline.
+        let since = wanted.position(of: accountsGroup) ?? (page.ended.isEmpty ? nil : .zero)
+        let isBeforeRecovery = since.map { $0 < account?.lastRecovery ?? .zero } ?? false
+        return page.positions.contains { position in
             let known = wanted.since.first { $0.group == position.group }
             return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
         }
@@ -294,6 +350,7 @@ extension ChatRequests.PendingList {
         page.missing = unanswered.keys.map {
             HeadsPosition(group: $0, index: wanted.since($0))
         }
+        page.ended = endedGroups(accountsGroup)
         let end = end
         // Places are sorted, not rows, which are costly to move.
         let rows = heads.indices.map { (place: heads[$0].place, index: $0) }.filter { place, _ in
@@ -309,7 +366,7 @@ extension ChatRequests.PendingList {
             if unanswered.isEmpty { page.totals = totals }
             page.updates = account.updates.updates
             page.isOutdated =
-                !account.updates.isComplete || followsLoss(page.positions, accountsGroup)
+                !account.updates.isComplete || followsLoss(page, accountsGroup)
             for (chat, settings) in zip(account.settings, account.values) {
                 page.settings[chat] = settings
             }

@@ -1,11 +1,20 @@
 import Base
 import Gateway
 import Messages
+import Placement
 
-/// Queries that go to all message groups. The first failure is the answer.
+/// Queries that go to all message groups. The first failure is the answer. If a group has ended,
+/// the query begins anew.
 struct MergedQueries: Sendable {
+    enum Outcome: Sendable {
+        case answer(ClusterResponse, for: RequestPurpose)
+        case again(MessageQuery, for: RequestPurpose)
+    }
+
     private struct Pending: Sendable {
+        let query: MessageQuery
         let purpose: RequestPurpose
+        let groups: [ReplicaGroupID]
         var missing: Int
         var merged: MessageAnswer?
     }
@@ -14,28 +23,34 @@ struct MergedQueries: Sendable {
     private var last: UInt64 = 0
 
     /// Returns the number under which the parts arrive.
-    mutating func begin(for purpose: RequestPurpose, groupsCount: Int) -> RequestID {
+    mutating func begin(
+        _ query: MessageQuery, to groups: [ReplicaGroupID], for purpose: RequestPurpose
+    ) -> RequestID {
         last += 1
-        pending[RequestID(last)] = Pending(purpose: purpose, missing: groupsCount)
+        pending[RequestID(last)] = Pending(
+            query: query, purpose: purpose, groups: groups, missing: groups.count)
         return RequestID(last)
     }
 
-    /// Returns the whole answer, once.
-    mutating func received(_ part: ClusterResponse, for request: RequestID) -> (
-        RequestPurpose, ClusterResponse
-    )? {
-        guard let query = pending.removeValue(forKey: request) else { return nil }
+    /// Returns the outcome of the whole query, once.
+    mutating func received(
+        _ part: ClusterResponse, _ partitions: PartitionMap, for request: RequestID
+    ) -> Outcome? {
+        guard var open = pending.removeValue(forKey: request) else { return nil }
         let merged: MessageAnswer
-        switch (query.merged, part) {
-        case (_, .page(.refused)): return (query.purpose, part)
+        switch (open.merged, part) {
+        // Only a new map leads to a new attempt, so the attempts come to an end.
+        case (_, .failed(.groupEnded)) where open.groups != partitions.messageGroups:
+            return .again(open.query, for: open.purpose)
+        case (_, .page(.refused)): return .answer(part, for: open.purpose)
         case (nil, .page(let first)): merged = first
         case (.found(let one), .page(.found(let other))): merged = .found(one.merged(with: other))
         case (.totals(let one), .page(.totals(let other))): merged = .totals(zip(one, other).map(+))
-        default: return (query.purpose, part)
+        default: return .answer(part, for: open.purpose)
         }
-        guard query.missing > 1 else { return (query.purpose, .page(merged)) }
-        pending[request] = Pending(
-            purpose: query.purpose, missing: query.missing - 1, merged: merged)
+        guard open.missing > 1 else { return .answer(.page(merged), for: open.purpose) }
+        (open.missing, open.merged) = (open.missing - 1, merged)
+        pending[request] = open
         return nil
     }
 }

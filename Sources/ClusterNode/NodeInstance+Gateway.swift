@@ -121,8 +121,8 @@ extension NodeInstance {
                 submit(.lookUp(query), for: .list(request), at: moment)
             case .query(let query, let group, let request):
                 submit(.groupQuery(query, group), for: .heads(request, group), at: moment)
-            case .propose(let command, let group):
-                submit(.groupCommand(command, group), for: .unawaited, at: moment)
+            case .propose(let marks, let group):
+                submit(.groupCommand(.mark(marks), group), for: .marks(marks, group), at: moment)
             case .answer(let request, let response):
                 if let connection = admin.endList(request) {
                     continueOperation(of: connection, with: response, at: moment)

@@ -63,7 +63,9 @@ struct PendingWork: Sendable {
         for (work, purpose) in purposes {
             if case .download(let request, let group, let query) = purpose {
                 purposes[work] = nil
-                late.append(.download(request, .groupQuery(query, group)))
+                // A request that names its chat goes on to a successor if the group ends.
+                let again = query.chat.map { ClusterRequest.query(query, chat: $0) }
+                late.append(.download(request, again ?? .groupQuery(query, group)))
             } else if case .lookup(_, _, _, let reading) = purpose, work.rawValue <= lastLate {
                 late.append(.lookup(work, refusal: reading.refusal))
             }

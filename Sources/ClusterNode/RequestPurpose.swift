@@ -18,6 +18,8 @@ enum RequestPurpose: Sendable {
     case list(RequestID)
     /// A part of a chat list.
     case heads(RequestID, ReplicaGroupID)
+    /// Collected marks. They go to the successors if the group has ended.
+    case marks([Mark], ReplicaGroupID)
     /// A membership change that the message group of its chat has to apply.
     case applyChange(ChatID, version: UInt64)
     /// A membership change that is applied and leaves the outbox.

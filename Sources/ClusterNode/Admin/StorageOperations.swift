@@ -3,6 +3,7 @@ import Base
 import Gateway
 import Messages
 import Placement
+import Settings
 
 extension AdminOperations {
     /// Chats, files and backups.
@@ -21,7 +22,7 @@ struct ShowChat: AdminOperation {
     init(input: ChatID) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let group = node.group(of: input)
+        let group = Self.group(of: input, on: node)
         guard
             case .description(let found)? = node.replicas.answer(.describe(chat: input), of: group)
         else {
@@ -45,6 +46,16 @@ struct ShowChat: AdminOperation {
         status.membersVersion = found.membersVersion
         status.members = found.members
         return [respond(status)]
+    }
+
+    /// Until this node has begun a successor, the chat is in its replica of the parent.
+    private static func group(of chat: ChatID, on node: borrowing NodeInstance) -> ReplicaGroupID {
+        let (serving, replicas) = (node.group(of: chat), node.replicas)
+        guard !replicas.hasReplica(of: serving) else { return serving }
+        let parent = node.tables.groups.map(\.id).first { group in
+            replicas.end(of: group)?.successors.contains { $0.group == serving } == true
+        }
+        return parent ?? serving
     }
 }
 
@@ -88,12 +99,13 @@ struct ServeBackup: AdminOperation {
 }
 
 /// Gives a command to one message group after the other. The command may be repeated, so an
-/// operator who gets an error asks again.
+/// operator who gets an error asks again. If a group has ended, its successors get the command.
 struct TellEveryGroup: AdminSteps {
     let change: AuditedChange.Request?
     private let command: MessageCommand
     private let last: any AdminSteps
     private var left: [ReplicaGroupID] = []
+    private var asked: [ReplicaGroupID] = []
 
     init(_ command: MessageCommand, as change: AuditedChange.Request, then last: any AdminSteps) {
         (self.command, self.change, self.last) = (command, change, last)
@@ -107,10 +119,18 @@ struct TellEveryGroup: AdminSteps {
     mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
         -> [AdminDirective]?
     {
-        response == .message(.marked) ? tellNext() : nil
+        let groups = node.tables.partitions.messageGroups
+        if response == .failed(.groupEnded), let ended = asked.last, !groups.contains(ended) {
+            left = groups.filter { !asked.contains($0) }
+            return tellNext()
+        }
+        return response == .message(.marked) ? tellNext() : nil
     }
 
     private mutating func tellNext() -> [AdminDirective] {
-        left.isEmpty ? [.audit, .run(last)] : [.ask(.groupCommand(command, left.removeFirst()))]
+        guard !left.isEmpty else { return [.audit, .run(last)] }
+        let group = left.removeFirst()
+        asked.append(group)
+        return [.ask(.groupCommand(command, group))]
     }
 }

@@ -42,7 +42,10 @@ extension NodeInstance {
                     revocations.advanced(through: index, at: moment.monotonic)
                 }
                 gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
-            case .succeeded, .groups: break
+            case .succeeded(let parent, let successors):
+                gateway.call { $0.groupSucceeded(parent, by: successors, at: moment, into: &$1) }
+            case .groups(let groups):
+                gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
             case .findLeader(let group): sendToPeers(LeaderSearch.ask(facts(of: group)))
             }
         }

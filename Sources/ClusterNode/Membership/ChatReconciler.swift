@@ -9,14 +9,15 @@ import Settings
 /// Makes the groups agree on their chats again after a restore or a recovery. It works on the
 /// leader of the membership group, with one request at a time.
 ///
-/// Each new leader, and each recovery in the tables, begins a `ChatComparison` for every message
-/// group. Nearly always its first answer ends it. The membership group records the others when they
-/// are done, so a leader that takes over repeats only those that were not.
+/// Each new leader, each recovery in the tables and each split begins a `ChatComparison` for every
+/// message group. Nearly always its first answer ends it. The membership group records the others
+/// when they are done, so a leader that takes over repeats only those that were not.
 struct ChatReconciler: Sendable {
     /// What began the comparisons.
     private struct Occasion: Equatable, Sendable {
         let term: Term
         let recoveries: [GroupRecovery]
+        let groups: [ReplicaGroupID]
     }
 
     private var occasion: Occasion?
@@ -30,8 +31,7 @@ struct ChatReconciler: Sendable {
         let present = Self.occasion(replicas, tables)
         if present != occasion {
             occasion = present
-            let groups = present == nil ? [] : tables.partitions.messageGroups
-            comparisons = groups.map(ChatComparison.init(of:))
+            comparisons = present?.groups.map(ChatComparison.init(of:)) ?? []
         }
         while !comparisons.isEmpty {
             let request = replicas.withMembership { comparisons[0].request($0, tables.partitions) }
@@ -67,6 +67,8 @@ struct ChatReconciler: Sendable {
             raft.term(at: replicas.applied(of: group)) == raft.term,
             replicas.loggedRules(of: group)?.timelines.isCurrent(in: raft.era) == true
         else { return nil }
-        return Occasion(term: raft.term, recoveries: tables.recoveries.values)
+        return Occasion(
+            term: raft.term, recoveries: tables.recoveries.values,
+            groups: tables.partitions.messageGroups)
     }
 }

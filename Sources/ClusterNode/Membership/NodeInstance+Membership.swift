@@ -25,6 +25,7 @@ extension NodeInstance {
 
     mutating func carryOutOutbox(at moment: Moment) {
         let membership = GroupNumbers.membership
+        outbox.follow(tables.partitions)
         let taken = outbox.takeDirectives()
         for directive in taken {
             switch directive {

@@ -44,7 +44,7 @@ package struct OutboxDispatcher: Sendable {
         case following
         /// This node leads, and still applies the entries of earlier terms.
         case catchingUp
-        /// The map only chooses lanes, so it does no harm if it is outdated.
+        /// The map only chooses lanes, so it may lag behind the node's for a moment.
         case sending(PartitionMap)
     }
 
@@ -178,6 +178,11 @@ package struct OutboxDispatcher: Sendable {
     }
 
     // MARK: Lanes
+
+    /// Successors get lanes of their own. The chats in a parent's lanes still have their turn.
+    package mutating func follow(_ partitions: PartitionMap) {
+        if case .sending = phase { phase = .sending(partitions) }
+    }
 
     /// Nil unless the dispatcher sends.
     private func lane(_ kind: OutboxLane.ID.Kind, of chat: ChatID) -> OutboxLane.ID? {

@@ -31,9 +31,9 @@ extension MembershipMachine {
         case .repair(let digests):
             for digest in digests { repair(digest, into: &effects) }
         case .agree(let group, let other):
-            if other.cause == .recovery, restores.agreements[group]?.other != other.id {
-                restores.lastRecovery = applied.index
-            }
+            // A successor has its parent's timeline. That is no new recovery.
+            let isKnown = restores.agreements.values.contains { $0.other == other.id }
+            if other.cause == .recovery, !isKnown { restores.lastRecovery = applied.index }
             restores.agreements[group] = Restores.Agreement(own: timeline.id, other: other.id)
         }
         return .recorded

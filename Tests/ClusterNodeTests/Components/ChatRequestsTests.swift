@@ -73,10 +73,12 @@ struct ChatRequestsTests {
         #expect(queried == Self.groups)
         let some = [Self.head(1, at: 90), Self.head(2, at: 50)]
         requests.received(
-            Self.list(some, through: 9, isDone: false), from: Self.groups[0], for: Self.request)
+            Self.list(some, through: 9, isDone: false), from: Self.groups[0], Self.partitions,
+            for: Self.request)
         #expect(!requests.hasDirectives)
         let others = [Self.head(3, at: 70), Self.head(4, at: 40)]
-        requests.received(Self.list(others, through: 5), from: Self.groups[1], for: Self.request)
+        requests.received(
+            Self.list(others, through: 5), from: Self.groups[1], Self.partitions, for: Self.request)
         let found = try #require(Self.answer(&requests))
         // The first group may have a chat between 50 and 40.
         #expect(found.heads.map(\.chat.rawValue) == [1, 3, 2])
@@ -91,7 +93,8 @@ struct ChatRequestsTests {
         _ = requests.takeDirectives()
         for (number, group) in Self.groups.enumerated() {
             let heads = [Self.head(UInt64(number), at: Int64(number))]
-            requests.received(Self.list(heads, through: 1), from: group, for: Self.request)
+            requests.received(
+                Self.list(heads, through: 1), from: group, Self.partitions, for: Self.request)
         }
         let found = try #require(Self.answer(&requests))
         #expect(found.heads.map(\.chat.rawValue) == [1])
@@ -118,7 +121,8 @@ struct ChatRequestsTests {
             #expect(chats.count <= 32)
             let heads = chats.map { Self.head($0.rawValue, at: Int64($0.rawValue)) }
             requests.received(
-                .page(.heads(index: LogIndex(3), heads)), from: group, for: Self.request)
+                .page(.heads(index: LogIndex(3), heads)), from: group, Self.partitions,
+                for: Self.request)
         }
         let found = try #require(Self.answer(&requests))
         #expect(found.heads.map(\.chat.rawValue) == [39, 38])
@@ -151,11 +155,13 @@ struct ChatRequestsTests {
             Self.account(4, 9, [3, 900]), Self.partitions, for: Self.request, at: Self.start)
         _ = requests.takeDirectives()
         if !isLate {
-            requests.received(.failed(.noQuorum), from: Self.groups[0], for: Self.request)
+            requests.received(
+                .failed(.noQuorum), from: Self.groups[0], Self.partitions, for: Self.request)
         }
         #expect(!requests.hasDirectives)
         requests.received(
-            Self.list([Self.head(3, at: 70)], through: 7), from: Self.groups[1], for: Self.request)
+            Self.list([Self.head(3, at: 70)], through: 7), from: Self.groups[1], Self.partitions,
+            for: Self.request)
         #expect(requests.hasDirectives != isLate)
         if isLate {
             let deadline = try #require(requests.nextDeadline)
@@ -168,7 +174,8 @@ struct ChatRequestsTests {
         #expect(found.missing == [since])
         #expect(requests.nextDeadline == nil)
         // Its answer comes too late.
-        requests.received(Self.list([], through: 9), from: Self.groups[0], for: Self.request)
+        requests.received(
+            Self.list([], through: 9), from: Self.groups[0], Self.partitions, for: Self.request)
         #expect(!requests.hasDirectives)
     }
 
@@ -183,7 +190,7 @@ struct ChatRequestsTests {
         let deadline = try #require(requests.nextDeadline)
         #expect(deadline == Self.start + .milliseconds(100))
         requests.timeDidAdvance(to: deadline)
-        guard case .propose(.mark(let marks), _)? = requests.takeDirectives().first else {
+        guard case .propose(let marks, _)? = requests.takeDirectives().first else {
             Issue.record("no proposal")
             return
         }
