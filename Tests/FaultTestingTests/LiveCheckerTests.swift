@@ -88,12 +88,12 @@ struct LiveCheckerTests {
             ])
     }
 
-    @Test func `a node must not be ready with another number of shards`() {
-        let misled = WorldTime(nanoseconds: 5)
-        let details = [nil, .start, Self.later].map {
-            ShardsNeverChange.violation(of: Self.node, shardsCount: 3, since: misled, readyAt: $0)?
+    @Test func `a node makes no group from another number of shards`() {
+        let groups = [0, 1, 100, 101].map { ReplicaGroupID($0) }
+        let details = [groups, [groups[0]], groups + [ReplicaGroupID(102)]].map {
+            ShardsNeverChange.violation(of: Self.node, shardsCount: 3, holding: $0, among: groups)?
                 .description
         }
-        #expect(details == [nil, nil, "ShardsNeverChange: n2 serves with shards: 3"])
+        #expect(details == [nil, nil, "ShardsNeverChange: n2 made g102 from its shards: 3"])
     }
 }

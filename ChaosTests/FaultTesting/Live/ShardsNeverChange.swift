@@ -1,15 +1,15 @@
 public import Base
 
-/// A node whose file has another number of message groups than its cluster does not serve.
+/// A node whose file has another number of message groups than its cluster serves by the tables.
 public enum ShardsNeverChange {
-    /// - Parameter misled: when the node's last process with the right file was killed.
-    /// - Parameter ready: when it was last asked, if it answered that it is ready.
+    /// - Parameter held: the groups of which the node has replicas.
+    /// - Parameter groups: those that the cluster has, or has had.
     public static func violation(
-        of node: NodeID, shardsCount: Int, since misled: WorldTime, readyAt ready: WorldTime?
+        of node: NodeID, shardsCount: Int, holding held: [ReplicaGroupID],
+        among groups: [ReplicaGroupID]
     ) -> Violation? {
-        guard let ready, ready > misled else { return nil }
-        var violation = Violation("ShardsNeverChange", "\(node) serves with shards: \(shardsCount)")
-        violation.times = misled...ready
-        return violation
+        held.first { !groups.contains($0) }.map {
+            Violation("ShardsNeverChange", "\(node) made \($0) from its shards: \(shardsCount)")
+        }
     }
 }

@@ -31,6 +31,8 @@ public struct FaultPlan: Sendable {
     public var hasBrokenLink = false
     public var shards = 2
     public var clients = 5
+    /// Number of further users who only send, five times a second each.
+    public var steadyClients = 0
     /// Number of ZooKeeper clients of the coordination service.
     public var coordinationClients = 0
     /// Average time between two faults.

@@ -63,8 +63,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case setLimit
     /// One node restarts with other limits in its configuration file, which do not count.
     case otherLimits
-    /// One node starts with another number of shards in its configuration file. It must refuse
-    /// that, and starts again with the right one.
+    /// One node starts with another number of shards in its configuration file. That
+    /// number must not count.
     case otherShards
     /// Some or all wall clocks are weeks ahead, and are set right later.
     case clocksAhead
@@ -125,6 +125,12 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case badClients
     case addNode
     case removeNode
+    /// Late nodes start with files that name only themselves and seeds.
+    case joinNodes
+    /// `clusterctl group split`, until the cluster has a number of message groups.
+    case splitGroups
+    /// `clusterctl node remove`.
+    case dismissNodes
     /// Nodes restart with the programs under test, one after the other.
     case upgrade
     /// Nodes go back to the earlier programs.

@@ -43,6 +43,9 @@ public struct PlanKey: Sendable {
             "wrongClockMinutes", .number(\.wrongClockMinutes, 0...1_000_000),
             "how far the first node's clock is ahead"),
         PlanKey("clients", .count(\.clients, 2...64), "users, with one device each"),
+        PlanKey(
+            "steadyClients", .count(\.steadyClients, 0...1_000),
+            "further users, who send five messages a second each"),
         PlanKey("coordinationClients", .count(\.coordinationClients, 0...64), "ZooKeeper clients"),
         PlanKey(
             "operationIntervalMilliseconds", .number(\.operationIntervalMilliseconds, 1...600_000),

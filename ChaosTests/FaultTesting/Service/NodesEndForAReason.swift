@@ -23,7 +23,7 @@ enum NodesEndForAReason {
         .failSync: [.diskFailed],
         .readError: [.diskFailed, .startRefused],
         .damage: [.diskFailed, .startRefused],
-        .downgrade: [.startRefused], .otherShards: [.startRefused],
+        .downgrade: [.startRefused],
         // Lost names can leave snapshots without a log.
         .lyingSync: [.startRefused],
         // The preloaded library sends the signal.
@@ -60,6 +60,7 @@ enum NodesEndForAReason {
                 && end.at <= fault.times.upperBound.advanced(by: delayMaximum)
         }.map(\.step.kind)
         if kinds.contains(where: { allowed[$0]?.contains(ending) == true }) { return true }
+        if ending == .startRefused, wasDismissed(end, log) { return true }
         // A node whose data was wiped cannot begin a new log on a full disk.
         let wasWiped = log.faults.contains {
             $0.step.kind == .wipe && $0.harmed.contains(end.node) && $0.began <= end.at
@@ -71,6 +72,15 @@ enum NodesEndForAReason {
             ending == .stopped || ending == .terminated && !hasServed(before: end, log)
                 || ending == .diskFailed && kinds.contains(where: hangingDisks.contains)
         case .none: false
+        }
+    }
+
+    private static func wasDismissed(_ end: FaultLog.ProcessEnd, _ log: FaultLog) -> Bool {
+        log.faults.contains {
+            guard $0.step.kind == .dismissNodes, case .nodes(let nodes) = $0.step.on else {
+                return false
+            }
+            return nodes.contains(end.node) && $0.began <= end.at
         }
     }
 

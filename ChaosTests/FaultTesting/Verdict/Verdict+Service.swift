@@ -8,8 +8,8 @@ extension Verdict {
         return [
             MajorityServes.finding(in: record), ReplicasCatchUp.finding(in: record),
             OperatorIsTold.finding(in: record), NodesEndForAReason.finding(in: record),
-            ofLoad(record),
-        ]
+            ofLoad(record), SendsArePrompt.finding(in: record),
+        ].compactMap(\.self)
     }
 
     /// All other checkers pass if nothing works. This one doubts such a run.

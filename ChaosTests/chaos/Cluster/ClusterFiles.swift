@@ -28,12 +28,14 @@ struct ClusterFiles {
         var sections: [String] = []
         /// Another number of message groups than the cluster has.
         var shardsCount: Int?
+        /// The nodes through which the reader joins.
+        var seeds: [NodeID] = []
     }
 
     let folder: Folder
     let nodes: [Node]
-    /// Maps chats to message groups.
-    let partitions: PartitionMap
+    /// Maps chats to message groups. A split changes it.
+    var partitions: PartitionMap
     /// Replicas of each group.
     let replicasCount: Int
     var adminToken: String
@@ -136,6 +138,10 @@ struct ClusterFiles {
 
     private func text(_ configuration: Configuration) -> String {
         let members = nodes.filter { configuration.members.contains($0.id) }
+        let seeds = configuration.seeds.map {
+            "\(Self.host):\(configuration.peerPorts[$0] ?? self[$0].peers.port)"
+        }
+        let sections = configuration.sections + (seeds.isEmpty ? [] : ["seeds: \(seeds)"])
         return """
             // Written by chaos.
             {
@@ -146,7 +152,7 @@ struct ClusterFiles {
               replicas: \(draft.replicas),
               nodes: [
             \(members.map { text(of: $0, in: configuration) }.joined())  ],
-            \(draft.settings)\(configuration.sections.map { "  \($0),\n" }.joined())}
+            \(draft.settings)\(sections.map { "  \($0),\n" }.joined())}
 
             """
     }

@@ -87,7 +87,7 @@ final class FileHarm: RunPart {
     /// Whether each group has at least three voters, and all of them are in step.
     private var isWhole: Bool {
         guard run.watch.isReady(since: harmedAt) else { return false }
-        return run.plan.groups.allSatisfy { group in
+        return run.groups.allSatisfy { group in
             guard let leader = run.watch.leadership(of: group) else { return false }
             let voters = leader.members.filter { $0.standing == .voter }
             let intact = voters.filter { member in

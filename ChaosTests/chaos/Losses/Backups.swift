@@ -27,7 +27,7 @@ final class Backups: RunPart {
 
     func advance() {
         guard run.plan.has(.backup) || run.plan.goesBack else { return }
-        for group in run.plan.groups {
+        for group in run.groups {
             voters[group] = run.watch.voters(of: group) ?? voters[group]
         }
     }
@@ -35,7 +35,7 @@ final class Backups: RunPart {
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
         // The command gives up at once if no node answers. Without a leader it would wait.
         guard !run.watch.reports.isEmpty else { return fault.refuse("no node answers") }
-        let voters = run.plan.groups.map { self.voters[$0] ?? [] }
+        let voters = run.groups.map { self.voters[$0] ?? [] }
         let numbers = voters.map { JSONValue.array($0.map { .integer(Int64($0.rawValue)) }) }
         let call = run.begin(.backup, key: "backup", .array(numbers))
         let result = try run.clusterctl(["backup", folder.path], within: Self.timeout)

@@ -55,7 +55,7 @@ final class Recovery {
     private func votersInStep() throws(ChaosFailure) -> SortedMap<ReplicaGroupID, [NodeID]> {
         let (since, watch) = (run.now, run.watch)
         try run.turns.wait(for: "all nodes are ready") { watch.isReady(since: since) }
-        let leaders = run.plan.groups.compactMap(watch.leadership)
+        let leaders = run.groups.compactMap(watch.leadership)
         var voters = SortedMap<ReplicaGroupID, [NodeID]>()
         for leader in leaders { voters[leader.group] = watch.voters(of: leader.group) }
         try run.turns.wait(for: "all voters have caught up") {

@@ -1,21 +1,19 @@
+import Placement
 import AdminWire
 import Base
 import FaultTesting
 
-/// A node is killed, and starts with a wrong number of message groups in its file. It must refuse
-/// that. The fault ends with the refusal, and the next start has the right file.
+/// A node is killed, and starts with a wrong number of message groups in its file. It must serve by
+/// the cluster's tables. Its next start has the right file.
 final class OtherShards: RunPart {
     static let nemeses = [
         Nemesis(
-            .otherShards, .lasting(5_000...5_000),
-            "a node must refuse a file with another number of shards, within `seconds`")
+            .otherShards, .lasting(15_000...15_000),
+            "a node restarts with another number of shards, and is ready within `seconds`")
     ]
 
-    /// Source: deployment.md — the node cannot start with its configuration.
-    private static let refusalStatus: Int32 = 78
-
     private unowned let run: PlanRun
-    /// The nodes that have the wrong file now.
+    /// The nodes that have the wrong file, and were not ready with it yet.
     private var misled: [(node: NodeID, fault: Fault)] = []
 
     init(_ run: PlanRun) { self.run = run }
@@ -38,26 +36,21 @@ final class OtherShards: RunPart {
         configuration.shardsCount = run.plan.shards + 1
     }
 
-    func processEnded(_ end: FaultLog.ProcessEnd) {
-        guard end.exitCode == Self.refusalStatus,
-            let index = misled.firstIndex(where: { $0.node == end.node })
-        else { return }
-        let fault = misled.remove(at: index).fault
-        fault.tookEffect = true
-        if !misled.contains(where: { $0.fault === fault }) { fault.endsAt = run.now }
-    }
-
-    func end(_ fault: Fault) throws(ChaosFailure) {
-        for (node, _) in misled.filter({ $0.fault === fault }) {
-            let ready = run.watch.reports[node].flatMap {
-                $0.status.node.state == .ready ? $0.at : nil
-            }
+    func advance() {
+        for (node, fault) in misled {
+            guard let status = run.watch.reports[node]?.status, status.node.state == .ready,
+                status.node.pid == run[node].processID
+            else { continue }
+            let held = status.groups.map(\.group).filter { !GroupNumbers.isSuccessor($0) }
             run.report(
                 ShardsNeverChange.violation(
-                    of: node, shardsCount: run.plan.shards + 1, since: fault.record.began,
-                    readyAt: ready))
-            try run[node].kill(for: fault)
+                    of: node, shardsCount: run.plan.shards + 1, holding: held,
+                    among: run.plan.groups))
+            fault.tookEffect = true
+            misled.removeAll { $0.node == node }
+            if !misled.contains(where: { $0.fault === fault }) { fault.endsAt = run.now }
         }
-        misled.removeAll { $0.fault === fault }
     }
+
+    func end(_ fault: Fault) { misled.removeAll { $0.fault === fault } }
 }

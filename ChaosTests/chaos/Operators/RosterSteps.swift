@@ -23,7 +23,7 @@ final class RosterSteps: RunPart {
     init(_ run: PlanRun) {
         self.run = run
         waiting = run.files.nodes.suffix(run.plan.lateNodes).map(\.id)
-        guard !waiting.isEmpty, !run.plan.has(.addNode) else { return }
+        guard !waiting.isEmpty, !run.plan.has(.addNode), !run.plan.has(.joinNodes) else { return }
         run.schedule.steps.insert(PlanStep(.addNode, atMilliseconds: 0), at: 0)
     }
 
@@ -80,7 +80,7 @@ final class RosterSteps: RunPart {
     }
 
     private func remove(_ node: NodeID, _ acting: Operator) throws(ChaosFailure) -> Bool {
-        for group in run.plan.groups {
+        for group in run.groups {
             guard try replace(node, in: group, acting) else { return false }
         }
         guard try acting.stopForGood(node),

@@ -3,7 +3,7 @@ extension RunParts {
     static var operators: [any RunPart.Type] {
         [
             GroupSteps.self, LimitSteps.self, OtherShards.self, RosterSteps.self, UpgradeSteps.self,
-            SecretRotation.self, PlanCommands.self, ReplicaComparison.self,
+            GrowthSteps.self, SecretRotation.self, PlanCommands.self, ReplicaComparison.self,
         ]
     }
 }

@@ -69,6 +69,6 @@ final class ClusterWatch {
         let areReady = run.machines.filter(\.isWanted).allSatisfy { machine in
             reports[machine.id].map { $0.status.node.state == .ready && $0.at >= time } ?? false
         }
-        return areReady && run.plan.groups.allSatisfy { leadership(of: $0) != nil }
+        return areReady && run.groups.allSatisfy { leadership(of: $0) != nil }
     }
 }

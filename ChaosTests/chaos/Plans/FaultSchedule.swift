@@ -109,9 +109,10 @@ final class FaultSchedule {
 
     /// Records that an operator's step harms `nodes` only while `body` runs.
     func harm<Result>(
-        _ nodes: [NodeID], during step: Fault, _ body: (Fault) throws(ChaosFailure) -> Result
+        _ nodes: [NodeID], during step: Fault, as kind: NemesisKind? = nil,
+        _ body: (Fault) throws(ChaosFailure) -> Result
     ) throws(ChaosFailure) -> Result {
-        var own = PlanStep(step.kind, atMilliseconds: passed / Nanoseconds.millisecond)
+        var own = PlanStep(kind ?? step.kind, atMilliseconds: passed / Nanoseconds.millisecond)
         own.on = .nodes(nodes)
         let fault = Fault(
             FaultLog.Fault(own, isPlanned: step.record.isPlanned, began: run.now),

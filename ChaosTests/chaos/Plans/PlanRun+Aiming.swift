@@ -29,7 +29,7 @@ extension PlanRun {
     ) -> PlanStep.Target? {
         switch victim {
         case .anyNode: .nodes([random.choice(of: present)])
-        case .leader: .leader(of: random.choice(of: plan.groups))
+        case .leader: .leader(of: random.choice(of: groups))
         case .several:
             .nodes(
                 random.shuffled(present).prefix(random.within(2...max(2, present.count))).sorted())
@@ -53,8 +53,8 @@ extension PlanRun {
 
     /// Takes nodes in this order, as long as each group keeps a majority without them.
     private func minority(of order: [NodeID]) -> [NodeID] {
-        let groups = plan.groups.compactMap { watch.voters(of: $0) }
-        guard groups.count == plan.groups.count else { return [] }
+        let groups = self.groups.compactMap { watch.voters(of: $0) }
+        guard groups.count == self.groups.count else { return [] }
         var taken: [NodeID] = []
         for node in order
         where groups.allSatisfy({ $0.count(where: (taken + [node]).contains) * 2 < $0.count }) {

@@ -1,3 +1,4 @@
+import Placement
 import AdminWire
 import Base
 import FaultTesting
@@ -51,6 +52,9 @@ final class PlanRun: TurnTaker {
     var now: WorldTime { WorldTime(nanoseconds: (SystemClock.instant() - began).nanoseconds) }
 
     func instant(_ time: WorldTime) -> Instant { began + .nanoseconds(time.nanoseconds) }
+
+    /// The groups that serve now.
+    var groups: [ReplicaGroupID] { [GroupNumbers.coordination] + files.groups }
 
     subscript(node: NodeID) -> Machine { machines[files[node].index] }
 

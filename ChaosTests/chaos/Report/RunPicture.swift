@@ -198,7 +198,7 @@ private struct RunPicture {
     /// A line under the lane. Each of the first three groups that the node leads makes it thicker.
     private mutating func drawLeading(of node: NodeID) {
         var changes: [(at: WorldTime, count: Int)] = []
-        for group in record.plan.groups {
+        for group in Set(record.log.groupSightings.map(\.group)).sorted() {
             for span in record.log.sightings(of: group).all where span.value.leader == node {
                 changes += [(span.times.lowerBound, 1), (span.times.upperBound, -1)]
             }

@@ -68,7 +68,7 @@ public struct RunReport {
         let plan = record.plan
         let cluster = [
             RunFigures.text(plan.nodes, "node"), RunFigures.text(plan.shards, "message group"),
-            RunFigures.text(plan.clients, "client"),
+            RunFigures.text(plan.clients + plan.steadyClients, "client"),
         ]
         let stalled = record.log.stalls.reduce(0) { min($0 + $1.nanoseconds, 1 << 60) }
         let facts =

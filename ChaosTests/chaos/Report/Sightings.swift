@@ -24,9 +24,15 @@ final class Sightings: RunPart {
         lastTurn = now
         guard now >= nextLook else { return }
         nextLook = now.advanced(by: Self.interval)
-        let leaderships = run.plan.groups.map(run.watch.leadership)
-        for (group, leadership) in zip(run.plan.groups, leaderships) {
+        let leaderships = run.groups.map(run.watch.leadership)
+        for (group, leadership) in zip(run.groups, leaderships) {
             note(group, leadership, at: now)
+        }
+        let ended = groups.values.filter { !run.groups.contains($0.group) }.map(\.group)
+        for group in ended.sorted() {
+            groups[group] = nil
+            run.log.groupSightings.append(
+                FaultLog.GroupSighting(group, at: now, leader: nil, voters: []))
         }
         for machine in run.machines {
             let state = state(of: machine, leaderships.compactMap(\.self))

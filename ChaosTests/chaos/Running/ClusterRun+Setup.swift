@@ -13,7 +13,8 @@ extension ClusterRun {
     /// The nodes take turns in answering the harness's requests.
     private func node(_ index: Int) -> SocketAddress { nodes[index % nodes.count].files.clients }
 
-    func createUsers() throws(ChaosFailure) {
+    /// - Parameter later: nodes that the devices also know, although they do not run yet.
+    func createUsers(knowing later: [ClusterFiles.Node] = []) throws(ChaosFailure) {
         let names = (0..<load.connectionsCount).map { "chaos\($0)" }
         let registrations = names.enumerated().map { index, name in
             let request = UserRequest(name: name, password: Self.password)
@@ -31,8 +32,8 @@ extension ClusterRun {
         }
         let sessions = try turns.ask(logIns, "log users in", as: SessionAnswer.self)
         let homes = try homes(of: sessions.map(\.token))
-        let addresses = nodes.map {
-            ServerAddress(host: $0.files.clients.host, port: $0.files.clients.port)
+        let addresses = (nodes.map(\.files) + later).map {
+            ServerAddress(host: $0.clients.host, port: $0.clients.port)
         }
         for (index, session) in sessions.enumerated() {
             let settings = Device.settings(addresses, home: homes[index], token: session.token)

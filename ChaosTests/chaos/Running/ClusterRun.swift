@@ -37,15 +37,21 @@ final class ClusterRun: TurnTaker, SocketOwner {
 
     private static let stuckMaximum = Duration.seconds(30)
 
-    init(_ load: LoadPlan, _ files: ClusterFiles, chatnode: String) throws(ChaosFailure) {
+    convenience init(_ load: LoadPlan, _ files: ClusterFiles, chatnode: String) throws(ChaosFailure)
+    {
+        self.init(load, files, chatnode: chatnode, sharing: try Turns())
+        turns.taker = self
+    }
+
+    /// Only the clients, for a plan's run. That run starts the nodes, and calls `advance`.
+    init(_ load: LoadPlan, _ files: ClusterFiles, chatnode: String, sharing turns: Turns) {
         self.load = load
         self.files = files
-        turns = try Turns()
+        self.turns = turns
         random = SeededRandom(seed: load.seed)
         nodes = files.nodes.map {
             NodeProcess($0, program: chatnode, configuration: files.configuration)
         }
-        turns.taker = self
     }
 
     func log(_ text: String) { StandardError.write("chaos: \(text)\n") }

@@ -27,6 +27,9 @@ extension Nemesis {
     static func problems(of plan: FaultPlan) -> [PlanFailure.Problem] {
         var found = plan.problems(for: "the simulator", having: NemesisKind.simulated)
         if plan.usesTLS { found.append(plan.problem(with: "tls", "the simulator has no TLS")) }
+        if plan.steadyClients > 0 {
+            found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
+        }
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
             found.append(plan.problem(with: key, "only chaos has \"\(key)\""))

@@ -127,7 +127,8 @@ struct Nemesis: Sendable {
             beginBadDay(kind, on: someLeader(cluster) ?? node, &cluster)
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
             .overload, .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
-            .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command:
+            .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
+            .joinNodes, .splitGroups, .dismissNodes:
             unreachable("the simulator refuses plans with \(kind)")
         }
     }

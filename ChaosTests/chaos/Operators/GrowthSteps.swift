@@ -1,0 +1,230 @@
+import AdminWire
+import Base
+import FaultTesting
+import Placement
+
+/// An operator lets nodes join from seeds, splits message groups, or removes nodes. Each step ends
+/// when the cluster has done its part. The node in `to` is killed once while that work goes on.
+///
+/// Source: growth.md in the manual.
+final class GrowthSteps: RunPart {
+    static let nemeses = [
+        Nemesis(
+            .joinNodes, .operators, on: .nobody, keys: [.on, .to],
+            "late nodes start from seeds, and get their share; `to` is killed meanwhile"),
+        Nemesis(
+            .splitGroups, .operators, on: .nobody, keys: [.to, .value],
+            "splits until there are `value` message groups; `to` is killed meanwhile"),
+        Nemesis(
+            .dismissNodes, .operators, on: .nobody, keys: [.on, .to],
+            "`node remove`, until the nodes have ended; `to` is killed meanwhile"),
+    ]
+
+    /// One row of `clusterctl node list`.
+    private struct Row {
+        let node: Int64
+        let isGone: Bool
+        let messageGroupsCount: Int
+        let isWaiting: Bool
+    }
+
+    private static let groupsMaximum: Int64 = 64
+    /// Source: deployment.md — the node cannot start, or was removed.
+    private static let refusalStatus: Int32 = 78
+
+    private unowned let run: PlanRun
+    private var joined: [NodeID] = []
+    private var dismissed: [NodeID] = []
+
+    init(_ run: PlanRun) { self.run = run }
+
+    static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
+        var found = plan.problems(ifRandom: nemeses.map(\.kind))
+        var present = plan.firstNodes
+        var waiting = plan.nodeIDs.filter { !present.contains($0) }
+        for step in plan.steps {
+            let nodes = step.on?.namedNodes ?? []
+            if step.kind == .joinNodes {
+                if nodes.isEmpty || !nodes.allSatisfy(waiting.contains) || plan.has(.addNode) {
+                    found.append(step.mistake("needs late nodes in \"on\", and no \"addNode\""))
+                }
+                waiting.removeAll(where: nodes.contains)
+                present += nodes
+            } else if step.kind == .dismissNodes {
+                let isKnown = nodes.allSatisfy(present.contains)
+                present.removeAll(where: nodes.contains)
+                if nodes.isEmpty || !isKnown || present.count < 3 {
+                    found.append(step.mistake("needs nodes of the cluster, and must leave three"))
+                }
+            } else if step.kind == .splitGroups,
+                !(Int64(plan.shards) < step.value ?? 0 && step.value ?? 0 <= groupsMaximum)
+            {
+                found.append(
+                    step.mistake("needs a \"value\" above \"shards\", up to \(groupsMaximum)"))
+            }
+        }
+        return found
+    }
+
+    /// No node's file ever names a node that has joined from seeds, other than its own.
+    func configure(_ configuration: inout ClusterFiles.Configuration) {
+        guard let reader = configuration.reader, !(joined + dismissed).isEmpty else { return }
+        if joined.contains(reader) {
+            configuration.members = [reader]
+            configuration.seeds = run.members.filter { $0 != reader }
+        } else {
+            configuration.members = (configuration.members + dismissed).filter {
+                !joined.contains($0)
+            }
+        }
+    }
+
+    func processEnded(_ end: FaultLog.ProcessEnd) {
+        guard dismissed.contains(end.node), end.exitCode == Self.refusalStatus else { return }
+        run[end.node].isWanted = false
+    }
+
+    func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
+        let acting = Operator(run, fault)
+        if fault.kind == .joinNodes {
+            fault.tookEffect = try join(fault.nodes, acting)
+        } else if fault.kind == .splitGroups {
+            fault.tookEffect = try split(into: Int(fault.step.value ?? 0), acting)
+        } else {
+            fault.tookEffect = try dismiss(fault.nodes, acting)
+        }
+        return true
+    }
+
+    // MARK: Nodes
+
+    private func join(_ nodes: [NodeID], _ acting: Operator) throws(ChaosFailure) -> Bool {
+        joined += nodes
+        for node in nodes {
+            (run[node].programs, run[node].isWanted) = (run.operatorsPrograms, true)
+        }
+        let areReady = try run.turns.holds(within: Operator.timeout) {
+            nodes.allSatisfy { acting.readyStatus(of: $0) != nil }
+        }
+        guard areReady else { return acting.step.refuse("a new node did not get ready") }
+        try writeFile(for: acting.present)
+        let hasBegun = try waitForRoster("a replica on a new node", acting) { rows in
+            rows.contains { $0.messageGroupsCount > 0 && nodes.contains(NodeID(UInt16($0.node))) }
+        }
+        guard hasBegun else { return false }
+        try killVictims(of: acting.step)
+        return try waitForRoster("equal shares", acting) { rows in
+            let counts = rows.filter { !$0.isGone }.map(\.messageGroupsCount)
+            return (counts.max() ?? 0) - (counts.min() ?? 0) <= 1
+                && !rows.contains(where: \.isWaiting)
+        }
+    }
+
+    private func dismiss(_ nodes: [NodeID], _ acting: Operator) throws(ChaosFailure) -> Bool {
+        dismissed += nodes
+        try writeFile(for: run.members.filter { !nodes.contains($0) })
+        for node in nodes {
+            guard try acting.insist(["node", "remove", node.digits]) != nil else { return false }
+        }
+        try run.turns.pause(.milliseconds(acting.step.random.within(0...1_000)))
+        try killVictims(of: acting.step)
+        let areGone = try waitForRoster("the removal", acting) { rows in
+            nodes.allSatisfy { node in rows.contains { $0.node == node.rawValue && $0.isGone } }
+        }
+        guard areGone else { return false }
+        return try run.turns.holds(within: Operator.timeout) {
+            nodes.allSatisfy { !run[$0].isWanted }
+        } || acting.step.refuse("a removed node runs on")
+    }
+
+    private func waitForRoster(_ what: String, _ acting: Operator, _ isDone: ([Row]) -> Bool)
+        throws(ChaosFailure) -> Bool
+    {
+        var last = ""
+        let hasCome = try run.turns.holds(within: Operator.timeout) { () throws(ChaosFailure) in
+            try run.turns.pause(Operator.retryDelay)
+            let result = try run.clusterctl(["node", "list", "--json"])
+            last = result.summary
+            let rows = try Self.list(in: result).map { row in
+                Row(
+                    node: row["node"]?.integer ?? 0, isGone: row["state"]?.string == "gone",
+                    messageGroupsCount: (row["replicas"]?.array ?? []).count {
+                        $0.integer ?? 0 > GroupNumbers.membership.rawValue
+                    }, isWaiting: row["waits_for"]?.array?.isEmpty == false)
+            }
+            return !rows.isEmpty && isDone(rows)
+        }
+        return hasCome || acting.step.refuse("waited in vain for \(what): \(last)")
+    }
+
+    private func writeFile(for members: [NodeID]) throws(ChaosFailure) {
+        run.members = members
+        _ = try run.writeConfiguration(for: nil)
+    }
+
+    // MARK: Groups
+
+    /// Splits the widest group, again and again. The kill comes during the split in the middle.
+    private func split(into count: Int, _ acting: Operator) throws(ChaosFailure) -> Bool {
+        let middle = (run.files.partitions.shardsCount + count) / 2
+        while run.files.partitions.shardsCount < count {
+            let map = run.files.partitions
+            guard let parent = map.shares.max(by: { $0.partitions.count < $1.partitions.count })
+            else { unreachable("a map has no groups") }
+            let words = ["group", "split", "\(parent.group)", "--json"]
+            if map.shardsCount == middle, !acting.step.others.isEmpty {
+                guard try acting.insist(words) != nil else { return false }
+                try killVictims(of: acting.step)
+            }
+            guard try acting.insist(words + ["--wait", "40"]) != nil, try follow(parent, acting)
+            else { return false }
+        }
+        return true
+    }
+
+    /// Puts the successors of `parent` into the run's map.
+    private func follow(_ parent: GroupShare, _ acting: Operator) throws(ChaosFailure) -> Bool {
+        try run.turns.holds(within: Operator.timeout) { () throws(ChaosFailure) in
+            let rows = try Self.list(in: try run.clusterctl(["groups", "--json"]))
+            let successors = rows.compactMap(Self.share).filter {
+                $0.group != parent.group && parent.partitions.covers($0.partitions)
+            }.sorted { $0.partitions.lowerBound < $1.partitions.lowerBound }
+            guard successors.divide(parent) else { return false }
+            run.files.partitions = run.files.partitions.succeeded(by: successors)
+            return true
+        } || acting.step.refuse("clusterctl groups shows no successors of \(parent.group)")
+    }
+
+    private static func share(in row: JSONValue) -> GroupShare? {
+        let ends = (row["partitions"]?.array ?? []).compactMap {
+            $0.integer.flatMap(UInt16.init(exactly:))
+        }
+        guard row["kind"]?.string == "messages", ends.count == 2, ends[0] <= ends[1],
+            let number = row["group"]?.integer.flatMap(UInt32.init(exactly:))
+        else { return nil }
+        return GroupShare(ReplicaGroupID(number), partitions: ends[0]..<ends[1] + 1)
+    }
+
+    // MARK: All steps
+
+    private func killVictims(of step: Fault) throws(ChaosFailure) {
+        guard !step.others.isEmpty else { return }
+        run.say("killing \(step.others.map(\.description).joined(separator: " "))")
+        try run.schedule.harm(step.others, during: step, as: .killOne) {
+            inner throws(ChaosFailure) in
+            inner.detail = "during \(step.kind)"
+            for node in step.others { try run[node].kill(for: inner) }
+            try run.turns.pause(.seconds(1))
+        }
+    }
+
+    /// Empty if the program printed nothing, because no node answered.
+    private static func list(in result: Command.Result) throws(ChaosFailure) -> [JSONValue] {
+        guard !result.output.isEmpty else { return [] }
+        do throws(JSONFailure) {
+            return try JSONValue.parse(result.output).array ?? []
+        } catch {
+            throw .answered("clusterctl printed no JSON: \(result.summary)")
+        }
+    }
+}
