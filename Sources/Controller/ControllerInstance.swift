@@ -138,6 +138,7 @@ public struct ControllerInstance: Sendable {
         let change =
             tableChange(picture)
             ?? ringChange(picture, at: now, &deadlines)
+            ?? planner.record(picture)
             ?? groupChange(picture, at: now, &deadlines)
         if let change {
             changesCount += 1
@@ -155,7 +156,7 @@ public struct ControllerInstance: Sendable {
     /// What follows from the tree alone, and so waits for no time.
     private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
         if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
-        if let change = planner.firstFormat(picture) ?? planner.record(picture) { return change }
+        if let change = planner.firstFormat(picture) { return change }
         return planner.publication(picture) ?? planner.retirement(picture)
             ?? planner.removal(picture)
     }

@@ -11,7 +11,7 @@ import ZooKeeperWire
         var world = World()
         for id in 1...3 as ClosedRange<UInt16> { world.start(id) }
         world.run(for: .seconds(3_600))
-        #expect(world.reasons == [.bootstrap(znodesCount: 12)])
+        #expect(world.reasons == [.bootstrap(znodesCount: 16)])
         #expect(
             world.tree.ring == Ring.balanced(over: (1...3).map { NodeID($0) }, epoch: RingEpoch(1)))
         #expect(world.tree.partitions == PartitionMap.balanced(shardsCount: 2))
@@ -29,7 +29,7 @@ import ZooKeeperWire
             for id in 1...3 as ClosedRange<UInt16> { world.start(id) }
             world.run(for: .seconds(10))
             #expect(world.crashesCount == 1)
-            #expect(world.tree.facts.znodes.count == 8 + 6 + 3)
+            #expect(world.tree.facts.znodes.count == 9 + 6 + 3 + 3)
             #expect(world.isSettled(over: [1, 2, 3]))
         }
     }

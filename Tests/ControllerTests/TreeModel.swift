@@ -79,7 +79,36 @@ struct TreeModel {
         _ = apply([.setData(SetDataRequest(path: path, data: data))])
     }
 
+    /// Creates the znode, or replaces its data.
+    mutating func put(_ path: ZnodePath, _ data: Bytes) {
+        guard facts.znodes[path] == nil else { return set(path, data) }
+        _ = apply([.create(CreateRequest(path: path, data: data, mode: .persistent))])
+    }
+
+    /// As the group's leader does. Without `voters` it has the assigned ones.
+    mutating func reportVoters(of id: UInt32, _ voters: [NodeID]? = nil) {
+        facts.votersInForce[ReplicaGroupID(id)] = voters ?? group(id)?.voters
+    }
+
     // MARK: What is in it
+
+    /// Ascending.
+    var groups: [UInt32] {
+        facts.znodes.keys.filter { $0.parent == RookeryPaths.groups }
+            .compactMap { $0.name.text.flatMap { UInt32($0) } }.sorted()
+    }
+
+    var settings: SettingsTable? {
+        read(RookeryPaths.settings) { data throws(DecodeFailure) in
+            try SettingsTable(decoding: data)
+        }
+    }
+
+    func record(_ id: UInt16) -> NodeRecord? {
+        read(RookeryPaths.record(of: NodeID(id))) { data throws(DecodeFailure) in
+            try NodeRecord(decoding: data)
+        }
+    }
 
     var ring: Ring? {
         read(RookeryPaths.ring) { data throws(DecodeFailure) in try Ring(decoding: data) }

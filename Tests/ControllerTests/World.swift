@@ -35,7 +35,7 @@ struct World: CustomTestStringConvertible {
     /// Of a controller that is no more.
     private var late: (change: ControllerChange, crash: Crash)?
     private let settings: ControllerSettings
-    private let foundation: ControllerFoundation
+    var foundation: ControllerFoundation
     private var controller: ControllerInstance
 
     init(
@@ -57,8 +57,9 @@ struct World: CustomTestStringConvertible {
         }
         foundation = ControllerFoundation(
             ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
-            partitions: PartitionMap.balanced(shardsCount: 2), groups: assignments,
-            nodes: registrations)
+            partitions: PartitionMap.balanced(shardsCount: groups.count { $0 >= 100 }),
+            groups: assignments,
+            nodes: registrations, replicas: 3)
         self.settings = settings
         self.crash = crash
         controller = ControllerInstance(foundation: foundation, settings: settings)

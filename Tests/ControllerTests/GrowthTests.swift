@@ -1,0 +1,253 @@
+import Base
+import Controller
+import Placement
+import Settings
+import Testing
+import ZooKeeperWire
+
+extension World {
+    /// All nodes run, and all groups have their voters. The ring moves in one step.
+    fileprivate static func running(_ nodes: ClosedRange<UInt16>, shards: UInt32) -> World {
+        var settings = ControllerSettings()
+        settings.arcsPerStepMaximum = Int(Limits.arcsCount)
+        var world = World(nodes: nodes, groups: [0, 1] + (100..<100 + shards), settings: settings)
+        for id in nodes { world.start(id) }
+        world.follow(seconds: 1)
+        return world
+    }
+
+    /// The groups take on their assigned voters within a second.
+    fileprivate mutating func follow(seconds: Int) {
+        for _ in 0..<seconds {
+            run(for: .seconds(1))
+            let before = tree.facts
+            for id in tree.groups { tree.reportVoters(of: id) }
+            if tree.facts != before { tell() }
+        }
+    }
+
+    fileprivate mutating func order(_ state: NodeRecord.State, for id: UInt16) throws {
+        var record = try #require(tree.record(id))
+        record.state = state
+        set(RookeryPaths.record(of: NodeID(id)), record.encoded())
+    }
+
+    fileprivate mutating func edit(_ id: UInt32, _ body: (inout GroupAssignment) -> Void) throws {
+        var assignment = try #require(tree.group(id))
+        body(&assignment)
+        set(RookeryPaths.group(ReplicaGroupID(id)), assignment.encoded())
+    }
+
+    /// Plans that 2000 and 2001 take over from 100.
+    fileprivate mutating func planSplit() throws {
+        let parent = try #require(tree.group(100))
+        for (id, range) in [(2_000, 0..<256), (2_001, 256..<512)] as [(UInt32, PartitionRange)] {
+            var successor = parent
+            (successor.partitions, successor.parent) = (range, ReplicaGroupID(100))
+            tree.put(RookeryPaths.group(ReplicaGroupID(id)), successor.encoded())
+        }
+        try edit(100) { $0.successors = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)] }
+    }
+
+    /// Starts a node in the zone of all others.
+    fileprivate mutating func join(_ id: UInt16) {
+        for node in tree.registered.map(\.rawValue) + [id] {
+            tree.register(
+                node, NodeRegistration(host: "h\(node)", zone: "z", incarnation: Incarnation(1)))
+        }
+        tell()
+    }
+
+    fileprivate func voters(_ id: UInt32) -> [UInt16] {
+        tree.group(id)?.voters.map(\.rawValue) ?? []
+    }
+
+    /// The replicas of message groups on a node.
+    fileprivate func held(_ node: UInt16) -> Int {
+        tree.groups.count { $0 >= 100 && voters($0).contains(node) }
+    }
+}
+
+@Suite struct GrowthTests {
+    @Test("the third format gets a roster, replicas and ranges in one change")
+    func upgrade() throws {
+        var world = World()
+        world.foundation.formats = .first ... .rules
+        world.tree = TreeModel()
+        world.begin()
+        for id in 1...2 as ClosedRange<UInt16> { world.start(id) }
+        world.run(for: .seconds(1))
+        #expect(world.tree.record(1) == nil)
+        #expect(world.tree.settings?.replicas == nil)
+        #expect(world.tree.group(101)?.partitions == nil)
+        let before = world.reasons.count
+        world.set(RookeryPaths.format, FormatTable(.third).encoded())
+        world.run(for: .seconds(1))
+        #expect(world.reasons.count == before + 1)
+        #expect(world.tree.record(3)?.host == "h3")
+        #expect(world.tree.settings?.replicas == 3)
+        #expect(world.tree.settings?.revision == 2)
+        #expect(world.tree.group(101)?.partitions == 512..<1_024)
+    }
+
+    @Test("a new node gets its share of the replicas with the fewest moves")
+    func balance() {
+        var world = World.running(1...3, shards: 8)
+        world.join(4)
+        world.follow(seconds: 4)
+        #expect(world.held(4) == 0)
+        world.follow(seconds: 25)
+        #expect((1...4).map(world.held) == [6, 6, 6, 6])
+        #expect(world.reasons.count { if case .move = $0 { true } else { false } } == 6)
+        #expect(world.voters(0) == [1, 2, 3])
+    }
+
+    @Test("balance never puts two voters into one zone, and five nodes coordinate")
+    func zones() {
+        var world = World.running(1...3, shards: 4)
+        world.start(4)
+        world.start(5)
+        world.follow(seconds: 30)
+        #expect((1...5).map(world.held) == [2, 2, 4, 2, 2])
+        #expect(world.voters(0) == [1, 2, 3, 4, 5])
+    }
+
+    enum Obstacle: CaseIterable { case absentNode, lowDisk, sharedRuns, order, drain }
+
+    @Test("balance waits", arguments: Obstacle.allCases)
+    func waiting(for obstacle: Obstacle) throws {
+        var world = World.running(1...3, shards: 2)
+        world.join(4)
+        world.follow(seconds: 1)
+        switch obstacle {
+        case .absentNode:
+            world.tree.put(RookeryPaths.record(of: NodeID(9)), NodeRecord().encoded())
+            world.begin()
+        case .lowDisk: world.tree.put(RookeryPaths.lowDisk(of: NodeID(4)), Bytes())
+        case .sharedRuns:
+            for id in 100...101 as ClosedRange<UInt32> {
+                world.tree.put(RookeryPaths.sharedRuns(of: ReplicaGroupID(id)), Bytes())
+            }
+        case .order:
+            for id in 100...101 as ClosedRange<UInt32> {
+                try world.edit(id) { $0.orderedEpoch = 1 }
+            }
+        case .drain: try world.order(.draining, for: 4)
+        }
+        world.tell()
+        world.follow(seconds: 200)
+        #expect(world.held(4) == 0)
+        world.follow(seconds: 500)
+        #expect(world.held(4) == ([.absentNode, .order].contains(obstacle) ? 1 : 0))
+    }
+
+    @Test("a drained node keeps its replicas and nothing else")
+    func drain() throws {
+        var world = World.running(1...3, shards: 4)
+        try world.order(.draining, for: 2)
+        world.follow(seconds: 5)
+        #expect(world.isSettled(over: [1, 3]))
+        #expect(world.tree.groups.allSatisfy { world.tree.group($0)?.preferredLeader != NodeID(2) })
+        world.stop(2)
+        world.start(2)
+        world.follow(seconds: 20)
+        #expect(world.held(2) == 4)
+        #expect(world.tree.record(2)?.state == .draining)
+    }
+
+    @Test("a living and a lost node leave, and the last three stay")
+    func removal() throws {
+        var world = World.running(1...5, shards: 4)
+        try world.order(.leaving, for: 5)
+        world.run(for: .seconds(20))
+        #expect(world.tree.record(5)?.state == .leaving, "no group has let it go yet")
+        world.follow(seconds: 15)
+        #expect(world.tree.record(5)?.state == .gone)
+        world.stop(4)
+        try world.order(.leaving, for: 4)
+        world.follow(seconds: 15)
+        #expect(world.tree.record(4)?.state == .gone)
+        #expect(world.tree.groups.allSatisfy { world.voters($0) == [1, 2, 3] })
+        try world.order(.leaving, for: 3)
+        world.follow(seconds: 15)
+        #expect(world.tree.record(3)?.state == .leaving)
+        #expect(world.held(3) == 4)
+    }
+
+    @Test("a move to a node that fails and is removed gets another node")
+    func redirection() throws {
+        var world = World.running(1...3, shards: 2)
+        world.join(4)
+        world.run(for: .seconds(20))
+        #expect(world.held(4) == 1)
+        world.stop(4)
+        try world.order(.leaving, for: 4)
+        world.run(for: .seconds(5))
+        #expect(world.tree.record(4)?.state == .gone)
+    }
+
+    @Test("groups follow the number of replicas", arguments: [1, 4])
+    func count(replicas: Int) throws {
+        var world = World.running(1...4, shards: 2)
+        var settings = try #require(world.tree.settings)
+        settings.replicas = replicas
+        world.set(RookeryPaths.settings, settings.encoded())
+        world.follow(seconds: 20)
+        #expect(
+            world.tree.groups.map { world.voters($0).count } == [3, replicas, replicas, replicas])
+    }
+
+    @Test("a split is published when both successors lead, and its parent never returns")
+    func split() throws {
+        var world = World.running(1...3, shards: 2)
+        try world.planSplit()
+        let recovery = GroupRecovery(era: Era(65_537), node: NodeID(1)).encoded()
+        world.tree.put(RookeryPaths.recovery(of: ReplicaGroupID(100)), recovery)
+        world.tree.reportVoters(of: 2_000)
+        world.tell()
+        world.run(for: .seconds(5))
+        #expect(world.tree.partitions?.epoch == 1)
+        try world.edit(2_000) { $0.parent = nil }
+        world.follow(seconds: 2)
+        let map = world.tree.partitions
+        #expect(map?.messageGroups.map(\.rawValue) == [2_000, 2_001, 101])
+        #expect(world.tree.group(100) != nil)
+        try world.edit(2_001) { $0.parent = nil }
+        world.follow(seconds: 2)
+        let inherited = world.tree.facts.znodes[RookeryPaths.recovery(of: ReplicaGroupID(2_001))]
+        #expect(inherited?.data == recovery)
+        world.begin()
+        world.set(RookeryPaths.partitions, "")
+        world.follow(seconds: 2)
+        #expect(world.tree.partitions == map)
+        #expect(world.tree.groups == [0, 1, 101, 2_000, 2_001])
+    }
+
+    @Test("a leaving voter stays in a parent, and is replaced in its successors")
+    func parent() throws {
+        var world = World.running(1...3, shards: 2)
+        try world.planSplit()
+        world.join(4)
+        try world.order(.leaving, for: 3)
+        world.follow(seconds: 20)
+        #expect(world.voters(100) == [1, 2, 3])
+        #expect(world.voters(2_000) == [1, 2, 4])
+        #expect(world.tree.record(3)?.state == .leaving)
+    }
+
+    @Test("a controller whose file names only itself places no group by that file")
+    func joinedController() {
+        var world = World.running(1...3, shards: 2)
+        world.foundation = World(nodes: 4...4, groups: [0, 1, 100, 101, 102]).foundation
+        world.begin()
+        world.tree.set(RookeryPaths.group(ReplicaGroupID(100)), "")
+        #expect(
+            world.tree.apply([.delete(DeleteRequest(path: RookeryPaths.group(ReplicaGroupID(101))))]
+            ) == nil)
+        world.tree.reportVoters(of: 101)
+        world.tell()
+        world.run(for: .seconds(2))
+        #expect(world.voters(100) == [1, 2, 3])
+        #expect(world.tree.groups == [0, 1, 100])
+    }
+}
