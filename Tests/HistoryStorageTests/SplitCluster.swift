@@ -1,0 +1,333 @@
+import Base
+import HistoryStorage
+import LogStorage
+import Settings
+import Testing
+
+/// Stores with several groups each. A seed orders the steps of their disks, workers and links, and
+/// chooses the crashes.
+struct SplitCluster {
+    struct Disk: ListedRunFiles {
+        var files = SortedMap<FileName, Bytes>()
+
+        func fileNames() -> [FileName] { files.keys }
+        func byteCount(of file: FileName) -> Int { files[file]?.count ?? 0 }
+
+        func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
+            guard let bytes = files[file] else { throw UnreadableFile("no such file") }
+            return bytes.slice(range.clamped(to: 0..<bytes.count))
+        }
+    }
+
+    struct Replica {
+        /// The last seal of the durable snapshot; nil while it waits for its first one.
+        var kept: UInt64?
+        /// The last seal that the store has got, or that it awaits.
+        var given: UInt64 = 0
+    }
+
+    struct Node {
+        var disk = Disk()
+        var replicas = SortedMap<ReplicaGroupID, Replica>()
+        var store: HistoryStore
+        var worker = HistoryWorker(settings: SplitCluster.settings)
+        var lane: [StorageDirective] = []
+        var pending: [HistoryStore.Directive] = []
+        /// The most that the runs have taken.
+        var peakBytes = 0
+
+        var runBytes: Int {
+            disk.files.reduce(0) { $0 + ($1.key.text.hasPrefix("history") ? $1.value.count : 0) }
+        }
+    }
+
+    static var settings: HistorySettings {
+        var settings = HistorySettings()
+        (settings.stepBytes, settings.runsMerged) = (2_000, 4)
+        return settings
+    }
+
+    var stories = SortedMap<ReplicaGroupID, GroupStory>()
+    var nodes: [Node] = []
+    /// One step in so many is a crash; 0 for none.
+    var crashInterval = 0
+    var observations: [HistoryObservation] = []
+    private(set) var crashesCount = 0
+    private var random: SeededRandom
+    private var now = Instant(nanoseconds: 0)
+    private var answer: Bytes?
+
+    /// Each node has a replica of the first group.
+    init(nodesCount: Int = 1, seals: UInt64, entryBytes: Int = 0, seed: UInt64 = 1) {
+        random = SeededRandom(seed: seed)
+        let story = GroupStory(sealsCount: seals, entryBytes: entryBytes)
+        stories[story.share.group] = story
+        for index in 0..<nodesCount {
+            nodes.append(Node(store: makeStore(Disk())))
+            nodes[index].store.begin(at: now)
+            open(100, on: index)
+        }
+        settle()
+    }
+
+    subscript(group: UInt32) -> GroupStory {
+        get { stories[ReplicaGroupID(group)] ?? GroupStory() }
+        set { stories[ReplicaGroupID(group)] = newValue }
+    }
+
+    private func makeStore(_ disk: Disk) -> HistoryStore {
+        var transfer = ReplicaSettings()
+        transfer.snapshotPartBytes = 1_000
+        return HistoryStore(
+            files: StoredFiles(disk.files), cluster: 1, settings: Self.settings, transfer: transfer,
+            random: random)
+    }
+
+    // MARK: What nodes do
+
+    /// The group ends. Its successors have `first` and the next number.
+    mutating func end(_ group: UInt32, for first: UInt32) {
+        self[group].isEnded = true
+        for story in self[group].successors(from: first) { stories[story.share.group] = story }
+        for index in nodes.indices { nodes[index].store.end(ReplicaGroupID(group)) }
+    }
+
+    /// Ends the group, and begins its successors on these nodes.
+    mutating func split(_ group: UInt32, for first: UInt32, on indices: [Int]) {
+        end(group, for: first)
+        for index in indices { for next in first...first + 1 { open(next, on: index) } }
+    }
+
+    mutating func open(_ group: UInt32, on index: Int) {
+        nodes[index].replicas[ReplicaGroupID(group)] = Replica(kept: self[group].firstCount)
+        restore(ReplicaGroupID(group), on: index)
+    }
+
+    /// The replica gets the group's state by a snapshot.
+    mutating func openEmpty(_ group: UInt32, on index: Int) {
+        nodes[index].replicas[ReplicaGroupID(group)] = Replica()
+        restore(ReplicaGroupID(group), on: index)
+    }
+
+    mutating func close(_ group: UInt32, on index: Int) {
+        nodes[index].replicas[ReplicaGroupID(group)] = nil
+        nodes[index].store.close(ReplicaGroupID(group), at: now)
+    }
+
+    /// Removes the group's replicas, and runs until no node has an orphan or anything to do.
+    mutating func retire(_ group: UInt32) {
+        for index in nodes.indices { close(group, on: index) }
+        settle(discards: true)
+    }
+
+    private mutating func restore(_ group: ReplicaGroupID, on index: Int) {
+        let (story, kept) = (self[group.rawValue], nodes[index].replicas[group]?.kept)
+        nodes[index].replicas[group]?.given = kept ?? 0
+        nodes[index].store.open(
+            group, at: story.seal(kept ?? 0), kept.map(story.contents) ?? SealedContents())
+        if story.isEnded { nodes[index].store.end(group) }
+    }
+
+    mutating func crash(_ index: Int) {
+        crashesCount += 1
+        let old = nodes[index]
+        nodes[index] = Node(disk: old.disk, replicas: old.replicas, store: makeStore(old.disk))
+        let groups = old.replicas.keys
+        for group in random.below(2) == 0 ? groups : groups.reversed() {
+            restore(group, on: index)
+            for orphan in nodes[index].store.orphans { nodes[index].store.discard(orphan) }
+        }
+        nodes[index].store.begin(at: now)
+    }
+
+    mutating func scrub(_ index: Int) { nodes[index].store.beginScrub(at: now) }
+
+    /// Gives each replica the seals or the snapshot that it lacks.
+    private mutating func feed(_ index: Int, discards: Bool) {
+        for (group, replica) in nodes[index].replicas {
+            let story = self[group.rawValue]
+            guard replica.given < story.sealsCount else { continue }
+            nodes[index].replicas[group]?.given = story.sealsCount
+            if replica.kept == nil {
+                let last = story.sealsCount
+                nodes[index].store.expect(
+                    story.seal(last), story.contents(at: last), of: group, at: now)
+                continue
+            }
+            for number in replica.given + 1...story.sealsCount {
+                nodes[index].store.write(story.sealing(number), of: group, at: now)
+            }
+        }
+        for orphan in nodes[index].store.orphans where discards {
+            nodes[index].store.discard(orphan)
+        }
+    }
+
+    // MARK: Steps
+
+    /// Runs until ten seconds have passed without a write or a crash.
+    mutating func settle(discards: Bool = false) {
+        var (roundsLeft, crashesLeft) = (100, 12)
+        let end = now + .seconds(120)
+        while roundsLeft > 0 {
+            guard now < end else {
+                Issue.record("the stores do not come to rest")
+                return
+            }
+            roundsLeft -= 1
+            now = now + .milliseconds(100)
+            for index in nodes.indices {
+                feed(index, discards: discards)
+                nodes[index].store.timeDidAdvance(to: now)
+                nodes[index].store.measured(freeBytes: 1 << 30, isAmple: true, at: now)
+            }
+            while let index = step() {
+                if case .write? = nodes[index].lane.first { roundsLeft = 100 }
+                guard crashInterval > 0, crashesLeft > 0, random.below(crashInterval) == 0 else {
+                    continue
+                }
+                crashesLeft -= 1
+                roundsLeft = 100
+                crash(index)
+            }
+        }
+    }
+
+    /// Returns the node that has done something; nil if all wait.
+    private mutating func step() -> Int? {
+        for index in nodes.indices {
+            for directive in nodes[index].store.takeDirectives() { take(directive, on: index) }
+        }
+        let busy = nodes.indices.filter { !nodes[$0].lane.isEmpty || !nodes[$0].pending.isEmpty }
+        guard !busy.isEmpty else { return nil }
+        let index = busy[random.below(busy.count)]
+        let count = nodes[index].pending.count
+        if !nodes[index].lane.isEmpty, count == 0 || random.below(2) == 0 {
+            perform(nodes[index].lane.removeFirst(), on: index)
+        } else {
+            carryOut(nodes[index].pending.remove(at: random.below(count)), on: index)
+        }
+        return index
+    }
+
+    private mutating func take(_ directive: HistoryStore.Directive, on index: Int) {
+        guard case .disk(let steps) = directive else {
+            return nodes[index].pending.append(directive)
+        }
+        nodes[index].lane += steps
+    }
+
+    private mutating func carryOut(_ directive: HistoryStore.Directive, on index: Int) {
+        let peer = RunPeer(node: NodeID(UInt16(index + 1)), replica: ReplicaID(1))
+        switch directive {
+        case .work(let job, let work):
+            let disk = nodes[index].disk
+            let result = nodes[index].worker.run(work, on: disk)
+            nodes[index].store.completed(job, with: result, at: now)
+        case .ask(let group, let question, let attempt):
+            let others = nodes.indices.filter { $0 != index && nodes[$0].replicas[group] != nil }
+            guard !others.isEmpty else {
+                return nodes[index].store.unanswered(question.job, at: now)
+            }
+            nodes[others[attempt % others.count]].store
+                .receive(question, of: group, from: peer, at: now)
+        case .answer(let group, let answer, let asker):
+            nodes[Int(asker.node.rawValue) - 1].store.receive(
+                answer, of: group, from: peer, at: now)
+        case .sealed(let group, let seal, _):
+            let isLast = seal.number == self[group.rawValue].sealsCount
+            if isLast || random.below(3) == 0 { keep(seal, of: group, on: index) }
+        case .arrived(let group, let seal):
+            keep(seal, of: group, on: index)
+            nodes[index].store.expect(nil, of: group, at: now)
+        case .read(_, let bytes, _): answer = bytes
+        case .wantLogCheck: nodes[index].store.scrub(nil, at: now)
+        case .observe(let observation): observations.append(observation)
+        case .disk, .outdated, .logChecked: break
+        }
+    }
+
+    private mutating func keep(_ seal: Seal, of group: ReplicaGroupID, on index: Int) {
+        guard let replica = nodes[index].replicas[group], seal.number > replica.kept ?? 0 else {
+            return
+        }
+        nodes[index].replicas[group]?.kept = seal.number
+        nodes[index].store.keep(seal, of: group, at: now)
+    }
+
+    private mutating func perform(_ step: StorageDirective, on index: Int) {
+        switch step {
+        case .create(let name, _): nodes[index].disk.files[name] = Bytes()
+        case .write(let name, let offset, let bytes):
+            let before = nodes[index].disk.files[name]?.array.prefix(offset) ?? []
+            nodes[index].disk.files[name] = Bytes(before + bytes.array)
+            nodes[index].peakBytes = max(nodes[index].peakBytes, nodes[index].runBytes)
+        case .rename(let name, let other):
+            let bytes = nodes[index].disk.files.removeValue(forKey: name)
+            #expect(bytes != nil, "\(name) is renamed twice")
+            nodes[index].disk.files[other] = bytes
+        case .remove(let name):
+            #expect(!neededFiles(on: index).contains(name), "\(name) is removed too early")
+            nodes[index].disk.files[name] = nil
+        case .synchronize, .synchronizeDirectory: break
+        case .complete(let token): nodes[index].store.completed(token, at: now)
+        }
+    }
+
+    // MARK: Checks
+
+    /// The runs that the node's replicas read, and the parts of their durable snapshots.
+    func neededFiles(on index: Int) -> Set<FileName> {
+        Set(
+            nodes[index].replicas.flatMap { group, replica in
+                nodes[index].store.runs(of: group).map(\.name.file)
+                    + self[group.rawValue].contents(at: replica.kept ?? 0).parts.map(\.file)
+            })
+    }
+
+    mutating func read(_ place: SealedPlace, of group: ReplicaGroupID, on index: Int) -> Bytes? {
+        nodes[index].store.read(TestStore.Reading(place: place), of: group, ticket: 1, at: now)
+        while answer == nil, step() != nil {}
+        return answer.take()
+    }
+
+    /// Reads all entries and parts of all replicas.
+    mutating func expectWhole() {
+        for index in nodes.indices {
+            for group in nodes[index].replicas.keys {
+                let story = self[group.rawValue]
+                for chat in story.chats {
+                    for seq in 1..<story.sealsCount + 1 {
+                        let place = SealedPlace(
+                            chat: chat, seq: SequenceNumber(seq), seal: story.sealsCount)
+                        let isPurged = seq.isMultiple(of: 3) && seq <= story.generation
+                        let text = isPurged ? "gone" : story.text(of: chat, at: seq)
+                        #expect(read(place, of: group, on: index) == text)
+                    }
+                }
+                for part in story.contents(at: story.sealsCount).parts {
+                    let bytes = read(SealedPlace(part), of: group, on: index)
+                    #expect(bytes == story.bytes(ofPartAt: part.seal))
+                }
+            }
+        }
+    }
+
+    /// Each node has all that it needs, nothing else, and no run with chats of another group.
+    mutating func expectTrimmed() {
+        for (index, node) in nodes.enumerated() {
+            #expect(node.disk.files.keys == neededFiles(on: index).sorted())
+            #expect(node.store.shortfalls.isEmpty)
+            for group in node.replicas.keys {
+                let story = self[group.rawValue]
+                #expect(node.store.sharedRunsCount(of: group) == 0)
+                #expect(node.store.unpurgedRunsCount(of: group) == 0)
+                let runs = node.store.runs(of: group)
+                #expect(runs.cover(through: story.seal(story.sealsCount), in: story.scope))
+            }
+        }
+        expectWhole()
+    }
+
+    var damagedCount: Int { observations.count { if case .damaged = $0 { true } else { false } } }
+}
