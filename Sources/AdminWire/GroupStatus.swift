@@ -48,6 +48,10 @@ public struct GroupStatus: AdminShape {
     public var preferred: NodeID?
     /// Initial voters that must be reachable once before the group can be bootstrapped, ascending.
     public var waitsFor: [NodeID] = []
+    /// Of a message group; nil from nodes of an earlier version.
+    public var partitions: PartitionRange?
+    /// Successors serve its partitions. It stays until they are in step.
+    public var hasEnded = false
 
     public init(
         group: ReplicaGroupID, kind: Kind, node: NodeID, role: Role, leader: NodeID?, term: Term
@@ -84,6 +88,8 @@ public struct GroupStatus: AdminShape {
         json.member("lease", holdsLease)
         json.member("preferred", numbered: preferred)
         json.member("waits_for", ids: waitsFor)
+        json.member(partitions: partitions)
+        if hasEnded { json.member("ended", true) }
         if let digest { json.member("digest", digest: digest) }
         json.endObject()
     }
@@ -108,5 +114,7 @@ public struct GroupStatus: AdminShape {
         holdsLease = try fields.flagIfAny("lease")
         preferred = try fields.numberedIfAny("preferred")
         waitsFor = try fields.idsIfAny("waits_for")
+        partitions = try fields.partitionsIfAny()
+        hasEnded = try fields.flagIfAny("ended")
     }
 }

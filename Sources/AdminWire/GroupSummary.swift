@@ -91,6 +91,12 @@ public struct GroupSummary: Hashable {
         (left.term, left.commit, left.applied) < (right.term, right.commit, right.applied)
     }
 
+    /// Of a message group, if a replica says them.
+    public var partitions: PartitionRange? { replicas.compactMap(\.partitions).first }
+
+    /// Whether successors serve its partitions.
+    public var hasEnded: Bool { replicas.contains(where: \.hasEnded) }
+
     /// Replicas with the same applied index but different digests.
     public var differing: [GroupStatus] {
         replicas.filter { replica in

@@ -27,6 +27,9 @@ public struct SettingsStatus: AdminShape {
         }
     }
 
+    /// The key of the number of voters that each group should have.
+    public static let replicasKey = "replicas"
+
     /// The node that answers.
     public var node: NodeID
     /// That node rejects clients, so its answer may be out of date.

@@ -7,6 +7,8 @@ public struct StatusReport: AdminShape {
     public var groups: [GroupStatus]
     /// Nil from nodes of an earlier version.
     public var health: NodeHealth?
+    /// Nil before format 3.
+    public var holdings: NodeHoldings?
 
     public init(cluster: String, node: NodeStatus, groups: [GroupStatus]) {
         self.cluster = cluster
@@ -21,6 +23,7 @@ public struct StatusReport: AdminShape {
         node.write(into: &json)
         json.member("groups", groups)
         if let health { json.member("health", shape: health) }
+        if let holdings { json.member("holdings", shape: holdings) }
         json.endObject()
     }
 
@@ -33,5 +36,6 @@ public struct StatusReport: AdminShape {
         node = try NodeStatus(from: status)
         groups = try fields.list("groups")
         health = try fields.value("health").map(NodeHealth.init)
+        holdings = try fields.value("holdings").map(NodeHoldings.init)
     }
 }

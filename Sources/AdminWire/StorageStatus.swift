@@ -21,6 +21,8 @@ public struct StorageStatus: AdminShape {
         public var mergeDebtBytes: UInt64 = 0
         /// Runs that still have texts which the last purge covers.
         public var unpurgedRuns: UInt64 = 0
+        /// Runs of an ended group that still have chats of other groups.
+        public var sharedRuns: UInt64 = 0
         public var attachments: UInt64 = 0
         public var attachmentBytes: UInt64 = 0
         /// Files of attachments that are missing or damaged.
@@ -43,6 +45,7 @@ public struct StorageStatus: AdminShape {
             json.member("chats", chats)
             json.member("merge_debt_bytes", mergeDebtBytes)
             json.member("unpurged_runs", unpurgedRuns)
+            json.member("shared_runs", sharedRuns)
             json.member("attachments", attachments)
             json.member("attachment_bytes", attachmentBytes)
             json.member("missing_parts", missingParts)
@@ -62,6 +65,7 @@ public struct StorageStatus: AdminShape {
             chats = try fields.number("chats")
             mergeDebtBytes = try fields.number("merge_debt_bytes")
             unpurgedRuns = try fields.number("unpurged_runs")
+            if fields.value("shared_runs") != nil { sharedRuns = try fields.number("shared_runs") }
             attachments = try fields.number("attachments")
             attachmentBytes = try fields.number("attachment_bytes")
             missingParts = try fields.number("missing_parts")

@@ -41,6 +41,8 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         switch self {
         case .notReached: true
         case .refused where isUnknownPath: true
+        // Every node would find that the group has no quorum.
+        case .refused(status: 409, let error) where error.code == "no_quorum": false
         case .refused(_, let error): ["no_quorum", "not_ready", "overloaded"].contains(error.code)
         case .noAnswer, .unreadable: false
         }

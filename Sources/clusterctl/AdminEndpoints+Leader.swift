@@ -24,7 +24,7 @@ extension AdminEndpoints {
                 guard error.canTryAnotherNode || error.isNotLeader else {
                     return .failure(error)
                 }
-                guard let leader = error.leader.flatMap(configuration.node),
+                guard let leader = error.leader.flatMap(self.node),
                     !asked.contains(leader.id)
                 else { continue }
                 waiting.removeAll { $0.id == leader.id }

@@ -7,7 +7,11 @@ import SystemIO
 struct AdminEndpoints {
     let configuration: ClusterConfiguration
     /// All nodes, or the one chosen with `--node`; ascending.
-    let nodes: [NodeConfiguration]
+    private(set) var nodes: [NodeConfiguration]
+    /// The nodes of the cluster that are not gone, ascending.
+    private(set) var allNodes: [NodeConfiguration]
+    /// Nil if no node has given one. Then the configuration counts.
+    private(set) var roster: RosterStatus?
     /// Default time for a request that a node answers on its own.
     private static let nodeTimeout = Duration.seconds(5)
     /// Default time for a request that a node forwards to a group. It is longer than the 10 s that
@@ -15,6 +19,7 @@ struct AdminEndpoints {
     /// answer.
     private static let groupTimeout = Duration.seconds(12)
 
+    private let chosen: NodeID?
     private let token: String
     private var trust: TLSTrust?
     /// Replaces both defaults.
@@ -25,21 +30,48 @@ struct AdminEndpoints {
         _ configuration: ClusterConfiguration, only node: NodeID?, timeout: Duration?
     ) throws(ControlFailure) {
         self.configuration = configuration
-        nodes = configuration.nodes.filter { node == nil || $0.id == node }
-        guard !nodes.isEmpty else {
-            let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
-            throw .usage("the configuration has no such node; it has: \(known)")
-        }
+        (chosen, allNodes) = (node, configuration.nodes)
+        let named = configuration.nodes.filter { $0.id == node }
+        nodes = named.isEmpty ? configuration.nodes : named
         do throws(SecretsFailure) {
             token = try Secrets.adminToken(configuration.secretDirectory)
         } catch {
             throw .usage("\(error)")
         }
         self.timeout = timeout
-        guard configuration.requiresTLS(on: .admin) else { return }
-        do throws(TLSFailure) {
-            trust = try TLSTrust(OpenSSL(), file: configuration.tls?.authority)
-        } catch { throw .usage("\(error)") }
+        if configuration.requiresTLS(on: .admin) {
+            do throws(TLSFailure) {
+                trust = try TLSTrust(OpenSSL(), file: configuration.tls?.authority)
+            } catch { throw .usage("\(error)") }
+        }
+        try followRoster()
+    }
+
+    /// Reads the roster, and queries its nodes from now on.
+    mutating func followRoster() throws(ControlFailure) {
+        roster = try readRoster() ?? roster
+        allNodes = Self.nodes(of: roster, file: configuration.nodes)
+        nodes = allNodes.filter { chosen == nil || $0.id == chosen }
+        guard nodes.isEmpty else { return }
+        let known = allNodes.map(\.id.digits).joined(separator: ", ")
+        let source = roster == nil ? "configuration" : "cluster"
+        throw .usage("the \(source) has no such node; it has: \(known)")
+    }
+
+    /// Nil if the cluster has no such node, or if it is gone.
+    func node(_ id: NodeID) -> NodeConfiguration? { allNodes.first { $0.id == id } }
+
+    /// These endpoints as if `--node` had chosen none. The node that gave the roster comes first.
+    var widened: AdminEndpoints {
+        var endpoints = self
+        endpoints.nodes = allNodes
+        return endpoints.beginning(with: roster?.node)
+    }
+
+    func beginning(with first: NodeID?) -> AdminEndpoints {
+        var endpoints = self
+        endpoints.nodes = nodes.filter { $0.id == first } + nodes.filter { $0.id != first }
+        return endpoints
     }
 
     /// The same nodes with a timeout of at most `limit`, but at least 50 ms, so that a node can

@@ -111,12 +111,3 @@ struct ClusterReport {
         return json.take().line
     }
 }
-
-extension AdminEndpoints {
-    /// Groups of the configuration with a voter among the queried nodes.
-    var plannedGroups: [PlannedGroup] {
-        configuration.groups.filter { group in
-            group.voters.contains { voter in nodes.contains { $0.id == voter } }
-        }.map { PlannedGroup($0, replicasCount: configuration.replicas) }
-    }
-}

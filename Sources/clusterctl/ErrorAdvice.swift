@@ -77,7 +77,10 @@ enum ErrorAdvice {
             "not_leader", "Another node leads the group, or none.",
             "Ask the one that `leader` names."
         ),
-        ("change_running", "The group's configuration is changing.", "Try again."),
+        (
+            "change_running", "The group's voters are changing, or a split runs.",
+            "Try again when it is done."
+        ),
         ("transfer_running", "The group's leadership is moving.", "Try again."),
         (
             "transfer_failed", "The node did not become leader in time.",
@@ -87,7 +90,7 @@ enum ErrorAdvice {
         ("not_a_learner", "Only learners can be promoted.", "See `clusterctl groups`."),
         ("not_a_voter", "A learner cannot lead.", "Promote it first."),
         ("is_voter", "The node votes in the group already.", "Demote it to make it a learner."),
-        ("lagging", "The learner has not caught up.", "Wait and try again."),
+        ("lagging", "A learner or voter has not caught up.", "Wait and try again."),
         ("unreachable", "The node does not answer, or needs a snapshot.", "Start it, or wait."),
         ("quorum_at_risk", "Too few of the new voters answer.", "Start the silent nodes first."),
         ("no_voters", "The group would have no voter.", "Add another one first."),
@@ -104,8 +107,8 @@ enum ErrorAdvice {
         ("no_replica", "The node has no data to recover the group from.", "Choose another node."),
         ("other_node", "Only the node with the replica can recover the group.", "Ask that node."),
         (
-            "coordination_group", "g0 cannot be recovered while nodes run.",
-            "Use `chatnode --recover-coordination`."
+            "coordination_group", "g0 cannot be split, nor recovered while nodes run.",
+            "To recover it, use `chatnode --recover-coordination`."
         ),
         ("not_registered", "The node is not registered.", "Give g0 its majority back first."),
         (
@@ -113,8 +116,21 @@ enum ErrorAdvice {
             "Run `clusterctl upgrade finish`."
         ),
         (
-            "not_supported", "A node or the format in force is too old for this.",
-            "See `clusterctl upgrade`."
+            "not_supported",
+            "A node or the format in force is too old for this, or the group cannot do it.",
+            "See `message`, and `clusterctl upgrade`."
         ),
+        ("last_node", "No other active node serves clients.", "Add or undrain a node first."),
+        ("node_gone", "The node was removed for good.", "Add a node with a new number."),
+        (
+            "node_unfit", "The node is not active, or lacks the role.",
+            "Undrain it, or choose another one."
+        ),
+        (
+            "too_few_nodes", "Too few nodes would remain for all replicas.",
+            "Add a node, or lower `replicas`."
+        ),
+        ("one_partition", "The group has only one partition.", "Split another group."),
+        ("disk_low", "A node has too little space for the change.", "Make room on its disk."),
     ]
 }

@@ -6,6 +6,8 @@ extension GroupSummary {
         json.beginObject()
         json.member("group", UInt64(group.rawValue))
         json.member("kind", kind.rawValue)
+        json.member(partitions: partitions)
+        if hasEnded { json.member("ended", true) }
         json.key("leader")
         if let leader { json.value(UInt64(leader.rawValue)) } else { json.null() }
         json.member("term", term.rawValue)
@@ -40,7 +42,7 @@ extension GroupSummary {
         var table = Table(columns: [
             .init("GROUP"), .init("KIND"), .init("LEADER"), .init("LEASE"), .init("PREFERRED"),
             .init("TERM", .right), .init("COMMIT", .right), .init("APPLIED", .right),
-            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"),
+            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"),
         ])
         for group in summaries {
             table.append([
@@ -49,7 +51,7 @@ extension GroupSummary {
                 group.holdsLease ? "held" : Table.nothing,
                 group.preferred.map { "\($0)" } ?? Table.nothing, group.term.digits,
                 group.commit.digits, group.applied.digits, group.votersText,
-                list(group.nodes(.learner)), list(group.replicas.map(\.node)),
+                list(group.nodes(.learner)), list(group.replicas.map(\.node)), group.partitionsText,
             ])
         }
         return table
@@ -68,6 +70,11 @@ extension GroupSummary {
             }
         }
         return lines.isEmpty ? "" : "\n" + lines.joined()
+    }
+
+    private var partitionsText: String {
+        guard let partitions else { return Table.nothing }
+        return "\(partitions.lowerBound)-\(partitions.upperBound - 1)" + (hasEnded ? " ended" : "")
     }
 
     /// The voters; while joint, the old and the new ones.

@@ -47,6 +47,20 @@ public enum AdminRoutes {
     /// The sessions of the coordination service; linearizable.
     public static let sessions = Read<SessionsReport>(.get, "/admin/v1/sessions")
 
+    // MARK: Growth
+
+    /// The nodes and groups in this node's tables. It asks no other node.
+    public static let roster = Read<RosterStatus>(.get, "/admin/v1/roster")
+    /// The same with `waits_for`, for which it asks all nodes.
+    public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress", for: .pages)
+    /// Drains, undrains or removes a node. Any node takes this order and the next two.
+    public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
+        .post, "/admin/v1/nodes/*/change")
+    public static let moveReplica = AdminRoute<ChangeOf<ReplicaGroupID, ReplicaMove>, ReplicaMoved>(
+        .post, "/admin/v1/groups/*/move")
+    public static let splitGroup = AdminRoute<ReplicaGroupID, GroupSplit>(
+        .post, "/admin/v1/groups/*/split")
+
     // MARK: Storage
 
     /// A chat as this node's replica has it.

@@ -15,7 +15,9 @@ enum CommandTable {
     static let commands: [any Command.Type] = [
         StatusCommand.self, ProblemsCommand.self, ExplainCommand.self, TopCommand.self,
         EventsCommand.self, PageCommand.self, MetricsCommand.self,
-        NodesCommand.self, GroupsCommand.self, GroupListCommand.self,
+        NodesCommand.self, NodeListCommand.self, NodeDrainCommand.self, NodeUndrainCommand.self,
+        NodeRemoveCommand.self, GroupsCommand.self, GroupListCommand.self,
+        GroupMoveCommand.self, GroupSplitCommand.self,
         GroupTransferCommand.self, GroupAddLearnerCommand.self, GroupPromoteCommand.self,
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
         ShardsCommand.self, StorageCommand.self, StorageScrubCommand.self, StoragePurgeCommand.self,

@@ -123,7 +123,7 @@ struct GroupRecoverCommand: Command {
     private func carryOut(
         _ recovery: inout PlannedRecovery, _ endpoints: AdminEndpoints
     ) throws(ControlFailure) {
-        guard let node = endpoints.configuration.node(recovery.source) else { return }
+        guard let node = endpoints.node(recovery.source) else { return }
         var change = GroupChange(.recover, recovery.source)
         change.nodesWithout = recovery.nodesWithout
         guard let answer = try endpoints.ask(node, AdminRoutes.changeGroup(recovery.group, change))

@@ -14,7 +14,8 @@ struct GroupsCommand: Command {
             With --digests, exits with 1 if replicas with the same applied index have different
             digests. Every node then reads the whole state of its replicas.
             JSON: a list of {group, kind, leader, term, commit, applied, copies}; leader is null
-            for a group without a leader.
+            for a group without a leader. A message group also has partitions: [first, last], and
+            ended: true from its split until it is retired.
             """)
 
     private let showsDigests: Bool

@@ -18,8 +18,8 @@ struct PageCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let overview = try endpoints.read(AdminRoutes.overview())
-        guard let node = endpoints.configuration.node(overview.ring.node) else {
-            throw .bad("\(overview.ring.node) answered, but the configuration has no such node")
+        guard let node = endpoints.node(overview.ring.node) else {
+            throw .bad("\(overview.ring.node) answered, but the roster has no such node")
         }
         let token = PageToken(issuedAt: overview.survey.time)
         let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"

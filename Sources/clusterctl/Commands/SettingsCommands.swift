@@ -33,23 +33,31 @@ struct SetCommand: Command {
     static let description = CommandDescription(
         path: ["set"], summary: "Changes a limit of all groups while the cluster serves.",
         operands: [
-            .init("KEY", help: MachineLimits.all.map(\.name).joined(separator: ", ")),
+            .init("KEY", help: keys.joined(separator: ", ")),
             .init("VALUE", help: "a number"),
         ],
         details: """
             Every group follows the new value from one position of its log on, the same on all
-            replicas. What was accepted before stays. JSON: as of "clusterctl settings".
+            replicas. What was accepted before stays. After a change of "replicas" the controller
+            adds or removes voters. JSON: as of "clusterctl settings".
             """)
+
+    private static var keys: [String] {
+        MachineLimits.all.map(\.name) + [SettingsStatus.replicasKey]
+    }
 
     private let setting: SettingsStatus.Setting
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let (name, text) = (arguments.operands[0], arguments.operands[1])
-        guard let limit = MachineLimit.named(name) else { throw .usage(Self.unknown(name)) }
-        let range = limit.range
+        let limit = MachineLimit.named(name)
+        guard Self.keys.contains(name) else { throw .usage(Self.unknown(name)) }
+        let (range, unit) = (
+            limit?.range ?? 1...Int64(Limits.votersMaximum), limit.map { "\($0.unit)" } ?? "voters"
+        )
         guard let value = Int64(text), range.contains(value) else {
             throw .usage(
-                "\(name) must be \(range.lowerBound) to \(range.upperBound) \(limit.unit), not"
+                "\(name) must be \(range.lowerBound) to \(range.upperBound) \(unit), not"
                     + " \"\(text)\"")
         }
         setting = SettingsStatus.Setting(key: name, value: value)
@@ -60,7 +68,7 @@ struct SetCommand: Command {
         if ofNodes.contains(name) {
             return "\(name) is a setting of each node: change the configuration file and restart"
         }
-        let known = MachineLimits.all.map(\.name)
+        let known = keys
         let guess = NearestWord.guess(name, among: known).map { "did you mean \"\($0)\"?" }
         return "unknown setting \"\(name)\", " + (guess ?? "use \(known.joined(separator: ", "))")
     }

@@ -44,7 +44,7 @@ struct StatusCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let endpoints = try options.endpoints()
+        var endpoints = try options.endpoints()
         if let nodeToStop { return try check(nodeToStop, endpoints, options, &console) }
         let plain = endpoints.configuration.nodesWithPlainLogIns.map { "\($0)" }
         if !plain.isEmpty {
@@ -65,6 +65,7 @@ struct StatusCommand: Command {
                 return .bad
             }
             try pause(min(left, Self.pollInterval))
+            try endpoints.followRoster()
             report = try ClusterReport(endpoints.limited(to: deadline - SystemClock.instant()))
         }
         return print(report, options, &console)
@@ -74,8 +75,10 @@ struct StatusCommand: Command {
         _ node: NodeID, _ endpoints: AdminEndpoints, _ options: GlobalOptions,
         _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        guard endpoints.configuration.node(node) != nil else {
-            throw .usage("the configuration has no node \(node.digits)")
+        guard endpoints.node(node) != nil else {
+            throw .usage(
+                "the \(endpoints.roster == nil ? "configuration" : "cluster") has no node \(node.digits)"
+            )
         }
         let report = try ClusterReport(endpoints)
         let obstacles = StopCheck(node, in: report.survey).obstacles

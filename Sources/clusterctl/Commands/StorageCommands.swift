@@ -79,7 +79,7 @@ struct StorageCommand: Command {
     private static func groups(_ nodes: [StorageStatus]) -> Table {
         let titles = [
             "SIZE", "RUNS", "SEALS", "UNWRITTEN", "MISSING", "MERGE DEBT", "OPEN", "CHATS", "ROWS",
-            "FILES",
+            "FILES", "SHARED RUNS",
         ]
         var table = Table(
             columns: [.init("GROUP"), .init("NODE")] + titles.map { .init($0, .right) })
@@ -90,7 +90,7 @@ struct StorageCommand: Command {
                 String(group.seals), String(group.unwrittenSeals), String(group.missingSeals),
                 Quantity.bytes(group.mergeDebtBytes), Quantity.bytes(group.openBytes),
                 String(group.chats), Quantity.bytes(group.rowBytes),
-                Quantity.bytes(group.attachmentBytes),
+                Quantity.bytes(group.attachmentBytes), String(group.sharedRuns),
             ])
         }
         return table

@@ -43,7 +43,7 @@ struct UpgradeFinishCommand: Command {
         summary: "Makes the cluster write the newest format that all nodes support.",
         details: """
             Do this when all nodes run the new program and it works well: older programs cannot open
-            the data afterwards. Rejected while a configured node is not registered or
+            the data afterwards. Rejected while a node of the cluster is not registered or
             does not support the format; the answer names it. Does nothing if the newest format is in
             force. JSON: as of "clusterctl upgrade".
             """)

@@ -1,0 +1,108 @@
+public import Base
+
+/// The body of `POST /admin/v1/nodes/<node>/change`.
+public struct NodeChange: AdminShape {
+    public enum Action: String, CaseIterable, Hashable, Sendable {
+        case drain, undrain, remove
+    }
+
+    public var action: Action
+
+    public init(_ action: Action) { self.action = action }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("action", action.rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        action = try AdminFields(value, of: "change").choice("action")
+    }
+}
+
+/// The body of `POST /admin/v1/groups/<group>/move`.
+public struct ReplicaMove: AdminShape {
+    public var from: NodeID
+    public var to: NodeID
+
+    public init(from: NodeID, to: NodeID) { (self.from, self.to) = (from, to) }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("from", numbered: from)
+        json.member("to", numbered: to)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "move")
+        from = try fields.numbered("from")
+        to = try fields.numbered("to")
+    }
+}
+
+/// The response to a `ReplicaMove` that was not refused.
+public struct ReplicaMoved: AdminShape {
+    public var group: ReplicaGroupID
+    public var move: ReplicaMove
+    public var outcome: GroupChanged.Outcome
+
+    public init(group: ReplicaGroupID, move: ReplicaMove, outcome: GroupChanged.Outcome) {
+        (self.group, self.move, self.outcome) = (group, move, outcome)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("group", numbered: group)
+        json.member("from", numbered: move.from)
+        json.member("to", numbered: move.to)
+        json.member("outcome", outcome.rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        group = try fields.numbered("group")
+        move = try ReplicaMove(from: value)
+        outcome = try fields.choice("outcome")
+    }
+}
+
+/// The response to a split that was not refused.
+public struct GroupSplit: AdminShape {
+    public var ended: [ReplicaGroupID]
+    /// In the order of their partitions.
+    public var begun: [ReplicaGroupID]
+    public var outcome: GroupChanged.Outcome
+
+    public init(ended: [ReplicaGroupID], begun: [ReplicaGroupID], outcome: GroupChanged.Outcome) {
+        (self.ended, self.begun, self.outcome) = (ended, begun, outcome)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("ended", ids: ended)
+        json.member("begun", ids: begun)
+        json.member("outcome", outcome.rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "split")
+        ended = try fields.idsIfAny("ended")
+        begun = try fields.idsIfAny("begun")
+        outcome = try fields.choice("outcome")
+    }
+}
+
+extension NodeID: AdminInput {
+    public var parts: AdminParts { AdminParts(subject: digits) }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let node = NodeID(digits: parts.subject) else {
+            throw .invalidField("node", expected: "decimal digits")
+        }
+        self = node
+    }
+}

@@ -1,0 +1,61 @@
+public import Base
+
+/// What a node has on its disk. Other nodes learn from it how far a move has come, and whether the
+/// node can take part in one.
+public struct NodeHoldings: AdminShape {
+    public struct Replica: AdminShape {
+        public var group: ReplicaGroupID
+        /// Of its last snapshot and its runs.
+        public var bytes: UInt64
+        /// Files of attachments that it still has to fetch.
+        public var missingParts: UInt64
+        /// The ended groups from which it descends.
+        public var ancestors: [ReplicaGroupID]
+
+        public init(
+            group: ReplicaGroupID, bytes: UInt64, missingParts: UInt64 = 0,
+            ancestors: [ReplicaGroupID] = []
+        ) {
+            (self.group, self.bytes) = (group, bytes)
+            (self.missingParts, self.ancestors) = (missingParts, ancestors)
+        }
+
+        public func write(into json: inout JSONWriter) {
+            json.beginObject()
+            json.member("group", numbered: group)
+            json.member("bytes", bytes)
+            json.member("missing_parts", missingParts)
+            json.member("ancestors", ids: ancestors)
+            json.endObject()
+        }
+
+        public init(from value: JSONValue) throws(AdminFailure) {
+            let fields = try AdminFields(value, of: "replica")
+            group = try fields.numbered("group")
+            bytes = try fields.number("bytes")
+            missingParts = try fields.number("missing_parts")
+            ancestors = try fields.idsIfAny("ancestors")
+        }
+    }
+
+    /// The node takes no new replicas for lack of space.
+    public var isDiskLow: Bool
+    public var replicas: [Replica]
+
+    public init(isDiskLow: Bool, replicas: [Replica]) {
+        (self.isDiskLow, self.replicas) = (isDiskLow, replicas)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("disk_low", isDiskLow)
+        json.member("replicas", replicas)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "holdings")
+        isDiskLow = try fields.flag("disk_low")
+        replicas = try fields.list("replicas")
+    }
+}

@@ -1,0 +1,90 @@
+import AdminWire
+import Base
+import Configuration
+import Settings
+
+/// A configuration file only says where to begin. The cluster says which nodes and groups it has.
+extension AdminEndpoints {
+    /// A node answers from its memory. One that hangs must not hold up every command for long.
+    private static let rosterTimeout = Duration.seconds(1)
+
+    /// The roster of the first of `nodes` that answers and is not fenced, or else of a fenced one.
+    /// Nil if none answers, or if the nodes run a release that has no roster.
+    func readRoster() throws(ControlFailure) -> RosterStatus? {
+        try readRoster(AdminRoutes.roster(), within: Self.rosterTimeout)
+    }
+
+    func readRoster(
+        _ call: AdminCall<RosterStatus>, within limit: Duration
+    ) throws(ControlFailure) -> RosterStatus? {
+        var fenced: RosterStatus?
+        for node in nodes {
+            guard let answer = try limited(to: limit).ask(node, call) else { continue }
+            do throws(AdminCallFailure) {
+                let roster = try answer.shape(RosterStatus.self)
+                guard roster.isFenced else { return roster }
+                fenced = fenced ?? roster
+            } catch {
+                // The command's own request meets the same failure, and reports it.
+                if case .refused = error { break }
+            }
+        }
+        return fenced
+    }
+
+    /// The nodes that are not gone. The file's entry of a node wins, so that tunnels keep working.
+    static func nodes(of roster: RosterStatus?, file: [NodeConfiguration]) -> [NodeConfiguration] {
+        guard let roster, roster.format >= .third else { return file }
+        let present = roster.nodes.filter { $0.state != .gone }.map { row in
+            file.first { $0.id == row.node } ?? NodeConfiguration(row, like: file[0])
+        }
+        // A node of the file that has never started has no record yet.
+        return (present + file.filter { roster[$0.id] == nil }).sorted { $0.id < $1.id }
+    }
+
+    /// The groups that should have a leader and have a voter among the queried nodes.
+    var plannedGroups: [PlannedGroup] {
+        guard let roster else {
+            return configuration.groups.filter { isQueried(oneOf: $0.voters) }
+                .map { PlannedGroup($0, replicasCount: configuration.replicas) }
+        }
+        let replicasCount = roster.replicas.map { Int($0) } ?? configuration.replicas
+        // A parent may be retired by now, and a successor may not have begun.
+        return roster.groups.filter {
+            $0.successors.isEmpty && ($0.parent == nil || !$0.voters.isEmpty)
+                && isQueried(oneOf: $0.assigned)
+        }.compactMap { row in
+            GroupPlan.Kind(rawValue: row.kind.rawValue).map { kind in
+                let plan = GroupPlan(id: row.group, kind: kind, shard: nil, voters: row.assigned)
+                return PlannedGroup(plan, replicasCount: replicasCount)
+            }
+        }
+    }
+
+    private func isQueried(oneOf voters: [NodeID]) -> Bool {
+        nodes.contains { voters.contains($0.id) }
+    }
+}
+
+extension NodeConfiguration {
+    /// A node that only the roster names. `model` gives what all nodes of a cluster share.
+    fileprivate init(_ row: RosterNode, like model: NodeConfiguration) {
+        self = model
+        (id, zone, roles, dataDirectory, bindHost) = (row.node, row.zone, row.roles, "", nil)
+        (host, peerPort) = Self.parts(of: row.peerAddress)
+        (adminHost, adminPort) = Self.parts(of: row.adminAddress)
+        if ["", "0.0.0.0", "::"].contains(adminHost) { adminHost = host }
+        let coordination = Self.parts(of: row.coordinationAddress).port
+        coordinationPort = coordination == 0 ? nil : coordination
+        clientPort = Self.parts(of: row.clientURL).port
+        publicURL = row.clientURL.isEmpty ? nil : row.clientURL
+    }
+
+    /// The port is 0 if the address has none.
+    private static func parts(of address: String) -> (host: String, port: UInt16) {
+        guard let colon = address.lastIndex(of: ":"),
+            let port = UInt16(address[colon...].dropFirst())
+        else { return (address, 0) }
+        return (address[..<colon].filter { !"[]".contains($0) }, port)
+    }
+}

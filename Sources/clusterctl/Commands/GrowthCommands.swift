@@ -1,0 +1,234 @@
+import AdminWire
+import Base
+
+/// `clusterctl node list`
+struct NodeListCommand: Command {
+    static let description = CommandDescription(
+        path: ["node", "list"], summary: "Lists the roster, and what still has to move.",
+        isWatchable: true,
+        details: """
+            A node is active, draining, leaving or gone. Before format 3 the list has the nodes of
+            the configuration. Exits with 1 if only fenced nodes answer.
+            JSON: a list of {node, state, alive, arcs, replicas, leads, waits_for}, with the node's
+            addresses. replicas and leads are lists of groups.
+            """)
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try options.endpoints()
+        let roster = try endpoints.readProgress() ?? endpoints.read(AdminRoutes.progress())
+        console.write(
+            options.printsJSON ? RosterNode.encodeList(roster.nodes).line : roster.nodes.text)
+        guard roster.isFenced else { return .good }
+        console.writeError("node \(roster.node.digits) is fenced: its tables may be out of date")
+        return .bad
+    }
+}
+
+/// What the commands have in common that change a node's state.
+protocol NodeChangeCommand: Command {
+    static var action: NodeChange.Action { get }
+    var order: NodeOrder { get }
+}
+
+/// The node that a command changes, and how long it waits.
+struct NodeOrder {
+    let node: NodeID
+    let wait: GrowthWait?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        node = try CommandArguments.id(arguments.operands[0], "a node's number")
+        wait = try GrowthWait(arguments)
+    }
+}
+
+extension NodeChangeCommand {
+    static func describe(_ summary: String, until: String?, _ details: String) -> CommandDescription
+    {
+        CommandDescription(
+            path: ["node", action.rawValue], summary: summary,
+            operands: [.init("NODE", help: "the node's number, such as 4 or n4")],
+            options: until.map { [GrowthWait.option(until: $0)] } ?? [],
+            details: details + "\nJSON: the node's row of \"clusterctl node list\".")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let (endpoints, node) = (try options.endpoints(), order.node)
+        var row = try endpoints.order(AdminRoutes.changeNode(node, NodeChange(Self.action)))
+        let left = try order.wait?.run(endpoints) { roster in
+            row = roster[node] ?? row
+            let isDone = Self.action == .remove ? row.state == .gone : row.isDrained
+            guard !isDone else { return nil }
+            return row.waitsFor.isEmpty ? ["\(node) is \(row.state.rawValue)"] : row.waitsFor
+        }
+        console.write(options.printsJSON ? row.encoded().line : [row].text)
+        return GrowthWait.status(left: left, &console)
+    }
+}
+
+/// `clusterctl node drain`
+struct NodeDrainCommand: NodeChangeCommand {
+    static let action = NodeChange.Action.drain
+    static let description = describe(
+        "Moves a node's users and leaderships to other nodes.",
+        until: "it has no arcs and leads nothing",
+        """
+        The node keeps its replicas and gets no new ones. It stays drained across restarts, until
+        "clusterctl node undrain". Refused if no other active node serves clients.
+        """)
+
+    let order: NodeOrder
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) { order = try NodeOrder(arguments) }
+}
+
+/// `clusterctl node undrain`
+struct NodeUndrainCommand: NodeChangeCommand {
+    static let action = NodeChange.Action.undrain
+    static let description = describe(
+        "Makes a draining or leaving node active again.", until: nil,
+        "It gets users and leaderships back. Refused for a node that is gone.")
+
+    let order: NodeOrder
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) { order = try NodeOrder(arguments) }
+}
+
+/// `clusterctl node remove`
+struct NodeRemoveCommand: NodeChangeCommand {
+    static let action = NodeChange.Action.remove
+    static let description = describe(
+        "Removes a living or lost node from the cluster for good.", until: "it is gone",
+        """
+        The node is drained, and other nodes take its replicas. Then it exits, and its number is
+        never used again. Until then "clusterctl node undrain" ends the removal. Refused if too few
+        nodes would remain, or if one of its groups has no quorum.
+        """)
+
+    let order: NodeOrder
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) { order = try NodeOrder(arguments) }
+}
+
+/// `clusterctl group move`
+struct GroupMoveCommand: Command {
+    static let description = CommandDescription(
+        path: ["group", "move"], summary: "Moves a group's replica to another node.",
+        operands: [
+            .init("GROUP", help: "the group's number, such as 100 or g100"),
+            .init("FROM", help: "a voter of the group"),
+            .init("TO", help: "an active node that is no voter of it"),
+        ],
+        options: [GrowthWait.option(until: "TO votes in place of FROM")],
+        details: """
+            The new replica votes when it has caught up, so the group never has fewer voters. The
+            controller does not balance the group for the next ten minutes.
+            JSON: {group, from, to, outcome}.
+            """)
+
+    private let group: ReplicaGroupID
+    private let move: ReplicaMove
+    private let wait: GrowthWait?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        group = try CommandArguments.id(arguments.operands[0], "a group's number")
+        move = ReplicaMove(
+            from: try CommandArguments.id(arguments.operands[1], "a node's number"),
+            to: try CommandArguments.id(arguments.operands[2], "a node's number"))
+        wait = try GrowthWait(arguments)
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try options.endpoints()
+        var moved = try endpoints.order(AdminRoutes.moveReplica(group, move))
+        var left: [String]?
+        if moved.outcome == .begun, let wait {
+            left = try wait.run(endpoints) { roster in
+                guard let row = roster[group] else { return ["\(group) has ended"] }
+                if row.voters.contains(move.to), !row.voters.contains(move.from) { return nil }
+                return row.waitsFor.isEmpty ? ["\(move.to) does not vote yet"] : row.waitsFor
+            }
+            if left == nil { moved.outcome = .done }
+        }
+        let done = "\(move.to) votes in \(group) in place of \(move.from)"
+        let begun = "\(group) moves from \(move.from) to \(move.to)"
+        console.write(
+            options.printsJSON ? moved.encoded().line : moved.outcome.line(done, begun: begun))
+        return GrowthWait.status(left: left, &console)
+    }
+}
+
+/// `clusterctl group split`
+struct GroupSplitCommand: Command {
+    static let description = CommandDescription(
+        path: ["group", "split"], summary: "Splits a message group into two while it serves.",
+        operands: [.init("GROUP", help: "the group's number, such as 100 or g100")],
+        options: [GrowthWait.option(until: "the group is retired")],
+        details: """
+            The group ends, and two new groups on the same nodes take a half of its partitions each.
+            A split cannot be cancelled or undone, and one runs at a time. Refused while a voter is
+            not in step or its disk is low. JSON: {ended, begun, outcome}.
+            """)
+
+    private let group: ReplicaGroupID
+    private let wait: GrowthWait?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        group = try CommandArguments.id(arguments.operands[0], "a group's number")
+        wait = try GrowthWait(arguments)
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try options.endpoints()
+        var split = try endpoints.order(AdminRoutes.splitGroup(group))
+        var left: [String]?
+        if split.outcome == .begun, let wait {
+            left = try wait.run(endpoints) { roster in
+                roster[group].map { $0.waitsFor.isEmpty ? ["\(group) has not ended"] : $0.waitsFor }
+            }
+            if left == nil { split.outcome = .done }
+        }
+        let names = split.begun.map { "\($0)" }.joined(separator: " and ")
+        let (done, begun) = ("\(group) is split into \(names)", "\(group) splits into \(names)")
+        console.write(
+            options.printsJSON ? split.encoded().line : split.outcome.line(done, begun: begun))
+        return GrowthWait.status(left: left, &console)
+    }
+}
+
+extension GroupChanged.Outcome {
+    fileprivate func line(_ done: String, begun: String) -> String {
+        switch self {
+        case .done: "\(done)\n"
+        case .unchanged: "\(done) already\n"
+        case .begun: "\(begun): in progress; \"clusterctl groups\" shows when it is done\n"
+        }
+    }
+}
+
+extension [RosterNode] {
+    /// A table, and below it what each node waits for.
+    fileprivate var text: String {
+        var table = Table(columns: [
+            .init("NODE"), .init("STATE"), .init("ALIVE"), .init("ARCS", .right),
+            .init("REPLICAS", .right), .init("LEADS", .right), .init("ZONE"), .init("PEER"),
+        ])
+        for row in self {
+            table.append([
+                "\(row.node)", row.state.rawValue, row.isAlive ? "yes" : "no", String(row.arcs),
+                String(row.replicas.count), String(row.leads.count), row.zone, row.peerAddress,
+            ])
+        }
+        let lines = flatMap { row in row.waitsFor.map { "\(row.node): \(Table.printable($0))\n" } }
+        return table.text + (lines.isEmpty ? "" : "\n" + lines.joined())
+    }
+}

@@ -1,0 +1,63 @@
+import AdminWire
+import Base
+import SystemIO
+
+/// `--wait` of the commands whose work goes on after their answer.
+struct GrowthWait {
+    private static let pollInterval = Duration.milliseconds(200)
+
+    private let limit: Duration
+
+    static func option(until: String) -> CommandDescription.Option {
+        .init("--wait", "SECONDS", help: "wait until \(until), or else exit with 1")
+    }
+
+    /// Nil without the option.
+    init?(_ arguments: CommandArguments) throws(ControlFailure) {
+        guard let limit = try arguments.seconds("--wait") else { return nil }
+        self.limit = limit
+    }
+
+    /// Reads the roster until `left` returns nil for it. Returns what is left when the time is up.
+    func run(
+        _ endpoints: AdminEndpoints, left: (RosterStatus) -> [String]?
+    ) throws(ControlFailure) -> [String]? {
+        let deadline = SystemClock.instant() + limit
+        // The node that `--node` names may be the one that leaves.
+        let all = endpoints.widened
+        while true {
+            var sentences = ["no node answers that is in contact with the cluster"]
+            if let roster = try all.readProgress(), !roster.isFenced {
+                guard let found = left(roster) else { return nil }
+                sentences = found
+            }
+            let time = deadline - SystemClock.instant()
+            guard time > .zero else { return sentences }
+            try pause(min(time, Self.pollInterval))
+        }
+    }
+
+    /// Prints what is left, if anything.
+    static func status(left: [String]?, _ console: inout some Console) -> ControlStatus {
+        guard let left else { return .good }
+        let lines = ["the time is up, and the work goes on:"] + left.map(Table.printable)
+        console.writeError(lines.joined(separator: "\n"))
+        return .bad
+    }
+}
+
+extension AdminEndpoints {
+    /// The node waits for a second for the reports of the others.
+    func readProgress() throws(ControlFailure) -> RosterStatus? {
+        try readRoster(AdminRoutes.progress(), within: .seconds(3))
+    }
+
+    /// Gives an order to the first node that can take it.
+    func order<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
+        // A node that hangs would take the order without an answer. This one has just answered.
+        switch try beginning(with: roster?.node).askAny(call) {
+        case .success(let shape): return shape
+        case .failure(let failure): throw failure.asControlFailure()
+        }
+    }
+}
