@@ -40,7 +40,9 @@ struct GrowthWait {
     /// Prints what is left, if anything.
     static func status(left: [String]?, _ console: inout some Console) -> ControlStatus {
         guard let left else { return .good }
-        let lines = ["the time is up, and the work goes on:"] + left.map(Table.printable)
+        let lines =
+            ["the time is up, and the work goes on:"]
+            + left.map { (line: String) in Table.printable(line) }
         console.writeError(lines.joined(separator: "\n"))
         return .bad
     }

@@ -59,6 +59,8 @@ struct AdminServer: Sendable {
     private var due: [ConnectionID] = []
     /// The operations that wait for a group. They outlast their connections.
     private var waiting: SortedMap<ConnectionID, any AdminSteps> = SortedMap()
+    /// The operations that wait for reports or for the tree. They outlast their connections, too.
+    private var suspended: SortedMap<ConnectionID, any ResumedSteps> = SortedMap()
     /// Operations that start later, the earliest first.
     private var postponed: [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
     /// Those whose time has come.
@@ -208,6 +210,19 @@ struct AdminServer: Sendable {
         waiting.removeValue(forKey: connection)
     }
 
+    mutating func suspend(_ steps: any ResumedSteps, of connection: ConnectionID) {
+        suspended[connection] = steps
+    }
+
+    /// Returns false if no operation of the connection is suspended.
+    @discardableResult
+    mutating func resume(_ connection: ConnectionID, with result: AwaitedResult) -> Bool {
+        guard var steps = suspended.removeValue(forKey: connection) else { return false }
+        steps.result = result
+        ready.append((connection, steps))
+        return true
+    }
+
     /// Returns the number under which the connection's operation waits for a chat list.
     mutating func beginList(for connection: ConnectionID) -> RequestID {
         lastList -= 1
@@ -227,6 +242,7 @@ struct AdminServer: Sendable {
     // MARK: Responses
 
     mutating func respond(_ answer: AdminAnswer, to connection: ConnectionID) {
+        suspended[connection] = nil
         responses.append((connection, answer))
     }
 

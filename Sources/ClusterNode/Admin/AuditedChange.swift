@@ -6,6 +6,9 @@ public struct AuditedChange: Hashable, Sendable {
     public enum Request: Hashable, Sendable {
         /// `action` as `clusterctl` and the admin port name it.
         case group(ReplicaGroupID, action: String, NodeID)
+        case split(ReplicaGroupID)
+        /// `action` as `clusterctl` names it.
+        case node(NodeID, action: String)
         case userImport(name: String)
         /// The server keys of a bot. `action` as `clusterctl` names it.
         case key(name: String, action: String)
@@ -66,7 +69,13 @@ extension AuditedChange: Loggable {
             case .group(let group, let action, let node):
                 (
                     "audit.requested_group_change", "\(action) \(node) in \(group)",
-                    [.group(group), .peer(node), .action(action)]
+                    [.group(group), .peer(node), .action(String(action.prefix { $0 != " " }))]
+                )
+            case .split(let group): ("audit.requested_split", "split \(group)", [.group(group)])
+            case .node(let node, let action):
+                (
+                    "audit.requested_node_change", "\(action) \(node)",
+                    [.peer(node), .action(action)]
                 )
             case .key(let name, let action):
                 (

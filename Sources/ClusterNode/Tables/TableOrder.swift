@@ -13,7 +13,7 @@ enum TableOrder: Sendable {
 
     // MARK: The format
 
-    /// Writes the newest format that all configured nodes read into `/rookery/format`.
+    /// Writes the newest format that all nodes read into `/rookery/format`.
     static func finishUpgrade(
         _ status: UpgradeStatus, tables: ClusterTables, for connection: ConnectionID
     ) -> TableOrder {

@@ -115,8 +115,7 @@ extension UpgradeStatus {
 
 extension SettingsStatus {
     init(_ plan: NodePlan, tables: ClusterTables, isFenced: Bool) {
-        self.init(
-            node: plan.node, isFenced: isFenced, revision: tables.settings?.revision ?? 0,
-            limits: tables.limits(or: plan.settings))
+        let table = tables.settings ?? SettingsTable(revision: 0, limits: plan.settings.limits)
+        self.init(table, node: plan.node, isFenced: isFenced)
     }
 }

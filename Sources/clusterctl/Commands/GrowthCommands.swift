@@ -19,7 +19,10 @@ struct NodeListCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let roster = try endpoints.readProgress() ?? endpoints.read(AdminRoutes.progress())
+        let roster =
+            if let found = try endpoints.readProgress() { found } else {
+                try endpoints.read(AdminRoutes.progress())
+            }
         console.write(
             options.printsJSON ? RosterNode.encodeList(roster.nodes).line : roster.nodes.text)
         guard roster.isFenced else { return .good }

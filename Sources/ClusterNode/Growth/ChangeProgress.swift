@@ -1,0 +1,178 @@
+import AdminWire
+import Base
+import Placement
+import Settings
+
+/// Says what drains, removals, moves and splits still need: the bytes left, or the obstacle.
+///
+/// The sentences change when the work advances. Without the nodes' reports they have no bytes.
+struct ChangeProgress: Sendable {
+    private let facts: GrowthFacts
+    private var tables: ClusterTables { facts.tables }
+
+    init(_ facts: GrowthFacts) { self.facts = facts }
+
+    // MARK: Nodes
+
+    /// A sentence for each thing that still has to move to or from the node.
+    func waitsFor(_ node: NodeID) -> [String] {
+        let state = facts.state(of: node)
+        guard state != .gone else { return [] }
+        var sentences = state == .active ? [] : duties(of: node)
+        for group in facts.groups(on: node) {
+            let isAssigned = tables.assignments[group]?.voters.contains(node) ?? true
+            if isAssigned, state == .leaving {
+                sentences.append("\(group) has not begun to move: \(obstacle(in: group))")
+            } else if isAssigned != facts.voters(of: group).contains(node) {
+                sentences += move(of: group)
+            }
+        }
+        return sentences
+    }
+
+    private func duties(of node: NodeID) -> [String] {
+        let arcs = tables.ring.shares[node] ?? 0
+        let led = tables.groups.map(\.id).filter { facts.leader(of: $0) == node }
+        return (arcs > 0 ? ["\(arcs) arcs have to move to other nodes"] : [])
+            + led.map { group in
+                let heirs = facts.voters(of: group).filter {
+                    facts.state(of: $0) == .active && facts.answers($0)
+                }
+                return "\(group) needs another leader"
+                    + (heirs.isEmpty ? ", and no other voter is active and answers" : "")
+            }
+    }
+
+    /// Why the controller has not replaced a voter yet.
+    private func obstacle(in group: ReplicaGroupID) -> String {
+        if let lost = lackOfQuorum(in: group) { return lost }
+        let assignment = tables.assignments[group]
+        if assignment?.successors.isEmpty == false || assignment?.parent != nil {
+            return "a split has to end first"
+        }
+        let voters = assignment?.voters ?? []
+        let others = facts.nodes(.active, with: GrowthFacts.role(for: group))
+            .filter { !voters.contains($0) }
+        if others.isEmpty { return "every active node that could take it has it already" }
+        let awake = others.filter(facts.answers)
+        if awake.isEmpty { return "\(others.names) could take it, but did not answer" }
+        if awake.allSatisfy(facts.isDiskLow) { return "the disk is low on \(awake.names)" }
+        return "it waits for its turn"
+    }
+
+    // MARK: Groups
+
+    /// What the group's move or split still needs.
+    func waitsFor(_ group: ReplicaGroupID) -> [String] {
+        let successors = tables.assignments[group]?.successors ?? []
+        return successors.isEmpty ? move(of: group) : split(of: group, into: successors)
+    }
+
+    /// One sentence, or none if the voters are the assigned ones.
+    private func move(of group: ReplicaGroupID) -> [String] {
+        let voters = facts.voters(of: group)
+        guard let assigned = tables.assignments[group]?.voters, !voters.isEmpty, voters != assigned
+        else { return [] }
+        let coming = assigned.filter { !voters.contains($0) }
+        let going = voters.filter { !assigned.contains($0) }
+        let what =
+            coming.isEmpty
+            ? "leaves \(going.names)"
+            : "moves\(going.isEmpty ? "" : " from \(going.names)") to \(coming.names)"
+        let left =
+            lackOfQuorum(in: group).map { [$0] } ?? coming.compactMap { lack(of: group, on: $0) }
+        let why = left.isEmpty ? "its voters are changing" : left.joined(separator: "; ")
+        return ["\(group) \(what): \(why)"]
+    }
+
+    private func split(of group: ReplicaGroupID, into successors: [ReplicaGroupID]) -> [String] {
+        let head = "\(group) splits into \(successors.names)"
+        if let lost = lackOfQuorum(in: group) { return ["\(head): \(lost)"] }
+        let left = successors.flatMap { successor in
+            let voters = tables.assignments[successor]?.voters ?? []
+            let late = voters.compactMap { lack(of: successor, on: $0) }
+            let lacks = facts.leader(of: successor) == nil ? ["it has no leader yet"] + late : late
+            return lacks.isEmpty
+                ? [] : ["\(head): for \(successor), \(lacks.joined(separator: "; "))"]
+        }
+        return left.isEmpty ? ["\(head): the controller has to retire it"] : left
+    }
+
+    private func lackOfQuorum(in group: ReplicaGroupID) -> String? {
+        facts.missingMajority(of: group).map {
+            "it has no quorum without \($0.names); see \"clusterctl group recover\""
+        }
+    }
+
+    /// What the node's replica lacks; nil if nothing is known.
+    private func lack(of group: ReplicaGroupID, on node: NodeID) -> String? {
+        guard facts.answers(node) else { return "\(node) does not answer" }
+        guard facts.reports != nil else { return nil }
+        let leading = facts.leading(group)
+        if leading?.members.first(where: { $0.node == node })?.isInStep == true,
+            facts.report(of: node)?.health?.groupsLackingHistory.contains(group) != true
+        {
+            return nil
+        }
+        if facts.isDiskLow(on: node) { return "the disk of \(node) is low" }
+        let own = facts.holding(of: group, on: node)
+        guard let leading else { return own == nil ? "\(node) has no replica yet" : nil }
+        let whole = facts.holding(of: group, on: leading.node)?.bytes ?? 0
+        let commit = facts.replica(of: group, on: node)?.commit ?? .zero
+        let entries = leading.commit.rawValue - min(leading.commit, commit).rawValue
+        return "\(node) lacks \(whole - min(whole, own?.bytes ?? 0)) bytes"
+            + (own.map { ", \($0.missingParts) files and \(entries) entries" } ?? "")
+    }
+}
+
+extension RosterStatus {
+    /// `waits_for` is filled only if the facts have the nodes' reports.
+    init(_ facts: GrowthFacts) {
+        let tables = facts.tables
+        self.init(node: facts.node, isFenced: facts.isFenced, format: tables.format)
+        replicas = tables.settings?.replicas.map { UInt16($0) }
+        let leaders = tables.groups.map { (group: $0.id, node: facts.leader(of: $0.id)) }
+        let gone = tables.roster.filter { $0.value.state == .gone }
+            .map { NodeDescription($0.key, $0.value) }
+        let progress = facts.reports == nil ? nil : ChangeProgress(facts)
+        let shares = tables.ring.shares
+        nodes = (tables.nodes + gone).sorted { $0.id < $1.id }.map { node in
+            var row = RosterNode(node, state: facts.state(of: node.id))
+            row.isAlive = facts.alive.contains(node.id) && facts.answers(node.id)
+            row.arcs = UInt16(clamping: shares[node.id] ?? 0)
+            row.replicas = facts.groups(on: node.id)
+            row.leads = leaders.filter { $0.node == node.id }.map(\.group)
+            row.waitsFor = progress?.waitsFor(node.id) ?? []
+            return row
+        }
+        groups = zip(tables.groups, leaders).map { plan, leader in
+            var row = RosterGroup(group: plan.id, kind: GroupStatus.Kind(plan.kind))
+            (row.voters, row.assigned) = (facts.voters(of: plan.id), plan.voters)
+            (row.leader, row.partitions) = (leader.node, tables.share(of: plan.id)?.partitions)
+            row.parent = tables.assignments[plan.id]?.parent
+            row.successors = tables.assignments[plan.id]?.successors ?? []
+            row.waitsFor = progress?.waitsFor(plan.id) ?? []
+            return row
+        }
+    }
+}
+
+extension RosterNode {
+    fileprivate init(_ node: NodeDescription, state: NodeRecord.State) {
+        self.init(node: node.id, state: State(state))
+        (adminAddress, clientURL) = (node.adminAddress, node.clientURL)
+        (peerAddress, coordinationAddress) = (node.peerAddress, node.coordinationAddress ?? "")
+        (host, zone, roles) = (node.host, node.zone, node.roles)
+    }
+}
+
+extension RosterNode.State {
+    init(_ state: NodeRecord.State) {
+        switch state {
+        case .active: self = .active
+        case .draining: self = .draining
+        case .leaving: self = .leaving
+        case .gone: self = .gone
+        }
+    }
+}

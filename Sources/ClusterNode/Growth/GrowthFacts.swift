@@ -1,0 +1,119 @@
+import AdminWire
+import Base
+import Controller
+import HistoryStorage
+import Placement
+import Replication
+import Settings
+
+/// What orders and their progress are decided from: one node's tables, and the nodes' reports.
+struct GrowthFacts: Sendable {
+    /// The node that decides.
+    let node: NodeID
+    let isFenced: Bool
+    let tables: ClusterTables
+    /// The nodes that are registered.
+    let alive: [NodeID]
+    /// The highest revision of the settings that a group here has followed.
+    let latestRevision: UInt64
+    /// Ascending by node. Nil if the nodes were not asked.
+    let reports: [StatusReport]?
+    private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
+
+    /// - Parameter reports: without them, nothing is known of replicas and disks.
+    init(of node: borrowing NodeInstance, reports: [StatusReport]? = nil) {
+        self.node = node.plan.node
+        isFenced = node.isFenced
+        tables = node.tables
+        alive = node.replicas.registrations?.keys ?? []
+        latestRevision = node.replicas.latestRevision
+        self.reports = reports
+        var leaders = SortedMap<ReplicaGroupID, NodeID>()
+        for group in tables.groups { leaders[group.id] = node.router.leader(of: group.id) }
+        routedLeaders = leaders
+    }
+
+    // MARK: Nodes
+
+    /// A node without a record counts as active.
+    func state(of node: NodeID) -> NodeRecord.State { tables.roster[node]?.state ?? .active }
+
+    /// The nodes with this role whose state is one of `states`.
+    func nodes(_ states: NodeRecord.State..., with role: NodeRole) -> [NodeID] {
+        tables.nodes.filter { $0.roles.contains(role) && states.contains(state(of: $0.id)) }
+            .map(\.id)
+    }
+
+    /// A registration outlasts a crash for a while. A report does not.
+    func answers(_ node: NodeID) -> Bool {
+        reports == nil ? alive.contains(node) : report(of: node) != nil
+    }
+
+    func report(of node: NodeID) -> StatusReport? { reports?.first { $0.node.node == node } }
+
+    func isDiskLow(on node: NodeID) -> Bool { report(of: node)?.holdings?.isDiskLow ?? false }
+
+    /// The groups in which the node votes or shall vote.
+    func groups(on node: NodeID) -> [ReplicaGroupID] {
+        tables.groups.filter { $0.voters.contains(node) || voters(of: $0.id).contains(node) }
+            .map(\.id)
+    }
+
+    // MARK: Groups
+
+    /// The voters in force. Empty until a leader has written them down.
+    func voters(of group: ReplicaGroupID) -> [NodeID] { tables.voters[group] ?? [] }
+
+    func replica(of group: ReplicaGroupID, on node: NodeID) -> GroupStatus? {
+        report(of: node)?.groups.first { $0.group == group }
+    }
+
+    func holding(of group: ReplicaGroupID, on node: NodeID) -> NodeHoldings.Replica? {
+        report(of: node)?.holdings?.replicas.first { $0.group == group }
+    }
+
+    /// The leader's own report.
+    func leading(_ group: ReplicaGroupID) -> GroupStatus? {
+        reports?.compactMap { $0.groups.first { $0.group == group && $0.role == .leader } }
+            .max { $0.term < $1.term }
+    }
+
+    func leader(of group: ReplicaGroupID) -> NodeID? {
+        reports == nil ? routedLeaders[group] : leading(group)?.node
+    }
+
+    /// The voters that do not answer, if the others are no majority.
+    func missingMajority(of group: ReplicaGroupID) -> [NodeID]? {
+        let written = voters(of: group)
+        let voters = written.isEmpty ? tables.plan(of: group)?.voters ?? [] : written
+        let silent = voters.filter { !answers($0) }
+        return !silent.isEmpty && 2 * silent.count >= voters.count ? silent : nil
+    }
+
+    static func role(for group: ReplicaGroupID) -> NodeRole {
+        group == GroupNumbers.coordination ? .coordination : .storage
+    }
+}
+
+extension NodeHoldings {
+    /// Nil before format 3.
+    init?(of node: borrowing NodeInstance) {
+        guard node.tables.format >= .third else { return nil }
+        var replicas: [Replica] = []
+        for group in node.replicas.groups {
+            let runBytes = node.history.runs(of: group).reduce(0) { $0 + $1.bytes }
+            let ancestors = node.replicas.loggedRules(of: group)?.descent?.ancestors ?? []
+            replicas.append(
+                Replica(
+                    group: group, bytes: UInt64(node.replicas.stateBytes(of: group) + runBytes),
+                    missingParts: UInt64(node.history.missingPartsCount(of: group)),
+                    ancestors: ancestors.map(\.share.group)))
+        }
+        self.init(isDiskLow: node.storage.level != .ample, replicas: replicas)
+    }
+}
+
+extension Sequence where Element: Identifier {
+    /// For sentences: `n1, n2`.
+    var names: String { map { "\($0)" }.joined(separator: ", ") }
+}

@@ -1,0 +1,200 @@
+import AdminWire
+import Base
+import Controller
+import Placement
+import Settings
+import ZooKeeperWire
+
+/// The orders that move a replica or split a group.
+extension GrowthOrder {
+    private static func assignment(
+        of group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) -> GroupAssignment {
+        if let assignment = facts.tables.assignments[group] { return assignment }
+        let heirs = descendants(of: group, facts)
+        let message =
+            heirs.isEmpty
+            ? "there is no group \(group): see \"clusterctl groups\""
+            : "\(group) has ended, and \(heirs.names) have its partitions"
+        let refusal = Refusal("not_found", message, status: 404)
+        // The reports of the nodes may be ahead of this node's tables.
+        let isReported = facts.reports?.contains { $0.groups.contains { $0.group == group } }
+        throw isReported == true && heirs.isEmpty ? refusal.forNow : refusal
+    }
+
+    /// The groups that have the partitions of a retired group, in their order.
+    private static func descendants(
+        of group: ReplicaGroupID, _ facts: GrowthFacts
+    ) -> [ReplicaGroupID] {
+        let heirs = (facts.reports ?? []).flatMap { $0.holdings?.replicas ?? [] }
+            .filter { $0.ancestors.contains(group) }.map(\.group)
+        return facts.tables.publishedPartitions?.shares.map(\.group).filter(heirs.contains) ?? []
+    }
+
+    private static func splitRunning(_ group: ReplicaGroupID) -> Refusal {
+        Refusal("change_running", "\(group) is being split: try again when it is retired")
+    }
+
+    private static func requireSettled(
+        _ group: ReplicaGroupID, _ assignment: GroupAssignment, _ facts: GrowthFacts
+    ) throws(Refusal) {
+        try requireQuorum(of: group, facts)
+        guard facts.voters(of: group) != assignment.voters else { return }
+        let message =
+            "the voters of \(group) are changing: try again when \"clusterctl node list\" shows"
+            + " that this is done"
+        throw Refusal("change_running", message).forNow
+    }
+
+    private static func requireSpace(on node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
+        guard facts.isDiskLow(on: node) else { return }
+        throw Refusal("disk_low", "the disk of \(node) is low: make room there first")
+    }
+
+    // MARK: Moves
+
+    static func plan(
+        _ move: ReplicaMove, in group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) -> Plan {
+        let current = try assignment(of: group, facts)
+        _ = try record(of: move.from, facts)
+        let target = try record(of: move.to, facts)
+        guard current.successors.isEmpty else { throw splitRunning(group) }
+        let (tables, path) = (facts.tables, RookeryPaths.group(group))
+        var answer = ReplicaMoved(group: group, move: move, outcome: .begun)
+        switch (current.voters.contains(move.from), current.voters.contains(move.to)) {
+        case (true, true):
+            let message = "\(move.to) votes in \(group) already: choose a node that does not"
+            throw Refusal("is_voter", message)
+        case (false, false):
+            let message =
+                "\(move.from) is no voter of \(group): name one of \(current.voters.names)"
+            throw Refusal("unknown_member", message)
+        case (false, true):
+            let voters = facts.voters(of: group)
+            if voters.contains(move.to), !voters.contains(move.from) { answer.outcome = .unchanged }
+            return Plan(
+                operations: tables.checking([path]), answer: answer.encoded(), result: .unchanged)
+        case (true, false): break
+        }
+        try requireFit(move.to, target, for: group, facts)
+        try requireSettled(group, current, facts)
+        var next = current.replacing(move.from, with: move.to)
+        next.orderedEpoch = next.epoch
+        return Plan(
+            operations: tables.checking([RookeryPaths.record(of: move.to)])
+                + [tables.writing(next.encoded(), to: path)],
+            answer: answer.encoded(), result: .begun)
+    }
+
+    private static func requireFit(
+        _ node: NodeID, _ record: NodeRecord, for group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) {
+        guard record.state != .gone else { throw gone(node) }
+        guard record.state == .active else {
+            let message = "\(node) is \(record.state.rawValue): undrain it, or choose another node"
+            throw Refusal("node_unfit", message)
+        }
+        let role = GrowthFacts.role(for: group)
+        guard record.has(role) else {
+            throw Refusal(
+                "node_unfit", "\(node) lacks the role \(role.rawValue): choose another node")
+        }
+        guard facts.answers(node) else {
+            throw Refusal("unreachable", "\(node) does not answer: start it first").forNow
+        }
+        try requireSpace(on: node, facts)
+    }
+
+    // MARK: Splits
+
+    static func planSplit(of group: ReplicaGroupID, _ facts: GrowthFacts) throws(Refusal) -> Plan {
+        let (tables, path) = (facts.tables, RookeryPaths.group(group))
+        let heirs = tables.assignments[group]?.successors ?? descendants(of: group, facts)
+        guard heirs.isEmpty else {
+            let isRetired = tables.assignments[group] == nil
+            let answer = GroupSplit(
+                ended: [group], begun: heirs, outcome: isRetired ? .unchanged : .begun)
+            return Plan(operations: [], answer: answer.encoded(), result: .unchanged)
+        }
+        var parent = try assignment(of: group, facts)
+        let partitions = try divisiblePartitions(of: group, facts)
+        try requireCalm(group, parent, facts)
+        let successors = successors(of: GroupShare(group, partitions: partitions), parent, tables)
+        parent = parent.led(by: parent.preferredLeader)
+        (parent.partitions, parent.successors) = (partitions, successors.map(\.group))
+        // Two splits at once choose the same numbers, so one of them fails.
+        let creations = successors.map { group, assignment in
+            MultiOperation.create(
+                CreateRequest(
+                    path: RookeryPaths.group(group), data: assignment.encoded(), mode: .persistent))
+        }
+        return Plan(
+            operations: tables.checking([ClusterTables.voters(of: group)])
+                + [tables.writing(parent.encoded(), to: path)] + creations,
+            answer: GroupSplit(ended: [group], begun: parent.successors, outcome: .begun).encoded(),
+            result: .begun)
+    }
+
+    private static func divisiblePartitions(
+        of group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) -> PartitionRange {
+        let advice = "choose a message group from \"clusterctl groups\""
+        guard group != GroupNumbers.coordination else {
+            throw Refusal("coordination_group", "\(group) holds the one tree: \(advice)")
+        }
+        guard let partitions = facts.tables.share(of: group)?.partitions else {
+            throw Refusal(
+                "not_supported", "\(group) holds the accounts and cannot be split: \(advice)")
+        }
+        guard partitions.count > 1 else {
+            throw Refusal("one_partition", "\(group) has only one partition: split another group")
+        }
+        return partitions
+    }
+
+    /// The successors wait for a majority of the voters, and the parent stays until all have come.
+    private static func requireCalm(
+        _ group: ReplicaGroupID, _ assignment: GroupAssignment, _ facts: GrowthFacts
+    ) throws(Refusal) {
+        for (other, assignment) in facts.tables.assignments where !assignment.successors.isEmpty {
+            throw splitRunning(other).forNow
+        }
+        try requireSettled(group, assignment, facts)
+        for voter in assignment.voters { try requireSpace(on: voter, facts) }
+        let leading = facts.leading(group)
+        let late = assignment.voters.filter { voter in
+            let member = leading?.members.first { $0.node == voter && $0.standing == .voter }
+            return member?.isInStep != true || !facts.answers(voter)
+                || facts.report(of: voter)?.health?.groupsLackingHistory.contains(group) == true
+        }
+        guard !late.isEmpty else { return }
+        let what =
+            leading == nil ? "\(group) has no leader" : "\(group) is not in step on \(late.names)"
+        throw Refusal("lagging", "\(what): try again when \"clusterctl status\" exits with 0")
+            .forNow
+    }
+
+    /// The first stays with the parent's leader. The second goes to the voter that leads least.
+    private static func successors(
+        of share: GroupShare, _ parent: GroupAssignment, _ tables: ClusterTables
+    ) -> [(group: ReplicaGroupID, assignment: GroupAssignment)] {
+        let highest = tables.groups.map(\.id).filter(GroupNumbers.storesMessages).max()
+        let first = max(GroupNumbers.successorsFirst, (highest?.rawValue ?? 0) + 1)
+        let others = parent.voters.filter {
+            $0 != parent.preferredLeader && tables.roster[$0]?.state == .active
+        }
+        let loads = others.map { node in (tables.groups.count { $0.preferredLeader == node }, node)
+        }
+        let leaders = [parent.preferredLeader, loads.min(by: <)?.1 ?? parent.preferredLeader]
+        let whole = share.partitions
+        let middle = whole.lowerBound + UInt16(whole.count / 2)
+        return [whole.lowerBound..<middle, middle..<whole.upperBound].enumerated().map {
+            place, half in
+            var assignment = GroupAssignment(
+                epoch: 1, voters: parent.voters, preferredLeader: leaders[place])
+            (assignment.partitions, assignment.parent) = (half, share.group)
+            return (ReplicaGroupID(first + UInt32(place)), assignment)
+        }
+    }
+}

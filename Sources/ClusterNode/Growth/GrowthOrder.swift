@@ -1,0 +1,214 @@
+import AdminWire
+import Base
+import Controller
+import Placement
+import Settings
+import ZooKeeperWire
+
+/// An operator's order that changes the roster or the assignments. The controller and the groups'
+/// leaders do the work.
+///
+/// An order is a function of the facts. It gives a refusal, or one multi that checks the versions
+/// of what it has relied on. So any node may write it, and two orders cannot both pass a guard that
+/// leaves room for one.
+enum GrowthOrder: Hashable, Sendable {
+    case node(NodeID, NodeChange.Action)
+    case move(ReplicaGroupID, ReplicaMove)
+    case split(ReplicaGroupID)
+    case replicas(Int64)
+
+    /// An order that was not refused.
+    struct Plan: Sendable {
+        /// A repeat only checks that the tables are up to date.
+        var operations: [MultiOperation]
+        /// The body of the response, once the tree has accepted the operations.
+        var answer: Bytes
+        var result: AuditedChange.Result
+    }
+
+    struct Refusal: Error, Sendable {
+        var status = 409
+        let error: AdminError
+        /// The cause may pass by itself in a moment, so the order is tried again before it fails.
+        var mayPass = false
+
+        init(_ code: String, _ message: String, status: Int = 409) {
+            error = AdminError(code: code, message: message)
+            self.status = status
+        }
+
+        var forNow: Refusal {
+            var refusal = self
+            refusal.mayPass = true
+            return refusal
+        }
+    }
+
+    var audited: AuditedChange.Request {
+        switch self {
+        case .node(let node, let action): .node(node, action: action.rawValue)
+        case .move(let group, let move): .group(group, action: "move \(move.from) to", move.to)
+        case .split(let group): .split(group)
+        case .replicas(let count): .setting(SettingsStatus.replicasKey, count)
+        }
+    }
+
+    func plan(_ facts: GrowthFacts) throws(Refusal) -> Plan {
+        try Self.requireTables(facts)
+        switch self {
+        case .node(let node, let action): return try Self.plan(action, of: node, facts)
+        case .move(let group, let move): return try Self.plan(move, in: group, facts)
+        case .split(let group): return try Self.planSplit(of: group, facts)
+        case .replicas(let count): return try Self.planReplicas(count, facts)
+        }
+    }
+
+    private static func requireTables(_ facts: GrowthFacts) throws(Refusal) {
+        let tables = facts.tables
+        guard !facts.isFenced, tables.areComplete else {
+            let message =
+                "\(facts.node) has no contact with the coordination group: see \"clusterctl status\""
+            throw Refusal("not_ready", message, status: 503).forNow
+        }
+        guard tables.format >= .third else {
+            // This node may not have heard of the upgrade yet.
+            throw Refusal(
+                "old_format",
+                "the cluster writes format \(tables.format.digits): run \"clusterctl upgrade finish\""
+                    + " when all nodes have the new program"
+            ).forNow
+        }
+        guard !tables.roster.isEmpty, tables.settings?.replicas != nil else {
+            let message = "the controller has not written the roster yet: try again"
+            throw Refusal("not_ready", message, status: 503).forNow
+        }
+    }
+
+    // MARK: Nodes
+
+    static func record(of node: NodeID, _ facts: GrowthFacts) throws(Refusal) -> NodeRecord {
+        if let record = facts.tables.roster[node] { return record }
+        let message = "there is no node \(node): see \"clusterctl node list\""
+        let refusal = Refusal("not_found", message, status: 404)
+        throw facts.alive.contains(node) ? refusal.forNow : refusal
+    }
+
+    static func gone(_ node: NodeID) -> Refusal {
+        Refusal("node_gone", "\(node) was removed for good: add a node with a new number")
+    }
+
+    private static func plan(
+        _ action: NodeChange.Action, of node: NodeID, _ facts: GrowthFacts
+    ) throws(Refusal) -> Plan {
+        let before = try record(of: node, facts)
+        var record = before
+        switch (action, before.state) {
+        case (.drain, .gone), (.undrain, .gone): throw gone(node)
+        case (.drain, .draining), (.drain, .leaving), (.remove, .leaving), (.remove, .gone): break
+        case (.undrain, _): record.state = .active
+        case (.drain, .active):
+            try requireGateway(without: node, facts)
+            record.state = .draining
+        case (.remove, .active), (.remove, .draining):
+            try requireRoom(without: node, facts)
+            try requireGateway(without: node, facts)
+            for group in facts.groups(on: node) { try requireQuorum(of: group, facts) }
+            record.state = .leaving
+        }
+        var row = RosterStatus(facts)[node] ?? RosterNode(node: node, state: .active)
+        row.state = RosterNode.State(record.state)
+        let (tables, path) = (facts.tables, RookeryPaths.record(of: node))
+        guard record != before else {
+            return Plan(
+                operations: tables.checking([path]), answer: row.encoded(), result: .unchanged)
+        }
+        let relied = tables.records.filter { $0 != path } + [RookeryPaths.settings]
+        return Plan(
+            operations: tables.checking(relied) + [tables.writing(record.encoded(), to: path)],
+            answer: row.encoded(), result: action == .undrain ? .done : .begun)
+    }
+
+    private static func requireGateway(without node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
+        guard facts.tables.roster[node]?.has(.gateway) == true else { return }
+        let others = facts.nodes(.active, with: .gateway).filter { $0 != node }
+        guard !others.contains(where: facts.answers) else { return }
+        throw Refusal(
+            "last_node",
+            "no other active node serves clients: add, start or undrain one before \(node) goes")
+    }
+
+    private static func requireRoom(without node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
+        let stores = facts.nodes(.active, .draining, with: .storage)
+        let wanted = facts.tables.settings?.replicas ?? 1
+        if stores.contains(node), stores.count <= wanted {
+            throw Refusal(
+                "too_few_nodes",
+                "without \(node), \(stores.count - 1) nodes would store \(wanted) replicas of each"
+                    + " group: add a node first, or use \"clusterctl set replicas\"")
+        }
+        if facts.nodes(.active, .draining, with: .coordination) == [node] {
+            throw Refusal(
+                "too_few_nodes",
+                "without \(node), no node would coordinate: add one with that role first")
+        }
+    }
+
+    static func requireQuorum(of group: ReplicaGroupID, _ facts: GrowthFacts) throws(Refusal) {
+        guard let silent = facts.missingMajority(of: group) else { return }
+        throw Refusal(
+            "no_quorum",
+            "\(group) has no quorum: start \(silent.names), or see \"clusterctl group recover\"")
+    }
+
+    // MARK: The number of replicas
+
+    private static func planReplicas(_ count: Int64, _ facts: GrowthFacts) throws(Refusal) -> Plan {
+        guard (1...Int64(Limits.votersMaximum)).contains(count), var table = facts.tables.settings
+        else {
+            let message = "replicas must be 1 to \(Limits.votersMaximum) voters"
+            throw Refusal("invalid_field", message, status: 400)
+        }
+        let (tables, isRepeat) = (facts.tables, table.replicas == Int(count))
+        let stores = facts.nodes(.active, .draining, with: .storage)
+        guard isRepeat || stores.count >= count else {
+            throw Refusal(
+                "too_few_nodes",
+                "\(count) replicas need as many nodes that store groups, and the cluster has"
+                    + " \(stores.count): add nodes first")
+        }
+        if !isRepeat {
+            table.replicas = Int(count)
+            table.revision = max(table.revision, facts.latestRevision) + 1
+        }
+        let answer = SettingsStatus(table, node: facts.node, isFenced: false).encoded()
+        let path = RookeryPaths.settings
+        if isRepeat {
+            return Plan(operations: tables.checking([path]), answer: answer, result: .unchanged)
+        }
+        return Plan(
+            operations: tables.checking(tables.records) + [
+                tables.writing(table.encoded(), to: path)
+            ],
+            answer: answer, result: .done)
+    }
+}
+
+extension ClusterTables {
+    /// The records of the nodes that are not gone.
+    fileprivate var records: [ZnodePath] { nodes.map { RookeryPaths.record(of: $0.id) } }
+
+    /// Fails a multi if one of these znodes has changed since it was read.
+    func checking(_ paths: [ZnodePath]) -> [MultiOperation] {
+        paths.compactMap { path in
+            version(of: path).map { .check(CheckRequest(path: path, version: $0)) }
+        }
+    }
+}
+
+extension SettingsStatus {
+    init(_ table: SettingsTable, node: NodeID, isFenced: Bool) {
+        self.init(node: node, isFenced: isFenced, revision: table.revision, limits: table.limits)
+        guard let replicas = table.replicas else { return }
+        settings.append(Setting(key: Self.replicasKey, value: Int64(replicas)))
+    }
+}
