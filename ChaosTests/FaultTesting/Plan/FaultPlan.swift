@@ -23,6 +23,11 @@ public struct FaultPlan: Sendable {
     public var nodes = 3
     /// How many of them are added to the configuration while the others serve.
     public var lateNodes = 0
+    /// How many message groups the simulator's operator splits at most.
+    public var splits = 0
+    /// How often that operator drains or removes a node, or moves a replica. With it, the late
+    /// nodes join from seeds.
+    public var nodeChanges = 0
     /// After this absence a node's replicas are given to others; 0 for the usual time.
     public var replicaGraceSeconds: Int64 = 0
     /// How far the clock of the first node is ahead all the time.

@@ -35,6 +35,10 @@ public struct PlanKey: Sendable {
             "the longest wait while a majority is unharmed"),
         PlanKey("nodes", .count(\.nodes, 1...100), "nodes in all"),
         PlanKey("lateNodes", .count(\.lateNodes, 0...99), "those of them that join later"),
+        PlanKey("splits", .count(\.splits, 0...64), "splits at random times"),
+        PlanKey(
+            "nodeChanges", .count(\.nodeChanges, 0...200),
+            "drains, removals and moves at random times"),
         PlanKey("shards", .count(\.shards, 1...64), "message groups"),
         PlanKey(
             "replicaGraceSeconds", .number(\.replicaGraceSeconds, 0...3_600),

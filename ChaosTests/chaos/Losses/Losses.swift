@@ -24,6 +24,10 @@ final class Losses: RunPart {
                 PlanFailure.Problem(line: step.line, "\"\(step.kind)\" \($0)")
             }
         }
+        for (key, count) in [("splits", plan.splits), ("nodeChanges", plan.nodeChanges)]
+        where count > 0 {
+            found.append(plan.problem(with: key, "only the simulator has \"\(key)\": use steps"))
+        }
         if plan.goesBack, let obstacle = obstacle(in: plan) {
             found.append(plan.problem(with: "goesBack", "\"goesBack\" \(obstacle)"))
         }
