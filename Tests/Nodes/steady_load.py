@@ -199,7 +199,8 @@ class Load:
         waits = waits or [0]
         print(
             f"{name}: {ended - began:.1f} s; {len(waits) / (ended - began):.0f} sends a second,"
-            f" p99 {1000 * waits[len(waits) * 99 // 100]:.0f} ms, longest {1000 * waits[-1]:.0f} ms",
+            f" p99 {1000 * waits[len(waits) * 99 // 100]:.0f} ms,"
+            f" longest {1000 * waits[-1]:.0f} ms",
             flush=True,
         )
 

@@ -44,12 +44,12 @@ class Growth(unittest.TestCase):
     def assert_strangers_are_refused(self):
         cluster = self.cluster
         twin = cluster.newcomer(4, "twin", stateDirectory="twin")[0]
-        self.assert_refused(twin, 4, "n4 .*(alive|runs|running)")
+        self.assert_refused(twin, 4, "n4 is alive at")
         for secret in ["cluster", "tokens"]:
             folder = shutil.copytree(cluster.folder / "secrets", cluster.folder / secret)
             (folder / secret).write_text(os.urandom(32).hex() + "\n")
             file = cluster.newcomer(9, secret, stateDirectory=secret, secretDirectory=secret)[0]
-            self.assert_refused(file, 9, "secret")
+            self.assert_refused(file, 9, f"another {secret} secret|differs .* {secret}")
         self.assertEqual([row["node"] for row in cluster.order("node", "list")], [1, 2, 3, 4])
 
     def test_a_node_joins_and_leaves_and_strangers_are_refused(self):

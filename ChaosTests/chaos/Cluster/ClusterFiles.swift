@@ -141,14 +141,14 @@ struct ClusterFiles {
         let seeds = configuration.seeds.map {
             "\(Self.host):\(configuration.peerPorts[$0] ?? self[$0].peers.port)"
         }
-        let sections = configuration.sections + (seeds.isEmpty ? [] : ["seeds: \(seeds)"])
+        let shards = "shards: \(configuration.shardsCount ?? draft.shardsCount)"
+        let sections = configuration.sections + [seeds.isEmpty ? shards : "seeds: \(seeds)"]
         return """
             // Written by chaos.
             {
               cluster: "chaos",
               stateDirectory: ".",
               secretDirectory: "secrets",
-              shards: \(configuration.shardsCount ?? draft.shardsCount),
               replicas: \(draft.replicas),
               nodes: [
             \(members.map { text(of: $0, in: configuration) }.joined())  ],

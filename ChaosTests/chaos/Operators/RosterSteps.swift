@@ -3,9 +3,8 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator adds nodes to the cluster, or takes one out.
-///
-/// Source: deployment.md, "Add a node" and "Take a node out".
+/// An operator adds nodes to all files, or takes one out of them, and restarts the others. Clusters
+/// of format 2 have no other way. `GrowthSteps` has the way of the roster.
 final class RosterSteps: RunPart {
     static let nemeses = [
         Nemesis(
