@@ -22,6 +22,8 @@ struct BackupRequestTests {
         status.runs = [.init(name: "history-100-a-1-8-b", bytes: 1 << 33)]
         status.runs.append(.init(name: "history-100-a-9-9-c", bytes: 9, isDamaged: true))
         #expect(try BackupStatus.decode(status.encoded()) == status)
+        status.shares = [GroupShare(ReplicaGroupID(2_000), partitions: 512..<1_024)]
+        #expect(try BackupStatus.decode(status.encoded()) == status)
     }
 
     @Test(

@@ -306,11 +306,10 @@ class Backup(unittest.TestCase):
             folder = self.copy()
             harm(folder / name)
             self.assert_refused(new, ["restore", folder], name, new.folder)
-        for key, value in [("cluster", "other"), ("shards", 4)]:
-            with Cluster(1, **{key: value}) as foreign:
-                text = f"{key}: {json.dumps(value)}"
-                self.assert_refused(foreign, ["restore", self.folder], text, foreign.folder)
-                self.assert_refused(foreign, ["backup", self.folder], text, self.folder)
+        with Cluster(1, cluster="other") as foreign:
+            text = 'cluster: "other"'
+            self.assert_refused(foreign, ["restore", self.folder], text, foreign.folder)
+            self.assert_refused(foreign, ["backup", self.folder], text, self.folder)
         self.assertFalse((new.folder / "state").exists())
 
         into = new.folder / "into"

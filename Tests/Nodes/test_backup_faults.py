@@ -223,8 +223,8 @@ class Completion(Filled):
         cluster.stop()
         command = [nodes.PROGRAMS / "clusterctl", "restore", self.folder, "--check"]
         subprocess.run(command, cwd=self.folder, check=True, capture_output=True)
-        with Cluster(1, shards=2) as other:
-            self.assertIn("shards: 2", other.run(*command).stderr)
+        with Cluster(1, cluster="other") as other:
+            self.assertIn('cluster: "other"', other.run(*command).stderr)
         name = min(runs(self.folder))
         flip_byte(self.folder / name)
         result = subprocess.run(command, cwd=self.folder, capture_output=True, text=True)

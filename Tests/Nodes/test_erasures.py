@@ -141,16 +141,18 @@ class Erasures(unittest.TestCase):
             self.assertEqual((result.returncode, result.stdout), (1, ""), changed)
             self.assertIn(complaint, result.stderr)
 
-    def test_another_cluster_and_too_few_shards_are_refused(self):
+    def test_another_cluster_is_refused_and_the_groups_come_from_the_nodes(self):
         with Cluster(1, cluster="other") as other:
             result = other.run("clusterctl", "erasures", "apply", self.file, "--accept-loss")
             self.assertIn('is of the cluster "ports"', result.stderr)
         config = self.old.folder / "fewer.json5"
         config.write_text(json.dumps(self.old.settings | {"shards": 2}))
-        words = ["--config", config, "erasures", "export", self.old.folder / "partial"]
-        result = subprocess.run([nodes.PROGRAMS / "clusterctl", *words], capture_output=True)
-        self.assertEqual((result.returncode, (self.old.folder / "partial").exists()), (2, False))
-        self.assertIn(b"more message groups than shards: 2", result.stderr)
+        fewer, usual = self.old.folder / "fewer", self.old.folder / "usual"
+        words = ["--config", config, "erasures", "export", fewer]
+        subprocess.run([nodes.PROGRAMS / "clusterctl", *words], capture_output=True, check=True)
+        self.old.run("clusterctl", "erasures", "export", usual).check_returncode()
+        lists = [file.read_text().splitlines()[1:-1] for file in (fewer, usual)]
+        self.assertEqual(lists[0], lists[1])
 
 
 class LongList(unittest.TestCase):

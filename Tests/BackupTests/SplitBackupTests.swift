@@ -1,0 +1,163 @@
+import Backup
+import Base
+import Controller
+import Coordination
+import HistoryStorage
+import LogStorage
+import Membership
+import Messages
+import Placement
+import Replication
+import Settings
+import Testing
+import ZooKeeperWire
+
+/// A cluster of one message group with one seal, before and after its split at index 60.
+private struct Split {
+    static let now = WallTime(milliseconds: 1_800_000_000_000)
+    static let parent = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)
+    static let halves = [
+        GroupShare(ReplicaGroupID(2_000), partitions: 0..<512),
+        GroupShare(ReplicaGroupID(2_001), partitions: 512..<1_024),
+    ]
+
+    private var messages = MessageMachine(group: parent.group)
+    private var rules = MachineRules(version: 2, revision: 3, shardsCount: 1)
+    /// In the order of the last manifest's groups.
+    private(set) var states: [Bytes] = []
+
+    init(timeline: UInt32 = 7) {
+        var effects: [AppliedChange] = []
+        let position = AppliedPosition(index: LogIndex(5), time: Self.now)
+        _ = messages.apply(messages.sealCommand(stamp: 5), at: position, into: &effects)
+        rules.timelines.begin(
+            Timeline(
+                id: TimelineID(timeline), cause: .creation, era: .first, shared: .zero,
+                time: Self.now))
+    }
+
+    func run(of group: ReplicaGroupID = parent.group, _ partitions: PartitionRange? = nil) -> Run {
+        let name = RunName(group: group, first: 1, last: messages.lastSeal, partitions: partitions)
+        return Run(name, bytes: 99)
+    }
+
+    /// - Parameter runs: one for each share; the parent's run by default.
+    mutating func backUp(
+        _ shares: [GroupShare], at index: UInt64, runs: [Run]? = nil,
+        over previous: BackupManifest? = nil
+    ) throws -> BackupManifest {
+        let (index, accounts) = (LogIndex(index), MembershipMachine(group: ReplicaGroupID(1)))
+        var check = CutCheck(of: try #require(BackupGroups(shares)), continuing: previous)
+        states = [CapturedState(of: accounts, at: index, time: Self.now, rules: rules).encode()]
+        var groups = [try check.add(accounts.group, at: index, state: states[0])]
+        for (place, share) in shares.enumerated() {
+            var rules = rules
+            let ancestor = Ancestor(
+                Self.parent, lastIndex: LogIndex(60), lastSeal: messages.lastSeal)
+            if share != Self.parent { rules.descent = Descent(of: share, from: [ancestor]) }
+            let state = CapturedState(of: messages, at: index, time: Self.now, rules: rules)
+                .encode()
+            try previous?.expectContinuation(of: share.group, at: index, lineage: 5)
+            var group = try check.add(share.group, at: index, state: state)
+            group.runs = [runs?[place] ?? run()]
+            groups.append(group)
+            states.append(state)
+        }
+        let manifest = BackupManifest(cluster: "harbor", time: Self.now, groups: groups)
+        return try BackupManifest(decoding: manifest.encoded())
+    }
+}
+
+struct SplitBackupTests {
+    private var cluster = Split()
+
+    @Test("a manifest has the partitions and ancestors of successors, and a shared run once")
+    mutating func manifest() throws {
+        let old = try cluster.backUp([Split.parent], at: 50)
+        #expect(old.encoded()[8] == 3 && old.groups[1].partitions == .allPartitions)
+        let manifest = try cluster.backUp(Split.halves, at: 70)
+        #expect(manifest.layout == BackupGroups(Split.halves))
+        #expect(manifest.groups.map(\.descent?.parent.share) == [nil, Split.parent, Split.parent])
+        #expect(manifest.runs == [cluster.run()])
+    }
+
+    @Test("a successor's run is its ancestor's, and has its partitions")
+    mutating func runs() throws {
+        let (whole, lower) = (cluster.run(), cluster.run(0..<512))
+        #expect(try cluster.backUp(Split.halves, at: 70, runs: [lower, whole]).runs.count == 2)
+        for wrong in [[whole, lower], [cluster.run(of: ReplicaGroupID(2_000)), whole]] {
+            #expect(throws: BackupFailure.self) {
+                try cluster.backUp(Split.halves, at: 70, runs: wrong)
+            }
+        }
+    }
+
+    @Test("successors continue a backup of their parent, unless that is of another history")
+    mutating func continuation() throws {
+        let before = try cluster.backUp([Split.parent], at: 50)
+        let after = try cluster.backUp(Split.halves, at: 70, over: before)
+        _ = try cluster.backUp(Split.halves, at: 80, over: after)
+        #expect(throws: BackupFailure.otherHistory(Split.parent.group)) {
+            try cluster.backUp([Split.parent], at: 90, over: after)
+        }
+        let beyondTheEnd = try cluster.backUp([Split.parent], at: 61)
+        #expect(throws: BackupFailure.otherHistory(Split.halves[0].group)) {
+            try cluster.backUp(Split.halves, at: 70, over: beyondTheEnd)
+        }
+        var other = Split(timeline: 8)
+        #expect(throws: BackupFailure.self) { try other.backUp(Split.halves, at: 70, over: before) }
+    }
+
+    @Test("groups must have each partition once, and the newer ones of two nodes count")
+    func groups() throws {
+        let accounts = GroupShare(ReplicaGroupID(1), partitions: .allPartitions)
+        for wrong in [[], [Split.halves[0]], Split.halves.reversed(), [accounts]] {
+            #expect(BackupGroups(wrong) == nil)
+        }
+        let (old, new) = (BackupGroups(shardsCount: 1), try #require(BackupGroups(Split.halves)))
+        #expect(old.merged(with: new) == new && new.merged(with: old) == new)
+        #expect(new.ids.map(\.rawValue) == [1, 2_000, 2_001])
+    }
+
+    @Test("a restore places the manifest's groups, and writes them into the tree")
+    mutating func restore() throws {
+        let manifest = try cluster.backUp(Split.halves, at: 70)
+        let (nodes, first) = (
+            (1...3).map { NodeDescription(id: NodeID($0), clientURL: "") }, NodeID(1)
+        )
+        var plan = RestorePlan(
+            of: manifest, on: nodes,
+            configured: [
+                GroupPlan(id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: [first]),
+                GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: [first]),
+                GroupPlan(id: Split.parent.group, kind: .messages, shard: nil, voters: [first]),
+            ])
+        for (group, state) in zip(manifest.groups, cluster.states) {
+            let image = try Self.image(of: try plan.snapshot(of: group, state: state))
+            #expect(image.rules.descent == group.descent)
+        }
+        let image = try Self.image(of: plan.coordinationSnapshot())
+        #expect(image.rules.descent == nil && image.rules.shardsCount == 1)
+        let tree = try CoordinationMachine(group: ReplicaGroupID(0), restoring: image.machine)
+        func data(_ path: ZnodePath) throws -> Bytes {
+            try tree.data(at: path, for: []).0 ?? Bytes()
+        }
+        #expect(
+            try PartitionMap(decoding: try data(RookeryPaths.partitions)).shares == Split.halves)
+        let names = try tree.children(at: RookeryPaths.groups, for: []).names
+        #expect(names.compactMap(\.text).sorted() == ["0", "1", "2000", "2001"])
+        for (share, node) in zip(Split.halves, [NodeID(2), NodeID(3)]) {
+            let assignment = try GroupAssignment(
+                decoding: try data(RookeryPaths.group(share.group)))
+            #expect(assignment.partitions == share.partitions && assignment.parent == nil)
+            #expect(assignment.voters == [node] && plan.voters(of: share.group) == [node])
+        }
+    }
+
+    private static func image(of snapshot: SnapshotFile) throws -> StateImage {
+        var writer = ByteWriter()
+        for piece in snapshot.body { writer.writeRaw(piece) }
+        writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
+        return try StateImage(captured: writer.take())
+    }
+}
