@@ -286,9 +286,12 @@ struct ContinuationTests {
                     GroupPlan(
                         id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: voters),
                     GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: voters),
+                    GroupPlan(id: ReplicaGroupID(100), kind: .messages, shard: nil, voters: voters),
                 ])
-            let accounts = try plan.snapshot(of: cut.manifest.groups[0], state: cut.states[0])
-            return [accounts.encode(), plan.coordinationSnapshot().encode()]
+            let stored = try zip(cut.manifest.groups, cut.states).map {
+                try plan.snapshot(of: $0, state: $1).encode()
+            }
+            return stored + [plan.coordinationSnapshot().encode()]
         }
         #expect(made[0] == made[1])
     }
