@@ -41,7 +41,8 @@ struct ConfigurationReader {
         let replicas = root.integerIfAny(
             "replicas", 1...Int64(Limits.votersMaximum), unit: "replicas")
         let tls = TLSConfiguration(from: &root, paths: paths)
-        var nodes = nodes(state: state)
+        let seeds = seeds()
+        var nodes = nodes(state: state, hasSeeds: !seeds.isEmpty)
         for index in nodes.indices { nodes[index].hasTLS = tls != nil }
         var settings = ClusterSettings()
         for section in SettingTable.sections { readSection(section, into: &settings) }
@@ -51,7 +52,7 @@ struct ConfigurationReader {
         let configuration = ClusterConfiguration(
             cluster: cluster, stateDirectory: state,
             secretDirectory: secrets ?? Path.join(state, "secrets"),
-            nodes: nodes.sorted { $0.id < $1.id }, shardsCount: Int(shards ?? 4),
+            nodes: nodes.sorted { $0.id < $1.id }, seeds: seeds, shardsCount: Int(shards ?? 4),
             replicas: Int(replicas ?? 3), settings: settings, tls: tls)
         guard root.problems.isEmpty else {
             throw ConfigurationFailure(
@@ -62,9 +63,30 @@ struct ConfigurationReader {
         return configuration
     }
 
-    private mutating func nodes(state: String) -> [NodeConfiguration] {
+    private mutating func seeds() -> [PeerEndpoint] {
+        guard let list = root.listIfAny("seeds") else { return [] }
+        if !(1...NodeListReader.nodesMaximum).contains(list.elements.count) {
+            root.report(
+                list.line, "\"seeds\" must have 1 to \(NodeListReader.nodesMaximum) elements")
+        }
+        if let shards = root.member("shards") {
+            root.report(
+                shards.line, "a file with \"seeds\" has no \"shards\": the cluster has its groups")
+        }
+        return list.elements.compactMap { element in
+            if case .text(let text) = element.content, let seed = PeerEndpoint(text) { return seed }
+            root.report(element.line, "\"seeds\" must be a list like [\"10.0.0.1:7081\"]")
+            return nil
+        }
+    }
+
+    private mutating func nodes(state: String, hasSeeds: Bool) -> [NodeConfiguration] {
         guard let list = root.list("nodes") else { return [] }
+        if hasSeeds, list.elements.count > 1 {
+            root.report(list.line, "a file with \"seeds\" names only its own node in \"nodes\"")
+        }
         var reader = NodeListReader(paths: paths, state: state, line: list.line)
+        reader.needsAllRoles = !hasSeeds
         let nodes = reader.read(list.elements)
         for problem in reader.problems { root.report(problem.line, problem.message) }
         return nodes

@@ -8,6 +8,8 @@ struct NodeListReader {
     let state: String
     /// The line of the key `nodes`.
     let line: Int
+    /// False for a file with seeds, whose cluster has more nodes.
+    var needsAllRoles = true
     private(set) var problems: [ObjectReader.LocatedProblem] = []
 
     private struct LocatedNode {
@@ -106,8 +108,7 @@ struct NodeListReader {
     // MARK: Relations between nodes
 
     private mutating func check(_ nodes: [LocatedNode]) {
-        for role in [NodeRole.storage, .gateway] where !nodes.contains(where: { $0.node.has(role) })
-        {
+        for role in [NodeRole.storage, .gateway] where needsAllRoles && !nodes.contains(where: { $0.node.has(role) }) {
             report(line, "no node has the role \"\(role.rawValue)\"")
         }
         for (index, later) in nodes.enumerated() {

@@ -64,7 +64,7 @@ extension ReportedMark: ByteCodable {
 ///
 /// The first 20 bytes are a `FileHeader`, of format 1: programs of that time ignore the file. The
 /// peers are a count of four bytes, then for each one its node (2), its log's number (4) and frame
-/// (8), and its incarnation (8).
+/// (8), and its incarnation (8). A file of format 3 ends with the roster, after its length.
 public struct LogMarks: Equatable, Sendable {
     static let magic: UInt64 = 0x0A4B_524D_4B4F_4F52  // "ROOKMRK\n"
     public static let file = FileName(made: "marks")
@@ -74,6 +74,8 @@ public struct LogMarks: Equatable, Sendable {
     /// The cluster went on with older copies of other disks: this log must not be used again.
     public var isLeft: Bool
     public var peers: SortedMap<NodeID, ReportedMark>
+    /// The node's copy of the roster, which it needs to find its peers. Empty before format 3.
+    public var roster = Bytes()
 
     public init(
         log: UInt32, isLeft: Bool = false, peers: SortedMap<NodeID, ReportedMark> = SortedMap()
@@ -96,6 +98,7 @@ public struct LogMarks: Equatable, Sendable {
             let node = NodeID(try reader.read())
             peers[node] = try reader.read()
         }
+        if reader.offset < bytes.count { roster = try reader.readCounted() }
         try reader.expectEnd()
     }
 
@@ -106,7 +109,7 @@ public struct LogMarks: Equatable, Sendable {
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 32 + peers.count * 24)
-        FileHeader.begin(magic: Self.magic, format: .first, into: &writer)
+        FileHeader.begin(magic: Self.magic, format: roster.isEmpty ? .first : .third, into: &writer)
         writer.write(log)
         writer.write(isLeft)
         writer.write(UInt32(peers.count))
@@ -114,6 +117,7 @@ public struct LogMarks: Equatable, Sendable {
             writer.write(node.rawValue)
             writer.write(mark)
         }
+        if !roster.isEmpty { writer.writeCounted(roster) }
         _ = FileHeader.finish(from: 0, in: &writer)
         return writer.take()
     }

@@ -16,6 +16,7 @@ public enum PeeringDirective: Sendable {
     /// Another process answers there than before: what the one before promised is void.
     case replaced(NodeID)
     case received(NodeID, PeerChannel, [PeerSection], PeerProgress)
+    case call(PeerCallEvent)
     case observe(PeeringObservation)
 }
 

@@ -62,6 +62,9 @@ extension PeeringInstance {
             return reject(connection, .unexpected("a long greeting"), at: moment, into: &directives)
         }
         guard let frame = next else { return }
+        if let caller = newcomer.caller {
+            return try takeQuestion(frame, caller, connection, at: moment, into: &directives)
+        }
         if let challenge = newcomer.challenge {
             if frame.kind == .ping, challenge.format >= .third, challenge.ping == nil {
                 return try answerPing(frame, challenge, connection, at: moment, into: &directives)
@@ -75,6 +78,9 @@ extension PeeringInstance {
             hello = try PeerHello(decoding: frame.payload)
         } catch {
             throw .undecodable(error)
+        }
+        if isCall(hello, frame) {
+            return challengeCaller(hello, frame.sender, connection, at: moment, into: &directives)
         }
         if detours.takeRequest(for: hello, at: moment.monotonic) {
             return passOn(hello, frame, connection, into: &directives)
@@ -117,7 +123,7 @@ extension PeeringInstance {
             let index = links.firstIndex(where: {
                 $0.peer == hello.dialer && $0.channel == hello.channel
             })
-        else { return }
+        else { return directives.append(.close(connection)) }
         let nonce = PeerNonce(high: random.next(), low: random.next())
         let challenge = Challenge(
             link: index, hello: hello, process: incarnation,
@@ -191,7 +197,8 @@ extension PeeringInstance {
         case (.greeting, .alreadyRunning):
             refused(by: links[index].peer, frame, connection, at: moment, into: &directives)
         case (_, .hello), (_, .challenge), (_, .proof), (_, .welcome), (_, .sections),
-            (_, .alreadyRunning), (_, .detour), (_, .ping), (_, .pong):
+            (_, .alreadyRunning), (_, .detour), (_, .ping), (_, .pong), (_, .question),
+            (_, .answer), (_, .otherCluster):
             // A repeat, or one that overtook another: the greeting's deadline settles it.
             dropped.count(.unexpected)
         }

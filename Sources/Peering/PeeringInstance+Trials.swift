@@ -6,7 +6,7 @@ import Settings
 /// that trial succeeds.
 extension PeeringInstance {
     struct Trial: Sendable {
-        let link: Int
+        var link: Int
         var deadline: Instant
         var decoder = PeerFrameDecoder()
         /// What it means if the trial ends now.

@@ -21,6 +21,7 @@ public struct PeeringInstance: Sendable {
     var probes: SortedMap<ConnectionID, (peer: NodeID, deadline: Instant)> = SortedMap()
     /// Dialled only to find out whether a link still needs its detour.
     var trials: SortedMap<ConnectionID, Trial> = SortedMap()
+    var call: PeerCall?
     /// When a link was lost, until the others are pinged.
     var pingAt: Instant?
     /// Of other nodes, through this one.
@@ -35,7 +36,7 @@ public struct PeeringInstance: Sendable {
     public internal(set) var dropped = PeerDropCounts()
 
     struct Challenge: Sendable {
-        let link: Int
+        var link: Int
         let hello: PeerHello
         let process: Incarnation
         let transcript: PeerAuthenticator.Transcript
@@ -51,6 +52,8 @@ public struct PeeringInstance: Sendable {
         var waiting: (hello: PeerHello, incarnation: Incarnation)?
         /// What the dialer has to answer with its proof.
         var challenge: Challenge?
+        /// What a caller has to prove with its question.
+        var caller: PeerAuthenticator.Transcript?
         var receivedBytes = 0
     }
 
@@ -62,17 +65,7 @@ public struct PeeringInstance: Sendable {
         self.settings = settings
         self.random = random
         authenticator = PeerAuthenticator(secret: identity.secret)
-        links = peers.filter { $0 != identity.node }.sorted().flatMap { peer in
-            PeerChannel.allCases.map { channel in
-                PeerLink(
-                    peer: peer, channel: channel, dials: identity.node < peer,
-                    state: .idle(retryAt: now), since: now)
-            }
-        }
-        // Whether a peer runs at all must be known soon, also one that dials this node.
-        for index in links.indices where !links[index].dials && links[index].channel == .consensus {
-            links[index].probeAt = now
-        }
+        links = Self.links(of: identity.node, to: peers, at: now)
     }
 
     public func isOpen(_ peer: NodeID, _ channel: PeerChannel) -> Bool {
@@ -135,7 +128,7 @@ public struct PeeringInstance: Sendable {
             earliest = earliest.map { min($0, probe.deadline) } ?? probe.deadline
         }
         for trial in trials.values { earliest = Instant.earliest(earliest, trial.deadline) }
-        return Instant.earliest(earliest, pingAt)
+        return Instant.earliest(earliest, pingAt, call?.deadline)
     }
 
     // MARK: Sending
@@ -177,6 +170,9 @@ public struct PeeringInstance: Sendable {
             directives.append(.close(connection))
             return probeLater(probe.peer, at: moment.monotonic)
         }
+        if let call, call.connection == connection {
+            return directives.append(callConnected(call, at: moment))
+        }
         if trialConnected(connection, at: moment, into: &directives) { return }
         if detourConnected(connection, into: &directives) { return }
         guard let index = links.firstIndex(where: { $0.connection == connection }) else {
@@ -190,6 +186,7 @@ public struct PeeringInstance: Sendable {
         _ connection: ConnectionID, wasRefused: Bool, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
+        if endCall(connection, .failed, into: &directives) { return }
         if let peer = probes.removeValue(forKey: connection)?.peer {
             directives.append(.observe(.unreachable(peer)))
             guard wasRefused else { return probeLater(peer, at: moment.monotonic) }
@@ -235,6 +232,7 @@ public struct PeeringInstance: Sendable {
     ) {
         unauthenticated.removeValue(forKey: connection)
         probes.removeValue(forKey: connection)
+        endCall(connection, call?.isChallenged == true ? .failed : .hungUp, into: &directives)
         if failTrial(connection, .closedByPeer, at: moment.monotonic) { return }
         if endDetour(connection, into: &directives) { return }
         guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
@@ -274,6 +272,8 @@ public struct PeeringInstance: Sendable {
                 try meet(connection, bytes, at: moment, into: &directives)
             } else if let other = detours.other(than: connection) {
                 directives.append(.send(other, bytes))
+            } else if call?.connection == connection {
+                try continueCall(bytes, at: moment, into: &directives)
             } else {
                 try continueTrial(connection, bytes, at: moment, into: &directives)
             }
@@ -311,6 +311,7 @@ public struct PeeringInstance: Sendable {
             case .open(let connection, _): check(index, connection, at: moment, into: &directives)
             }
         }
+        if let call, call.deadline <= now { giveUp(call.connection, at: moment, into: &directives) }
         if pingAt != nil { pingAll(at: moment, into: &directives) }
         for (connection, trial) in trials where trial.deadline <= now {
             giveUp(connection, at: moment, into: &directives)
@@ -437,6 +438,7 @@ public struct PeeringInstance: Sendable {
         directives.append(.observe(.rejected(connection, reason)))
         directives.append(.close(connection))
         unauthenticated.removeValue(forKey: connection)
+        endCall(connection, .failed, into: &directives)
         failTrial(connection, .rejected(reason), at: moment.monotonic)
         guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
         lose(index, at: moment.monotonic, into: &directives)

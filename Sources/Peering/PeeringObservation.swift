@@ -91,7 +91,7 @@ extension PeerRejection {
     var explanation: String {
         switch self {
         case .otherCluster: "it belongs to another cluster"
-        case .unknownNode(let node): "the configuration does not let \(node) connect to this node"
+        case .unknownNode(let node): "neither the roster nor the configuration lets \(node) connect"
         case .wrongAddressee(let node):
             "it wants \(node): compare the nodes' addresses in the configuration files"
         case .noCommonFormat(let node, let formats, let own):

@@ -37,9 +37,9 @@ enum ChatNodeCommand {
         "clusterctl group recover --all". Given again, the option does nothing: the term is another.
 
         exit status: 0 after a graceful stop; 2 for wrong arguments; 78 when the configuration,
-        the secrets or the data directory do not allow a start; 75 when the machine lacks the node's
-        address or cannot resolve its name, so a later start may succeed; 70 when the disk or the
-        system failed.
+        the secrets or the data directory do not allow a start, or the cluster refuses or has
+        removed the node; 75 when the machine lacks the node's address or cannot resolve its name,
+        so a later start may succeed; 70 when the disk or the system failed.
 
         """
 
@@ -118,6 +118,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
+        plan.seeds = configuration.seeds.map(\.description)
         plan.commit = Build.commit
         plan.restoreAll = { SharedRestoration.restore($0) }
         return plan
@@ -152,7 +153,7 @@ enum ChatNodeCommand {
             refuse("\(error)", arguments)
         }
         let budget = DescriptorBudget(
-            limit: limit, otherNodes: configuration.nodes.count - 1,
+            limit: limit, otherNodes: configuration.nodesCountMinimum - 1,
             hooksCount: configuration.settings.node.hooks.count,
             providersCount: configuration.settings.node.push.providers.count)
         guard budget.clientsMaximum > 0 else {

@@ -78,7 +78,7 @@ public struct FileInspection: Sendable {
         guard found != certificateVersions else { return [] }
         do throws(TLSFailure) {
             let new = try Certificates(files)
-            refusal = new.objection(toReplacing: old, on: node, nodesCount: running.nodes.count)
+            refusal = new.objection(toReplacing: old, on: node, nodesCount: running.nodesCountMinimum)
             if refusal == nil { (certificates, certificateVersions) = (new, found) }
         } catch {
             refusal = "\(error)"
@@ -109,7 +109,7 @@ public struct FileInspection: Sendable {
         let files = StartFiles(of: next)
         paths = files.paths
         var found = files.failures.map(\.text) + conflicts(with: next)
-        if running.nodes.count > 1, !files.secrets.cluster.isEmpty,
+        if running.nodesCountMinimum > 1, !files.secrets.cluster.isEmpty,
             files.secrets.cluster != clusterSecret
         {
             found.append(
@@ -119,7 +119,7 @@ public struct FileInspection: Sendable {
         guard let nextNode = next.node(node.id) else {
             return found + ["\(configurationFile) has no node \(node.id.digits)"]
         }
-        if let misfit = files.certificates?.misfit(for: nextNode, nodesCount: next.nodes.count) {
+        if let misfit = files.certificates?.misfit(for: nextNode, nodesCount: next.nodesCountMinimum) {
             found.append(misfit)
         }
         if let refusal, next.tls == running.tls, !found.contains(refusal) { found.append(refusal) }
@@ -132,13 +132,10 @@ public struct FileInspection: Sendable {
         if next.cluster != running.cluster {
             found.append("names the cluster \(next.cluster), but its name is \(running.cluster)")
         }
-        if next.shardsCount != running.shardsCount {
-            found.append("sets shards to \(next.shardsCount), but it is \(running.shardsCount)")
-        }
-        if running.nodes.count > 1, next.requiresTLS(on: .peer), running.tls == nil {
+        if running.nodesCountMinimum > 1, next.requiresTLS(on: .peer), running.tls == nil {
             found.append("requires TLS of peers, but they run without it: leave out required first")
         }
-        if running.nodes.count > 1, running.requiresTLS(on: .peer), next.tls == nil {
+        if running.nodesCountMinimum > 1, running.requiresTLS(on: .peer), next.tls == nil {
             found.append("has no section tls, but the running nodes require TLS of their peers")
         }
         return found.map { "\(configurationFile) \($0)" }

@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import Configuration
 import Glibc
 import PushWire
 import Settings
@@ -25,7 +26,9 @@ extension NodeShell {
         case .closeClient(let connection), .closePeer(let connection): close(connection)
         case .pauseClient(let connection): pause(connection, true)
         case .resumeClient(let connection): pause(connection, false)
-        case .dial(let connection, let peer, _): dial(connection, peer)
+        case .dial(let connection, let peer, _): dial(connection, peers.endpoint(of: peer))
+        case .dialSeed(let connection, let address): dial(connection, PeerEndpoint(address))
+        case .locatePeers(let addresses): locatePeers(addresses)
         case .storage(let lane, let storage): disk.schedule(storage, on: lane)
         case .work(let work, let request):
             let task = ComputeWorker.Task(work: work, request: request)
@@ -44,6 +47,9 @@ extension NodeShell {
         case .halt(let reason):
             printer.print(ShellObservation.halted(reason: reason))
             exit(70)
+        case .refuse(let refusal):
+            printer.print(ShellObservation.halted(reason: "\(refusal)"))
+            exit(78)
         case .restart:
             printer.print(ShellObservation.restarting)
             StandardError.flush()

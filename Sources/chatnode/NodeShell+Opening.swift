@@ -87,15 +87,24 @@ extension NodeShell {
         }
     }
 
-    func dial(_ id: ConnectionID, _ peer: NodeID) {
-        guard let (host, address) = peers.target(of: peer, at: SystemClock.instant()) else {
+    /// Each node of the roster takes some descriptors from the clients.
+    func locatePeers(_ addresses: SortedMap<NodeID, String>) {
+        peers.follow(addresses)
+        descriptors = DescriptorBudget(
+            limit: descriptors.limit, otherNodes: peers.nodesCount - 1, hooksCount: hooks.count,
+            providersCount: pushWorkers.count)
+    }
+
+    func dial(_ id: ConnectionID, _ endpoint: PeerEndpoint?) {
+        guard let endpoint, let address = peers.address(of: endpoint, at: SystemClock.instant())
+        else {
             return handle(.peerDialFailed(id, wasRefused: false))
         }
         do {
             let connection = ShellConnection(
                 id: id, port: .peer, socket: try StreamSocket.connect(to: address),
                 phase: .connecting)
-            connection.tls = try certificates?.trust.map { try TLSSession(to: host, trusting: $0) }
+            connection.tls = try certificates?.trust.map { try TLSSession(to: endpoint.host, trusting: $0) }
             try open(connection)
         } catch {
             handle(

@@ -57,7 +57,7 @@ final class NodeShell {
 
     var connections = HashTable<ConnectionID, ShellConnection>()
     var counts = ConnectionCounts()
-    let descriptors: DescriptorBudget
+    var descriptors: DescriptorBudget
     var directives: [NodeDirective] = []
     var directiveBuffers = DoubleBuffer<NodeDirective>()
     var dirty: [ShellConnection] = []
@@ -104,7 +104,7 @@ final class NodeShell {
             _ = try WorkerThread.start(name: "pages", ServedPages.Preparation())
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
-            peers = try PeerAddresses(of: configuration.nodes, results: messages)
+            peers = try PeerAddresses(of: configuration, results: messages)
             fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)
@@ -326,11 +326,13 @@ final class NodeShell {
         case .hashingFailed(let work, let failure):
             printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))
             handle(message: .workCompleted(work, .failed))
-        case .lookedUp(let node, .success(let address)):
-            peers.lookedUp(node, address, at: SystemClock.instant())
-        case .lookedUp(let node, .failure(let failure)):
-            printer.print(ShellObservation.nameUnknown(node.id, reason: "\(failure)"))
-            peers.lookedUp(node, nil, at: SystemClock.instant())
+        case .lookedUp(let endpoint, .success(let address)):
+            peers.lookedUp(endpoint, address, at: SystemClock.instant())
+        case .lookedUp(let endpoint, .failure(let failure)):
+            printer.print(
+                peers.node(at: endpoint).map { .nameUnknown($0, reason: "\(failure)") }
+                    ?? ShellObservation.seedUnknown(reason: "\(failure)"))
+            peers.lookedUp(endpoint, nil, at: SystemClock.instant())
         case .filesInspected(let report): filesInspected(report)
         }
     }

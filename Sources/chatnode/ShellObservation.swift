@@ -24,6 +24,7 @@ public enum ShellObservation: Loggable, Sendable {
     case restartEndangered(reason: String)
     case secretDoubted(reason: String)
     case nameUnknown(NodeID, reason: String)
+    case seedUnknown(reason: String)
     case hashingFailed(reason: String)
     /// The process ends at once.
     case halted(reason: String)
@@ -89,6 +90,11 @@ public enum ShellObservation: Loggable, Sendable {
             .error(
                 "node.found_restart_obstacle", "a restart would fail: \(reason)", .reason(reason))
         case .secretDoubted(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
+        case .seedUnknown(let reason):
+            .warn(
+                "node.failed_seed_lookup", "cannot find the address of a seed: \(reason)",
+                .reason(reason)
+            ).oncePerMinute
         case .nameUnknown(let node, let reason):
             .warn(
                 "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),

@@ -11,6 +11,7 @@ struct Pair {
     var now = Moment(monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000))
     var lastAccepted: UInt64 = 1
     var learnt: [String] = []
+    var calls: [PeerCallEvent] = []
     /// Nodes whose process is gone.
     var dead: Set<NodeID> = []
     /// Nodes whose process is dying: it still takes connections, and answers nothing.
@@ -128,12 +129,13 @@ struct Pair {
         case .refused(let peer): learnt.append("\(node) refused by \(peer)")
         case .received(let peer, _, let sections, _):
             learnt.append("\(node) from \(peer): \(sections.map(\.kind))")
+        case .call(let event): calls.append(event)
         case .observe(.rejected(_, let reason)): learnt.append("\(node) rejects: \(reason)")
         case .observe: break
         }
     }
 
-    private mutating func dial(_ connection: ConnectionID, from node: NodeID, to peer: NodeID) {
+    mutating func dial(_ connection: ConnectionID, from node: NodeID, to peer: NodeID) {
         guard !dead.contains(peer) else {
             run(node) { $0.dialFailed(connection, wasRefused: true, at: $1, into: &$2) }
             return

@@ -34,6 +34,12 @@ public struct PeerFrame: Hashable, Sendable {
         case ping = 8
         /// Has the size of a `ping`, and tests the other direction. Since format 3.
         case pong = 9
+        /// A caller's proof and its question, each with a length. Since format 3.
+        case question = 96
+        /// Ends a call. Since format 3.
+        case answer = 97
+        /// Instead of a challenge: the caller's cluster has another name. Since format 3.
+        case otherCluster = 98
     }
 
     public static let headerBytes = 48

@@ -1,0 +1,159 @@
+import Base
+import Placement
+import Settings
+
+/// The records of all nodes that the cluster has or had.
+package typealias Roster = SortedMap<NodeID, NodeRecord>
+
+/// What a node answers to one that calls it with its registration.
+package enum Admission: Equatable, Sendable {
+    /// The roster has the caller as it is.
+    case admitted(Roster)
+    /// Ask again: the record is being written, or this node cannot tell now. The roster may be
+    /// outdated.
+    case later(Roster)
+    case removed
+    case alive(Incarnation, at: String)
+    /// The cluster writes this format, in which the caller cannot join.
+    case format(ClusterFormat)
+    /// The caller has no record, and other hashes than these.
+    case otherFiles(FileHashes)
+    case full
+}
+
+/// What a node knows when it is called.
+package struct AdmissionFacts: Sendable {
+    /// As many as a configuration file may name.
+    package static let nodesMaximum = 100
+
+    package var known: Roster
+    package var format: ClusterFormat
+    package var files: FileHashes
+    /// The roster of the tree; nil unless this node is registered and has read all tables.
+    package var current: Roster?
+    /// The process of the caller's node that this node hears, or is.
+    package var running: Incarnation?
+    /// The process that is registered for the caller's node.
+    package var registered: Incarnation?
+
+    package init(known: Roster, format: ClusterFormat, files: FileHashes) {
+        self.known = known
+        self.format = format
+        self.files = files
+    }
+
+    /// The answer, and a record that the tree needs first.
+    package func decide(
+        on caller: NodeRegistration, of node: NodeID
+    ) -> (answer: Admission, write: NodeRecord?) {
+        if known[node]?.isGone == true { return (.removed, nil) }
+        if let record = known[node], record.peerAddress != caller.peerAddress {
+            if let running, running != caller.incarnation {
+                return (.alive(running, at: record.peerAddress), nil)
+            }
+            // It may live where this node does not hear it. Otherwise its session soon ends.
+            if current != nil, let registered, registered != caller.incarnation {
+                return (.later(known), nil)
+            }
+        }
+        guard let current else { return (.later(known), nil) }
+        guard format >= .third, caller.formats.contains(format) else {
+            return (.format(format), nil)
+        }
+        if let record = current[node] {
+            if record.describes(caller) { return (.admitted(known), nil) }
+            return (.later(known), NodeRecord(caller, state: record.state))
+        }
+        // The nodes that began the cluster get their records first.
+        guard !current.isEmpty else { return (.later(known), nil) }
+        guard caller.files == files else { return (.otherFiles(files), nil) }
+        guard current.values.count(where: { !$0.isGone }) < Self.nodesMaximum else {
+            return (.full, nil)
+        }
+        return (.later(known), NodeRecord(caller))
+    }
+}
+
+extension NodeRecord {
+    var isGone: Bool { state == .gone && !isPlanted(.goneNodeLetIn) }
+
+    /// Whether it has the addresses, the place and the roles of the registration.
+    func describes(_ registration: NodeRegistration) -> Bool {
+        var other = NodeRecord(registration, state: state)
+        other.formats = formats
+        return other == self
+    }
+}
+
+// MARK: Bytes
+
+extension Admission {
+    package func encoded() -> Bytes {
+        var writer = ByteWriter(reserving: 64)
+        switch self {
+        case .admitted(let roster):
+            writer.write(UInt8(1))
+            writer.writeCounted(Self.encode(roster))
+        case .later(let roster):
+            writer.write(UInt8(2))
+            writer.writeCounted(Self.encode(roster))
+        case .removed: writer.write(UInt8(3))
+        case .alive(let process, let address):
+            writer.write(UInt8(4))
+            writer.write(process.rawValue)
+            writer.writeCounted(Bytes(address))
+        case .format(let format):
+            writer.write(UInt8(5))
+            writer.write(format.rawValue)
+        case .otherFiles(let files):
+            writer.write(UInt8(6))
+            for hash in [files.hooks, files.appKeys, files.tokens] { writer.write(hash) }
+        case .full: writer.write(UInt8(7))
+        }
+        return writer.take()
+    }
+
+    package init(decoding bytes: Bytes) throws(DecodeFailure) {
+        var reader = ByteReader(bytes)
+        switch try reader.read(UInt8.self) {
+        case 1: self = .admitted(try Self.roster(in: try reader.readCounted()))
+        case 2: self = .later(try Self.roster(in: try reader.readCounted()))
+        case 3: self = .removed
+        case 4:
+            let process = Incarnation(try reader.read())
+            guard let address = try reader.readCounted().text else {
+                throw .invalid(what: "an address", offset: reader.offset)
+            }
+            self = .alive(process, at: address)
+        case 5: self = .format(ClusterFormat(try reader.read(UInt8.self)))
+        case 6:
+            self = .otherFiles(
+                FileHashes(
+                    hooks: try reader.read(), appKeys: try reader.read(), tokens: try reader.read())
+            )
+        case 7: self = .full
+        case let tag: throw .invalid(what: "admission \(tag)", offset: 0)
+        }
+        try reader.expectEnd()
+    }
+
+    /// For each node its id, and its record as the tree has it, with a length.
+    package static func encode(_ roster: Roster) -> Bytes {
+        var writer = ByteWriter(reserving: roster.count * 256)
+        for (node, record) in roster {
+            writer.write(node.rawValue)
+            writer.writeCounted(record.encoded())
+        }
+        return writer.take()
+    }
+
+    static func roster(in bytes: Bytes) throws(DecodeFailure) -> Roster {
+        var reader = ByteReader(bytes)
+        var roster = Roster()
+        while reader.offset < bytes.count {
+            let node = NodeID(try reader.read())
+            roster[node] = try NodeRecord(decoding: try reader.readCounted())
+        }
+        return roster
+    }
+}

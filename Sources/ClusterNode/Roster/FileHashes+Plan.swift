@@ -1,0 +1,34 @@
+import Base
+import Credentials
+import Placement
+import Settings
+
+extension FileHashes {
+    /// The order in a file does not count, nor which key of tokens signs.
+    init(of plan: NodePlan) {
+        let secrets = plan.secrets
+        let hooks = plan.settings.hooks.map { (hook: HookSettings) -> [Bytes] in
+            let address = hook.address
+            let url = (address.usesTLS ? "https://" : "http://") + address.authority
+            return ([hook.name, url + address.target] + hook.events.sorted()).map { Bytes($0) }
+        }
+        let tokens = [secrets.tokens] + secrets.otherTokens
+        self.init(
+            hooks: Self.hash(hooks, keyedWith: secrets.cluster),
+            appKeys: Self.hash(
+                secrets.appKeys.map { [Bytes($0.key), $0.value] }, keyedWith: secrets.cluster),
+            tokens: Self.hash(tokens.map { [$0] }, keyedWith: secrets.cluster))
+    }
+
+    /// A URL may hold a password, so nobody without the key can try guesses.
+    private static func hash(_ items: [[Bytes]], keyedWith key: Bytes) -> UInt64 {
+        let hmac = HMAC(key: key)
+        return items.reduce(0) { (sum: UInt64, fields: [Bytes]) -> UInt64 in
+            var writer = ByteWriter(reserving: 128)
+            writer.writeCounted("rookery files 1")
+            for field in fields { writer.writeCounted(field) }
+            let code = hmac.code(for: writer.take()).array.prefix(8)
+            return sum &+ code.reduce(0) { $0 << 8 | UInt64($1) }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+public import Base
+
+/// Why the cluster does not take this node. Another start would meet the same.
+public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
+    case removed(NodeID)
+    /// Another process with this id takes part.
+    case alive(NodeID, at: String)
+    case otherCluster(seed: String)
+    case otherSecret(seed: String)
+    /// The cluster writes this format, which has no roster.
+    case oldFormat(ClusterFormat)
+    /// The cluster writes this format, which this program does not read.
+    case otherFormat(ClusterFormat)
+    /// The names of what differs from the files of a node of the cluster.
+    case otherFiles([String])
+    case full(nodesCount: Int)
+    /// Each seed takes connections and closes them without an answer.
+    case seedsHangUp
+
+    public var description: String {
+        switch self {
+        case .removed(let node):
+            "\(node) was removed from the cluster: to join again, give this machine a new id and an"
+                + " empty data directory"
+        case .alive(let node, let address):
+            "\(node) is alive at \(address): stop that process, or give this node another id"
+        case .otherCluster(let seed):
+            "the seed \(seed) belongs to a cluster with another name: correct cluster or seeds in"
+                + " the configuration"
+        case .otherSecret(let seed):
+            "the seed \(seed) has another cluster secret: copy the secrets of a running node here"
+        case .oldFormat(let format):
+            "the cluster writes format \(format.digits), and seeds need format 3: run \"clusterctl"
+                + " upgrade finish\" first"
+        case .otherFormat(let format):
+            "the cluster writes format \(format.digits), which this program does not read: install"
+                + " the program that the other nodes run"
+        case .otherFiles(let names):
+            "this node differs from the cluster in \(names.joined(separator: ", ")): copy that from"
+                + " a running node"
+        case .full(let count):
+            "the cluster has \(count) nodes, and takes no more: remove one first"
+        case .seedsHangUp:
+            "the seeds close each connection without an answer: they must be peer ports, with the"
+                + " same section tls, of a cluster in format 3 (\"clusterctl upgrade finish\")"
+        }
+    }
+}

@@ -1,0 +1,165 @@
+public import Base
+import Settings
+
+/// One question and its answer between two nodes that need not know each other.
+///
+///     caller                                acceptor
+///       ── hello for node 0 ──────────────────▶
+///       ◀── challenge, or otherCluster ────────
+///       ── question: code(dialer), bytes ─────▶
+///       ◀── answer: bytes ─────────────────────
+///
+/// The caller closes the connection. All frames are written in the first format, so that programs
+/// without a common format can tell each other so.
+extension PeeringInstance {
+    /// No node has this id. A caller does not know who listens at a seed's address.
+    static var anyNode: NodeID { NodeID(0) }
+
+    /// Begins a call, which ends with `.call(.ended)`. The caller has the connection dialled.
+    ///
+    /// - Precondition: no other call is running.
+    public mutating func beginCall(asking question: Bytes, at now: Instant) -> ConnectionID {
+        invariant(call == nil, "a call is running")
+        let connection = nextConnection()
+        call = PeerCall(
+            connection: connection, question: question,
+            nonce: PeerNonce(high: random.next(), low: random.next()),
+            deadline: now + settings.greetingTimeout * 2)
+        return connection
+    }
+
+    /// Replies to `.call(.asked)`.
+    public func answer(
+        _ connection: ConnectionID, with bytes: Bytes, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        directives.append(sending(.answer, bytes, over: connection, at: moment))
+    }
+
+    private func sending(
+        _ kind: PeerFrame.Kind, _ payload: Bytes, over connection: ConnectionID, at moment: Moment
+    ) -> PeeringDirective {
+        let frame = PeerFrame(
+            kind: kind, sender: identity.incarnation, receiver: Incarnation(0), wall: moment.wall,
+            payload: payload)
+        return .send(connection, frame.encoded())
+    }
+
+    // MARK: The caller
+
+    func callConnected(_ call: PeerCall, at moment: Moment) -> PeeringDirective {
+        let hello = PeerHello(
+            cluster: identity.cluster, dialer: identity.node, acceptor: Self.anyNode,
+            channel: .bulk, formats: identity.formats, nonce: call.nonce)
+        return sending(.hello, hello.encoded(), over: call.connection, at: moment)
+    }
+
+    mutating func continueCall(
+        _ bytes: Bytes, at moment: Moment, into directives: inout [PeeringDirective]
+    ) throws(PeerFrameFailure) {
+        call?.decoder.append(bytes)
+        while let frame = try call?.decoder.next(), let call {
+            var result: PeerCallResult?
+            if frame.kind == .challenge, !call.isChallenged {
+                result = try ask(after: frame, in: call, at: moment, into: &directives)
+            } else if frame.kind == .otherCluster, !call.isChallenged {
+                result = .otherCluster
+            } else if frame.kind == .answer, call.isChallenged {
+                result = .answered(frame.payload)
+            } else {
+                dropped.count(.unexpected)
+            }
+            guard let result else { continue }
+            directives.append(.close(call.connection))
+            endCall(call.connection, result, into: &directives)
+        }
+    }
+
+    /// Returns a result if the challenge ends the call.
+    private mutating func ask(
+        after challenge: PeerFrame, in call: PeerCall, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) throws(PeerFrameFailure) -> PeerCallResult? {
+        let proof: PeerProof
+        do throws(DecodeFailure) {
+            proof = try PeerProof(decoding: challenge.payload)
+        } catch {
+            throw .undecodable(error)
+        }
+        let transcript = PeerAuthenticator.Transcript(
+            dialer: identity.node, acceptor: Self.anyNode, channel: .bulk,
+            dialerIncarnation: identity.incarnation, acceptorIncarnation: challenge.sender,
+            dialerNonce: call.nonce, acceptorNonce: proof.nonce)
+        guard authenticator.isRight(proof.code, from: .acceptor, over: transcript) else {
+            return .otherSecret
+        }
+        self.call?.isChallenged = true
+        var writer = ByteWriter(reserving: 48 + call.question.count)
+        writer.writeCounted(authenticator.code(.dialer, over: transcript))
+        writer.writeCounted(call.question)
+        directives.append(sending(.question, writer.take(), over: call.connection, at: moment))
+        return nil
+    }
+
+    /// Whether the connection belonged to the call, which is over now.
+    @discardableResult mutating func endCall(
+        _ connection: ConnectionID, _ result: PeerCallResult,
+        into directives: inout [PeeringDirective]
+    ) -> Bool {
+        guard call?.connection == connection else { return false }
+        call = nil
+        directives.append(.call(.ended(result)))
+        return true
+    }
+
+    // MARK: The acceptor
+
+    func isCall(_ hello: PeerHello, _ frame: PeerFrame) -> Bool {
+        frame.kind == .hello && hello.acceptor == Self.anyNode && hello.dialer != Self.anyNode
+            && identity.formats.upperBound >= .third
+    }
+
+    mutating func challengeCaller(
+        _ hello: PeerHello, _ process: Incarnation, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        guard hello.cluster == identity.cluster else {
+            directives.append(sending(.otherCluster, Bytes(), over: connection, at: moment))
+            return reject(connection, .otherCluster(hello.cluster), at: moment, into: &directives)
+        }
+        let transcript = PeerAuthenticator.Transcript(
+            dialer: hello.dialer, acceptor: Self.anyNode, channel: .bulk,
+            dialerIncarnation: process, acceptorIncarnation: identity.incarnation,
+            dialerNonce: hello.nonce,
+            acceptorNonce: PeerNonce(high: random.next(), low: random.next()))
+        unauthenticated[connection] = UnauthenticatedConnection(
+            deadline: moment.monotonic + settings.greetingTimeout * 2, caller: transcript)
+        let proof = PeerProof(
+            nonce: transcript.acceptorNonce, code: authenticator.code(.acceptor, over: transcript))
+        directives.append(sending(.challenge, proof.encoded(), over: connection, at: moment))
+    }
+
+    mutating func takeQuestion(
+        _ frame: PeerFrame, _ transcript: PeerAuthenticator.Transcript, _ connection: ConnectionID,
+        at moment: Moment, into directives: inout [PeeringDirective]
+    ) throws(PeerFrameFailure) {
+        guard frame.kind == .question else { return dropped.count(.unexpected) }
+        let code: Bytes
+        let question: Bytes
+        do throws(DecodeFailure) {
+            var reader = ByteReader(frame.payload)
+            code = try reader.readCounted()
+            question = try reader.readCounted()
+            try reader.expectEnd()
+        } catch {
+            throw .undecodable(error)
+        }
+        guard authenticator.isRight(code, from: .dialer, over: transcript) else {
+            let reason = PeerRejection.unexpected("call without the cluster's secret")
+            return reject(connection, reason, at: moment, into: &directives)
+        }
+        directives.append(
+            .call(.asked(connection, by: transcript.dialer, question))
+        )
+    }
+}

@@ -1,0 +1,64 @@
+public import Base
+
+/// The peers change while the cluster grows and shrinks.
+extension PeeringInstance {
+    /// New peers are dialled or probed at once. The links to former ones are closed.
+    public mutating func setPeers(
+        _ peers: [NodeID], at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        for (connection, probe) in probes where !peers.contains(probe.peer) {
+            probes.removeValue(forKey: connection)
+            directives.append(.close(connection))
+        }
+        let before = links
+        links = Self.links(of: identity.node, to: peers, at: now)
+        let places = before.map { link in
+            links.firstIndex { $0.peer == link.peer && $0.channel == link.channel }
+        }
+        for (link, place) in zip(before, places) {
+            if let place {
+                links[place] = link
+            } else if let connection = link.connection {
+                directives.append(.close(connection))
+                if link.isOpen { directives.append(.lost(link.peer, link.channel)) }
+            }
+        }
+        renumberLinks(to: places, into: &directives)
+    }
+
+    /// - Parameter places: the new index of each link; nil if it is gone.
+    private mutating func renumberLinks(
+        to places: [Int?], into directives: inout [PeeringDirective]
+    ) {
+        for (connection, trial) in trials {
+            if let place = places[trial.link] {
+                trials[connection]?.link = place
+            } else {
+                trials.removeValue(forKey: connection)
+                directives.append(.close(connection))
+            }
+        }
+        for (connection, newcomer) in unauthenticated {
+            guard let challenge = newcomer.challenge else { continue }
+            if let place = places[challenge.link] {
+                unauthenticated[connection]?.challenge?.link = place
+            } else {
+                unauthenticated.removeValue(forKey: connection)
+                directives.append(.close(connection))
+            }
+        }
+    }
+
+    static func links(of own: NodeID, to peers: [NodeID], at now: Instant) -> [PeerLink] {
+        peers.filter { $0 != own }.sorted().flatMap { peer in
+            PeerChannel.allCases.map { channel in
+                var link = PeerLink(
+                    peer: peer, channel: channel, dials: own < peer, state: .idle(retryAt: now),
+                    since: now)
+                // Whether a peer runs at all must be known soon, also one that dials this node.
+                if !link.dials, channel == .consensus { link.probeAt = now }
+                return link
+            }
+        }
+    }
+}
