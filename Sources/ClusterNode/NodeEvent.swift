@@ -98,6 +98,10 @@ public enum NodeDirective: Sendable {
     case pauseClient(ConnectionID)
     case resumeClient(ConnectionID)
     case dial(ConnectionID, NodeID, PeerChannel)
+    /// Like `dial`, to one of `NodePlan.seeds`.
+    case dialSeed(ConnectionID, address: String)
+    /// The roster's addresses of the other nodes, before any of them is dialled.
+    case locatePeers(SortedMap<NodeID, String>)
     /// One whole frame.
     case sendToPeer(ConnectionID, Bytes)
     case closePeer(ConnectionID)
@@ -106,6 +110,8 @@ public enum NodeDirective: Sendable {
     case observe(Observation)
     /// End the process at once, with this reason.
     case halt(String)
+    /// End the process at once. A supervisor should not start it again.
+    case refuse(NodeRefusal)
     /// End the process at once and start it again: the disk has changed under it.
     case restart
     /// The graceful stop is complete: everything is sent and durable.

@@ -7,8 +7,13 @@ public import Settings
 public struct NodePlan: Sendable {
     public var cluster: String
     public var node: NodeID
-    /// All nodes of the cluster, including this one.
+    /// The nodes that the file names, including this one.
     public var nodes: [NodeDescription]
+    /// Peer addresses of running nodes, through which this one joins. With them it creates no
+    /// cluster, and its groups, ring and partitions only stand in until it has read the tree.
+    public var seeds: [String] = []
+    /// The roster on the disk has nodes that the file lacks, so the file's groups are outdated.
+    var isOutgrown = false
     public var groups: [GroupPlan]
     public var ring: Ring
     public var partitions: PartitionMap

@@ -19,6 +19,7 @@ public enum Observation: Hashable, Sendable {
     case recovered(ReplicaGroupID, term: Term, snapshot: LogIndex?, last: LogIndex)
     case raft(ReplicaGroupID, RaftObservation)
     case peering(PeeringObservation)
+    case roster(RosterObservation)
     case history(HistoryObservation)
     /// The group lost its majority for good and goes on from this node's replica alone. What was
     /// committed after `last` is lost.
@@ -87,6 +88,7 @@ extension Observation: Loggable {
         switch self {
         case .raft(let group, let observation): observation.logLine.of(group)
         case .peering(let observation): observation.logLine
+        case .roster(let observation): observation.logLine
         case .history(let observation): observation.logLine
         case .coordination(let observation): observation.logLine.of("coordination")
         case .gateway(let observation): observation.logLine

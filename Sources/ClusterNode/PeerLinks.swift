@@ -19,7 +19,7 @@ package struct PeerLinks: Sendable {
 
     private let own: NodeID
     /// All nodes of the cluster.
-    private let nodes: [NodeID]
+    private(set) var nodes: [NodeID]
     private let frameBytesMaximum: Int
     private var instance: PeeringInstance
     private var clocks = PeerClocks()
@@ -65,6 +65,33 @@ package struct PeerLinks: Sendable {
 
     /// How the links to each peer are doing.
     package var statuses: [PeerLinkStatus] { instance.statuses }
+
+    /// Whether no peer is connected.
+    var isAlone: Bool { !nodes.contains { isOpen($0, .consensus) } }
+
+    mutating func setNodes(_ nodes: [NodeID], at now: Instant) {
+        guard nodes != self.nodes else { return }
+        self.nodes = nodes
+        for route in outgoing.keys where !nodes.contains(route.node) { outgoing[route] = nil }
+        instance.setPeers(nodes, at: now, into: &directives.waiting)
+    }
+
+    // MARK: Calls
+
+    /// Returns the dial with which the call begins.
+    mutating func call(
+        _ target: RosterKeeper.Target, asking question: Bytes, at now: Instant
+    ) -> NodeDirective {
+        let connection = instance.beginCall(asking: question, at: now)
+        return switch target {
+        case .seed(let address): .dialSeed(connection, address: address)
+        case .node(let node): .dial(connection, node, .bulk)
+        }
+    }
+
+    mutating func answer(_ connection: ConnectionID, with bytes: Bytes, at moment: Moment) {
+        instance.answer(connection, with: bytes, at: moment, into: &directives.waiting)
+    }
 
     // MARK: Processes
 

@@ -108,7 +108,8 @@ struct NodeListReader {
     // MARK: Relations between nodes
 
     private mutating func check(_ nodes: [LocatedNode]) {
-        for role in [NodeRole.storage, .gateway] where needsAllRoles && !nodes.contains(where: { $0.node.has(role) }) {
+        for role in [NodeRole.storage, .gateway]
+        where needsAllRoles && !nodes.contains(where: { $0.node.has(role) }) {
             report(line, "no node has the role \"\(role.rawValue)\"")
         }
         for (index, later) in nodes.enumerated() {

@@ -78,7 +78,8 @@ public struct FileInspection: Sendable {
         guard found != certificateVersions else { return [] }
         do throws(TLSFailure) {
             let new = try Certificates(files)
-            refusal = new.objection(toReplacing: old, on: node, nodesCount: running.nodesCountMinimum)
+            refusal = new.objection(
+                toReplacing: old, on: node, nodesCount: running.nodesCountMinimum)
             if refusal == nil { (certificates, certificateVersions) = (new, found) }
         } catch {
             refusal = "\(error)"
@@ -119,7 +120,9 @@ public struct FileInspection: Sendable {
         guard let nextNode = next.node(node.id) else {
             return found + ["\(configurationFile) has no node \(node.id.digits)"]
         }
-        if let misfit = files.certificates?.misfit(for: nextNode, nodesCount: next.nodesCountMinimum) {
+        if let misfit = files.certificates?.misfit(
+            for: nextNode, nodesCount: next.nodesCountMinimum)
+        {
             found.append(misfit)
         }
         if let refusal, next.tls == running.tls, !found.contains(refusal) { found.append(refusal) }

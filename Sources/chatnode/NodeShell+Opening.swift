@@ -104,7 +104,9 @@ extension NodeShell {
             let connection = ShellConnection(
                 id: id, port: .peer, socket: try StreamSocket.connect(to: address),
                 phase: .connecting)
-            connection.tls = try certificates?.trust.map { try TLSSession(to: endpoint.host, trusting: $0) }
+            connection.tls = try certificates?.trust.map {
+                try TLSSession(to: endpoint.host, trusting: $0)
+            }
             try open(connection)
         } catch {
             handle(

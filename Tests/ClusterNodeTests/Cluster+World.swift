@@ -16,7 +16,12 @@ extension Cluster {
         case .sendToClient(let connection, let bytes):
             sent[connection] = Bytes((sent[connection] ?? Bytes()).array + bytes.array)
         case .closeClient(let connection): closed.insert(connection)
-        case .pauseClient, .resumeClient: break
+        case .pauseClient, .resumeClient, .locatePeers: break
+        case .dialSeed(let connection, let address):
+            guard let seed = nodes.flatMap(\.plan.nodes).first(where: { $0.peerAddress == address })
+            else { return tell(node, .peerDialFailed(connection, wasRefused: true)) }
+            dial(connection, seed.id, from: node)
+        case .refuse(let refusal): nodes[node].halt = "\(refusal)"
         case .dial(let connection, let peer, _): dial(connection, peer, from: node)
         case .sendToPeer(let connection, let frame):
             carry(frame, from: End(node: node, connection: connection))

@@ -15,6 +15,8 @@ enum TableChange: Hashable, Sendable {
     case format(ClusterFormat, for: ConnectionID)
     /// A limit of all groups, for an operator who waits on this connection.
     case setting(SettingsStatus.Setting, for: ConnectionID)
+    /// The record of a node that has called. It calls again, so nobody waits.
+    case record
     /// The time of the last backup, for an operator who waits on this connection.
     case backup(for: ConnectionID)
 }

@@ -10,6 +10,7 @@ extension NodeRegistration {
         peerAddress = node.peerAddress
         coordinationAddress = node.coordinationAddress ?? ""
         adminAddress = node.adminAddress
+        adminAddress = node.adminAddress
         self.version = version
     }
 
@@ -20,5 +21,6 @@ extension NodeRegistration {
                 NodeRegistration($0, version: plan.version, incarnation: incarnation)
             } ?? NodeRegistration(host: "", zone: "", incarnation: incarnation)
         formats = plan.formats
+        files = FileHashes(of: plan)
     }
 }

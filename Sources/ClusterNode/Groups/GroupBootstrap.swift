@@ -13,6 +13,7 @@ import Settings
 enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
+        guard plan.seeds.isEmpty, !plan.isOutgrown else { return [] }
         let counts =
             group.kind == .coordination || plan.coordinationGroup == nil
             || isPlanted(.groupsCreatedFromFile)

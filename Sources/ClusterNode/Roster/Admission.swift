@@ -1,5 +1,5 @@
-import Base
-import Placement
+package import Base
+package import Placement
 import Settings
 
 /// The records of all nodes that the cluster has or had.

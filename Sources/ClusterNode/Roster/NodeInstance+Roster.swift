@@ -14,7 +14,7 @@ extension NodeInstance {
     }
 
     mutating func callIfNeeded(at now: Instant) {
-        guard roster.isDue(at: now), stopping == nil, coordination != nil else { return }
+        guard roster.isDue(at: now), stopping == nil else { return }
         roster.callIfNeeded(peers.isAlone ? .alone : isFenced ? .fenced : .registered, at: now)
     }
 
@@ -27,8 +27,8 @@ extension NodeInstance {
             case .follow:
                 directives.append(.locatePeers(roster.peerAddresses))
                 peers.setNodes(roster.nodes, at: moment.monotonic)
-                let others = roster.nodes.filter { $0 != plan.node }
-                rollback.follow(Admission.encode(roster.known), peers: others, at: moment.monotonic)
+                rollback.follow(
+                    Admission.encode(roster.known), peers: roster.peers, at: moment.monotonic)
                 gateway.call { [urls = roster.clientURLs] gateway, _ in gateway.urls = urls }
             case .refuse(let refusal): directives.append(.refuse(refusal))
             case .observe(let observation): observations.append(.roster(observation))

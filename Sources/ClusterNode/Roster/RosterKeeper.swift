@@ -1,6 +1,6 @@
-import Base
-import Peering
-import Placement
+package import Base
+package import Peering
+package import Placement
 import Settings
 
 /// Knows the nodes of the cluster, also before this node can read the tree, and finds out whether
@@ -80,11 +80,11 @@ package struct RosterKeeper: Sendable {
     package var isJoining: Bool { !seeds.isEmpty && known.isEmpty }
 
     /// Those of the file and of the roster that were not removed, ascending.
-    package var nodes: [NodeID] { Self.nodes(of: fileNodes, and: known) }
-
-    static func nodes(of file: [NodeDescription], and roster: Roster) -> [NodeID] {
-        Set(file.map(\.id) + roster.keys).filter { roster[$0]?.isGone != true }.sorted()
+    package var nodes: [NodeID] {
+        Set(fileNodes.map(\.id) + known.keys).filter { known[$0]?.isGone != true }.sorted()
     }
+
+    package var peers: [NodeID] { nodes.filter { $0 != own } }
 
     /// Where the roster says that the other nodes are.
     package var peerAddresses: SortedMap<NodeID, String> {
@@ -112,6 +112,7 @@ package struct RosterKeeper: Sendable {
             if isCurrent || record.isGone || next[node] == nil { next[node] = record }
         }
         guard next != known else { return }
+        if isJoining { directives.append(.observe(.joined)) }
         known = next
         announceChange()
     }
@@ -150,7 +151,8 @@ package struct RosterKeeper: Sendable {
 
     /// Only a new node is in a hurry. Others call when the node wakes anyway, each second.
     package var nextDeadline: Instant? {
-        isJoining && called == nil && !isRefused ? nextCall : nil
+        if hasDirectives { return Instant(nanoseconds: 0) }
+        return isJoining && called == nil && !isRefused ? nextCall : nil
     }
 
     package func isDue(at now: Instant) -> Bool { nextCall <= now && called == nil && !isRefused }
@@ -165,7 +167,7 @@ package struct RosterKeeper: Sendable {
             registration.formats.upperBound >= .third
         else { return rival = nil }
         let targets =
-            isJoining ? seeds.map(Target.seed) : nodes.filter { $0 != own }.map(Target.node)
+            isJoining ? seeds.map(Target.seed) : peers.map(Target.node)
         guard !targets.isEmpty else { return }
         let target = targets[callsCount % targets.count]
         (called, callsCount) = (target, callsCount + 1)
@@ -198,7 +200,6 @@ package struct RosterKeeper: Sendable {
     private mutating func take(_ answer: Admission, at now: Instant) {
         switch answer {
         case .admitted(let roster):
-            if isJoining { directives.append(.observe(.joined)) }
             rival = nil
             learn(roster, isCurrent: true)
         case .later(let roster):

@@ -75,7 +75,7 @@ extension NodeInstance {
 
     mutating func sendLogReports(at moment: Moment) {
         guard rollback.beginReportsIfDue(at: moment.monotonic) else { return }
-        for node in tables.nodes.map(\.id) where peers.speaks(.rules, with: node) {
+        for node in peers.nodes where peers.speaks(.rules, with: node) {
             reportLog(to: node, at: moment)
         }
     }

@@ -62,6 +62,8 @@ package struct RollbackGuard: Sendable {
     private var beforeNewProcess: SortedMap<NodeID, ReportedMark?> = SortedMap()
     /// Peers that have not told yet what they remember.
     private var awaited: Set<NodeID>
+    /// A joining node cannot ask its peers before it has the roster.
+    private var isJoining: Bool
     private var saveAt: Instant?
     private var directives = DirectiveQueue<Directive>()
 
@@ -69,8 +71,10 @@ package struct RollbackGuard: Sendable {
     ///   - saved: the file `marks`; nil if there is none.
     ///   - frame: the last one of the recovered log; nil if the log is new.
     package init(
-        saved: LogMarks?, frame: UInt64?, hasReplicas: Bool, peers: [NodeID], at now: Instant
+        saved: LogMarks?, frame: UInt64?, hasReplicas: Bool, peers: [NodeID],
+        isJoining: Bool = false, at now: Instant
     ) {
+        self.isJoining = isJoining
         // A log without the file is that of a program that did not count them.
         self.saved = saved ?? LogMarks(log: frame == nil ? 0 : 1)
         isNew = frame == nil
@@ -95,6 +99,18 @@ package struct RollbackGuard: Sendable {
     ///
     /// - Parameter hasRecorded: whether it has added anything to its log.
     func hasActed(hasRecorded: Bool) -> Bool { takesPart && hasRecorded }
+
+    /// The roster has changed. Its copy is saved with the marks.
+    package mutating func follow(_ roster: Bytes, peers: [NodeID], at now: Instant) {
+        if saved.roster != roster { (saved.roster, saveAt) = (roster, now) }
+        if isJoining, isAsking {
+            awaited = Set(peers)
+            phase = .asking(until: now + Self.answerTimeout)
+        }
+        isJoining = false
+        awaited.formIntersection(peers)
+        decideIfAllAnswered()
+    }
 
     // MARK: Reports to peers
 
@@ -198,7 +214,7 @@ package struct RollbackGuard: Sendable {
     }
 
     private mutating func decideIfAllAnswered() {
-        guard awaited.isEmpty, isAsking else { return }
+        guard awaited.isEmpty, isAsking, !isJoining else { return }
         decide()
     }
 
@@ -228,14 +244,14 @@ package struct RollbackGuard: Sendable {
 
     package var nextDeadline: Instant? {
         switch phase {
-        case .asking(let until): until
+        case .asking(let until): isJoining ? nil : until
         case .numbering, .takingPart: saveAt
         case .leaving, .standingAside: nil
         }
     }
 
     package mutating func timeDidAdvance(to now: Instant) {
-        if case .asking(let until) = phase, until <= now { decide() }
+        if case .asking(let until) = phase, until <= now, !isJoining { decide() }
         if takesPart || phase == .numbering, let saveAt, saveAt <= now { save() }
     }
 

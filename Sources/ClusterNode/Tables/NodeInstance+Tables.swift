@@ -31,6 +31,7 @@ extension NodeInstance {
     mutating func tablesDidChange(at moment: Moment) {
         guard let machine = replicas.tree else { return }
         for change in tables.read(machine) { follow(change, at: moment) }
+        readRoster()
         let groups = tables.groups.map(\.id)
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(tables, at: moment.monotonic)
@@ -96,7 +97,7 @@ extension NodeInstance {
         isFenced = isUp
         followClocks(at: moment)
         observations.append(isUp ? .fenced : .unfenced)
-        if isUp { revocations.fenced() }
+        if isUp { revocations.fenced() } else { readRoster() }
         fenceGateway(at: moment)
         reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
         reconcile(tables.groups.map(\.id), by: GroupBootstrap.check, at: moment)
@@ -138,6 +139,7 @@ extension NodeInstance {
         case .format(let format, let caller):
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
+        case .record: break
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])
         case .setting(let setting, let caller):
