@@ -35,6 +35,10 @@ public struct PlanKey: Sendable {
             "the longest wait while a majority is unharmed"),
         PlanKey("nodes", .count(\.nodes, 1...100), "nodes in all"),
         PlanKey("lateNodes", .count(\.lateNodes, 0...99), "those of them that join later"),
+        PlanKey("splits", .count(\.splits, 0...64), "splits at random times"),
+        PlanKey(
+            "nodeChanges", .count(\.nodeChanges, 0...200),
+            "drains, removals and moves at random times"),
         PlanKey("shards", .count(\.shards, 1...64), "message groups"),
         PlanKey(
             "replicaGraceSeconds", .number(\.replicaGraceSeconds, 0...3_600),
@@ -43,6 +47,9 @@ public struct PlanKey: Sendable {
             "wrongClockMinutes", .number(\.wrongClockMinutes, 0...1_000_000),
             "how far the first node's clock is ahead"),
         PlanKey("clients", .count(\.clients, 2...64), "users, with one device each"),
+        PlanKey(
+            "steadyClients", .count(\.steadyClients, 0...1_000),
+            "further users, who send five messages a second each"),
         PlanKey("coordinationClients", .count(\.coordinationClients, 0...64), "ZooKeeper clients"),
         PlanKey(
             "operationIntervalMilliseconds", .number(\.operationIntervalMilliseconds, 1...600_000),

@@ -3,9 +3,8 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator adds nodes to the cluster, or takes one out.
-///
-/// Source: deployment.md, "Add a node" and "Take a node out".
+/// An operator adds nodes to all files, or takes one out of them, and restarts the others. Clusters
+/// of format 2 have no other way. `GrowthSteps` has the way of the roster.
 final class RosterSteps: RunPart {
     static let nemeses = [
         Nemesis(
@@ -23,7 +22,7 @@ final class RosterSteps: RunPart {
     init(_ run: PlanRun) {
         self.run = run
         waiting = run.files.nodes.suffix(run.plan.lateNodes).map(\.id)
-        guard !waiting.isEmpty, !run.plan.has(.addNode) else { return }
+        guard !waiting.isEmpty, !run.plan.has(.addNode), !run.plan.has(.joinNodes) else { return }
         run.schedule.steps.insert(PlanStep(.addNode, atMilliseconds: 0), at: 0)
     }
 
@@ -80,7 +79,7 @@ final class RosterSteps: RunPart {
     }
 
     private func remove(_ node: NodeID, _ acting: Operator) throws(ChaosFailure) -> Bool {
-        for group in run.plan.groups {
+        for group in run.groups {
             guard try replace(node, in: group, acting) else { return false }
         }
         guard try acting.stopForGood(node),
