@@ -16,9 +16,9 @@ struct RestoreCommand: Command {
         ],
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
-            "cluster". The groups are those of the backup, whatever "shards" says.
-            All data directories must be empty. Start the nodes when each
-            has its directory, from any call with this backup and configuration. No node is asked.
+            "cluster". The groups are those of the backup, whatever "shards" says. All data
+            directories must be empty. Start the nodes when each has its directory, from any call
+            with this backup and configuration. No node is asked.
             --check needs no configuration; with --config it also checks that the backup fits it.
             JSON: {cluster, time, shards, runs, bytes, directories}.
             """)
@@ -76,6 +76,11 @@ struct RestoreCommand: Command {
     private func directories(
         of configuration: ClusterConfiguration
     ) throws(ControlFailure) -> SortedMap<NodeID, Folder> {
+        guard configuration.seeds.isEmpty else {
+            throw .usage(
+                "the configuration has seeds, so its node joins a cluster that runs: use one that"
+                    + " names all nodes of the new cluster")
+        }
         let machines = configuration.nodes.map { $0.host.hasPrefix("127.") ? "localhost" : $0.host }
         guard into != nil || Set(machines).count == 1 else {
             throw .usage("the nodes are on several machines: use --into DIR, and copy from there")
