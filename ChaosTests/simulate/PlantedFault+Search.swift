@@ -269,6 +269,18 @@ extension PlantedFault {
         case .chatsNotReconciled:
             (.plan("going_back"), "the groups compare their chats after a loss")
         case .voidedSocketsStayOpen: (.plan("going_back"), "token void closes all sockets")
+        case .endedGroupAnswersRead: (.plan("splits"), "a group answers no read after its end")
+        case .successorBootstrappedEmpty: (.plan("splits"), "nobody bootstraps a successor")
+        case .successorBegunTwice: (.plan("splits"), "a node begins a successor once")
+        case .parentRemovedAtOnce: (.plan("splits"), "a parent stays until it is retired")
+        case .successorCountsAnew: (.plan("splits"), "a successor continues its parent's log")
+        case .requestPassesParent: (.plan("splits"), "requests keep their order across a split")
+        case .successorStreamedEarly:
+            (.plan("splits"), "a successor's stream follows the end of its parent's")
+        case .sharedRunRemovedEarly: (.plan("splits"), "a shared run stays for all its readers")
+        case .trimDropsAmendments: (.plan("splits"), "a trim keeps the amendments of its chats")
+        case .hookPositionsLeftBehind: (.plan("splits"), "positions of hooks go with their chats")
+        case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:
             (.plan("going_back"), "a backup replaces none of another timeline")
         }

@@ -8,8 +8,10 @@ struct SeedReport {
     /// elections and responses to ZooKeeper clients.
     let numbers: String
     let tail: [String]
+    var growth: [GrowthCase] = []
 
     init(_ result: SimulationResult) {
+        growth = result.growth
         violations = result.violations
         traceHash = result.traceHash
         tail = result.tail

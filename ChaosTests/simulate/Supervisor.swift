@@ -25,6 +25,8 @@ struct Supervisor {
     private var faultsCount = 0
     private var coordinationCount: Int64 = 0
     private var eventsCount: Int64 = 0
+    /// How often the seeds that passed reached each case of growth, by its name; only for lookups.
+    private var reached: [String: Int] = [:]
     private let began: timespec
     private let workersCount: UInt64
 
@@ -92,6 +94,7 @@ struct Supervisor {
         case "good":
             workers[index].isSeedDone = true
             count(line.split(separator: " ").dropFirst(2).compactMap { Int64($0) })
+        case "reached": reached[String(words[words.count - 1]), default: 0] += 1
         case "bad": note(seed, words.count > 2 ? String(words[2]) : "")
         case "tail": note(seed, "  | " + (words.count > 2 ? String(words[2]) : ""))
         case "end": workers[index].isSeedDone = true
@@ -139,6 +142,10 @@ struct Supervisor {
             hint += String(finding.seed, radix: 16, uppercase: true)
             if let planted = options.planted { hint += " --plant \(planted)" }
             print(hint)
+        }
+        if !reached.isEmpty {
+            let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
+            print("reached: " + counts.joined(separator: ", "))
         }
         let seconds = max(0.001, Self.seconds(from: began, to: Self.now()))
         let runs = options.isOnce ? "once" : "twice"

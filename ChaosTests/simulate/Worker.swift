@@ -40,6 +40,7 @@ struct Worker {
             report("end \(seed)")
             return false
         }
+        for reached in result.growth { report("reached \(seed) \(reached.name)") }
         report("good \(seed) \(result.numbers) \(result.traceHash)")
         return true
     }

@@ -18,6 +18,7 @@ public struct Simulation: Sendable {
     var coordination: CoordinationWorkload
     var stage: Stage
     var nemesis: Nemesis
+    private var growth: GrowthOperator
     var phase = Phase.faults
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
@@ -40,12 +41,15 @@ public struct Simulation: Sendable {
         cluster = SimulatedCluster(
             plans: blueprint.firstPlans + blueprint.plans.dropFirst(blueprint.firstPlans.count),
             plan: plan, chance: chance, detail: detail)
-        if plan.lateNodes > 0 {
+        if plan.nodeChanges > 0 {
+            for node in cluster.nodes.indices.suffix(plan.lateNodes) { cluster.lose(node) }
+        } else if plan.lateNodes > 0 {
             cluster.growLater(blueprint.plans, firstCount: blueprint.firstPlans.count)
         }
         coordination = CoordinationWorkload(plan: plan, chance: chance)
         stage = Stage(plan: plan, client: plan.stageClient, chance: chance)
         nemesis = Nemesis(plan: plan, random: chance.stream(.nemesis))
+        growth = GrowthOperator(plan: plan, chance: chance)
         workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
         cluster.transcript.note(
             .start,
@@ -146,6 +150,11 @@ public struct Simulation: Sendable {
         if !stage.hasBegun, cluster.hook.record.since != nil, workload.hasAllUsers {
             stage.begin(&cluster)
         }
+        if phase == .faults { growth.work(&cluster) } else { growth.finish(&cluster) }
+        advancePhase()
+    }
+
+    private mutating func advancePhase() {
         let passed = cluster.now.nanoseconds - phaseBegan.nanoseconds
         switch phase {
         case .faults:
@@ -210,7 +219,7 @@ public struct Simulation: Sendable {
     /// Whether all requests have responses and all replicas have applied the same entries.
     private var isQuiet: Bool {
         workload.isIdle && stage.isIdle && coordination.isIdle && cluster.second == nil
-            && cluster.hasConverged
+            && cluster.hasConverged && cluster.unfinishedChange == nil
     }
 
     private mutating func checkTimeLimit(_ passed: Int64, _ what: String) {
@@ -252,7 +261,7 @@ public struct Simulation: Sendable {
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
             electionsCount: cluster.raft.elections.electionsCount,
-            coordination: coordination.counts, tail: cluster.transcript.tail)
+            coordination: coordination.counts, growth: cluster.growth.cases, tail: cluster.transcript.tail)
     }
 }
 
@@ -270,6 +279,7 @@ public struct SimulationResult: Sendable {
     public let faultsCount: Int
     public let electionsCount: Int
     public let coordination: CoordinationCounters
+    public let growth: [GrowthCase]
     /// The last lines of the transcript, if any were kept.
     public let tail: [String]
 

@@ -86,7 +86,7 @@ enum BadDayChecks {
         guard cluster.badDay?.kind == .fallBehind, cluster.badDay?.node == node,
             cluster.plans[node].settings.replica.keptBytesMaximum >= 1 << 20
         else { return }
-        for group in cluster.plans[node].groups.map(\.id) {
+        for group in cluster.growth.groups.map(\.id) {
             guard let own = cluster.nodes[node].process[0].consensus(of: group) else { continue }
             let before = cluster.badDay?.lastIndexes[group] ?? own.lastIndex
             cluster.badDay?.lastIndexes[group] = own.lastIndex
@@ -165,10 +165,10 @@ enum BadDayChecks {
 extension SimulatedCluster {
     /// What `clusterctl status` would get from the nodes.
     mutating func survey() -> ClusterSurvey {
-        let planned = plans[0].groups.map { PlannedGroup($0, replicasCount: 3) }
+        let planned = growth.groups.map { PlannedGroup($0, replicasCount: 3) }
         var survey = ClusterSurvey(time: VirtualClock.wall(at: now), planned: planned)
-        for node in nodes.indices {
-            guard nodes[node].status == .running else {
+        for node in nodes.indices where isInCluster(node) {
+ guard nodes[node].status == .running else {
                 survey.silent.append(plans[node].node)
                 continue
             }

@@ -14,9 +14,15 @@ struct CommittedLog: Sendable {
     private let group: ReplicaGroupID
     private var entries: [Entry] = []
 
-    init(group: ReplicaGroupID) { self.group = group }
+    /// The index before the first entry: the parent's end, or zero.
+    let base: LogIndex
 
-    var last: LogIndex { LogIndex(UInt64(entries.count)) }
+    init(group: ReplicaGroupID, after base: LogIndex = .zero) {
+        self.group = group
+        self.base = base
+    }
+
+    var last: LogIndex { base.advanced(by: entries.count) }
 
     /// Checks the entries that a replica reports as committed, from `before` to `commit`.
     ///
@@ -33,7 +39,7 @@ struct CommittedLog: Sendable {
             return false
         }
         let end = entries.count
-        var index = before.next
+        var index = max(before, base).next
         while index <= commit {
             if let mark = trail.mark(at: index) {
                 note(mark, at: index, trail.term, on: node, into: &violations)
@@ -47,7 +53,7 @@ struct CommittedLog: Sendable {
         _ mark: EntryMark, at index: LogIndex, _ term: Term, on node: Int,
         into violations: inout [Violation]
     ) {
-        let offset = Int(index.rawValue) - 1
+        let offset = Int(index.rawValue) - Int(base.rawValue) - 1
         if offset == entries.count {
             entries.append(Entry(prefix: mark.prefix, seenIn: term))
         } else if offset < entries.count, entries[offset].prefix != mark.prefix {
@@ -63,7 +69,7 @@ struct CommittedLog: Sendable {
         var offset = entries.count - 1
         while offset >= 0, entries[offset].seenIn >= trail.term { offset -= 1 }
         guard offset >= 0 else { return }
-        let index = LogIndex(UInt64(offset + 1))
+        let index = base.advanced(by: offset + 1)
         if index <= trail.base { return }
         guard let mark = trail.mark(at: index), mark.prefix == entries[offset].prefix else {
             violations.append(
@@ -76,7 +82,7 @@ struct CommittedLog: Sendable {
 
     /// Whether a log with this hash up to `index` contains the committed entry there.
     func holds(_ prefix: UInt64, at index: LogIndex) -> Bool {
-        let offset = Int(index.rawValue) - 1
+        let offset = Int(index.rawValue) - Int(base.rawValue) - 1
         return offset >= 0 && offset < entries.count && entries[offset].prefix == prefix
     }
 }

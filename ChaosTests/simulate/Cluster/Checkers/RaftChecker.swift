@@ -30,6 +30,11 @@ public struct RaftChecker: Sendable {
         }
     }
 
+    /// Called when a parent has ended, before any replica has an entry of this successor.
+    public mutating func begin(_ successor: ReplicaGroupID, after end: LogIndex) {
+        committed[successor] = CommittedLog(group: successor, after: end)
+    }
+
     /// Called after a node has lost data: its replicas are new ones.
     public mutating func forget(node: Int) { trails[node] = SortedMap() }
 

@@ -41,8 +41,22 @@ struct ClusterBlueprint: Sendable {
         if plan.scenes > 0 { settings.gateway.hasDirectory = true }
         if isPlanted(.termUsedTwice) { settings.replica.raft.termsSkippedMaximum = 0 }
         if !plan.settings.isEmpty { Self.apply(plan.settings, to: &settings) }
-        plans = Self.plans(plan, nodes: plan.nodes, settings)
+        let all = Self.plans(plan, nodes: plan.nodes, settings)
+        plans = plan.nodeChanges > 0 ? all.map { Self.joining($0, plan) } : all
         firstPlans = Self.plans(plan, nodes: plan.nodes - plan.lateNodes, settings)
+    }
+
+    static func peerAddress(of node: NodeID) -> String { "\(node):7081" }
+
+    /// The file of a node that names only itself. All other nodes are its seeds, also those that do
+    /// not run.
+    private static func joining(_ full: NodePlan, _ plan: FaultPlan) -> NodePlan {
+        var own = full
+        own.nodes = [full.nodes[full.node.index]]
+        own.groups = groups(plan, [full.node])
+        own.ring = Ring.balanced(over: [full.node], epoch: RingEpoch(1))
+        own.seeds = full.nodes.filter { $0.id != full.node }.map(\.peerAddress)
+        return own
     }
 
     /// The plan's values replace the drawn ones. If it sets the log's, the drawn ones may not fit
@@ -63,7 +77,8 @@ struct ClusterBlueprint: Sendable {
         let nodes = ids.map {
             NodeDescription(
                 id: $0,
-                clientURL: "http://\(SimulatedCluster.address(ofNode: Int($0.rawValue) - 1))")
+                clientURL: "http://\(SimulatedCluster.address(ofNode: $0.index))",
+                peerAddress: peerAddress(of: $0))
         }
         let groups = groups(plan, ids)
         return ids.map { id in
@@ -88,14 +103,14 @@ struct ClusterBlueprint: Sendable {
         return shared
     }
 
-    private static func groups(_ plan: FaultPlan, _ ids: [NodeID]) -> [GroupPlan] {
+    static func groups(_ plan: FaultPlan, _ ids: [NodeID]) -> [GroupPlan] {
         let shards = (0..<plan.shards).map { ShardID(UInt16($0)) }
         let numbers =
             [GroupNumbers.coordination, GroupNumbers.membership]
             + shards.map { GroupNumbers.messages(of: $0) }
         let placement = ReplicaPlacement(
             groups: numbers,
-            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") }, replicas: 3)
+            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") }, replicas: min(3, ids.count))
         return numbers.map { number in
             let shard = GroupNumbers.shard(of: number)
             let isCoordination = number == GroupNumbers.coordination

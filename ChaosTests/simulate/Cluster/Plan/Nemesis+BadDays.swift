@@ -41,7 +41,7 @@ extension Nemesis {
         let day = BadDay(kind: kind, node: node, began: cluster.now)
         guard day.ends < endsAt, cluster.badDay == nil, cluster.isSound else { return }
         cluster.badDay = day
-        let led = cluster.plans[node].groups.filter { cluster.leads(node, $0.id) }
+        let led = cluster.growth.groups.filter { cluster.leads(node, $0.id) }
         cluster.badDay?.ledMessages = led.contains { $0.kind == .messages }
         cluster.quietUntil = day.ends
         clearLinks(&cluster)
@@ -97,7 +97,7 @@ extension Nemesis {
 extension SimulatedCluster {
     /// Whether all nodes serve clients, and have all their history.
     var isSound: Bool {
-        nodes.allSatisfy {
+        nodes.filter { isInCluster($0.index) }.allSatisfy {
             $0.status == .running && $0.process.first?.isReadyForClients == true
                 && hasAllRuns($0.index)
         }

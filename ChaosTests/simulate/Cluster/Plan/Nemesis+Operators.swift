@@ -12,7 +12,7 @@ extension Nemesis {
     mutating func requestChange(_ action: GroupChange.Action, _ cluster: inout SimulatedCluster) {
         // Skip configurations in which a node has just lost its data: the others may not know yet.
         guard cluster.now >= cluster.noChangesBefore || action == .transfer else { return }
-        let group = random.choice(of: cluster.plans[0].groups).id
+        let group = random.choice(of: cluster.growth.groups).id
         let node = random.below(cluster.nodes.count)
         let leader = cluster.nodes.indices.first { cluster.leads($0, group) } ?? node
         let change = GroupChange(action, cluster.plans[node].node)
@@ -49,7 +49,10 @@ extension SimulatedCluster {
             nodes[node].process.first?.rules(of: GroupNumbers.coordination) != nil
         else { return }
         nodes[node].rightPlan = plans[node]
-        plans[node].partitions = .balanced(shardsCount: plan.shards + 1)
+        var other = plan
+        other.shards += 1
+        plans[node].partitions = .balanced(shardsCount: other.shards)
+        plans[node].groups = ClusterBlueprint.groups(other, plans[node].nodes.map(\.id))
         end(node, by: .kill)
     }
 
@@ -96,14 +99,16 @@ extension SimulatedCluster {
     func canLoseDisk(_ node: Int) -> Bool {
         guard nodes.count >= 3,
             nodes.allSatisfy({
-                $0.index == node || $0.isUp && $0.damage == nil && !$0.hasLostData
+                $0.index == node || !isInCluster($0.index) || $0.isUp && $0.damage == nil && !$0.hasLostData
             }), runs.victim.map({ $0 == node || hasAllRuns($0) }) ?? true
         else { return false }
         let own = plans[node].node
         // A group without a commit is still bootstrapping and cannot replace an initial voter.
         let commits = raft.commits
-        var isEnough = plans[node].groups.allSatisfy { commits[$0.id] ?? .zero > .zero }
-        for other in nodes {
+        var isEnough = growth.groups.allSatisfy {
+            commits[$0.id] ?? .zero > raft.committedLog(of: $0.id)?.base ?? .zero
+        }
+        for other in nodes where isInCluster(other.index) {
             other.process.first?.forEachReplica { replica in
                 let configuration = replica.configuration
                 for voters in [configuration.voters, configuration.outgoing] {

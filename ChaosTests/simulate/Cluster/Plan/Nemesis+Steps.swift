@@ -115,7 +115,7 @@ extension Nemesis {
                     .prefix(1))
         case .minority:
             return order.reduce(into: []) { taken, node in
-                let groups = cluster.plan.groups.map(voters)
+                let groups = cluster.growth.groups.map(\.id).map(voters)
                 if groups.allSatisfy({ $0.count(where: (taken + [node]).contains) * 2 < $0.count })
                 {
                     taken.append(node)

@@ -223,7 +223,7 @@ struct Nemesis: Sendable {
     }
 
     private mutating func loseQuorum(_ cluster: inout SimulatedCluster) {
-        let groups = cluster.plans[0].groups
+        let groups = cluster.growth.groups
         for group in random.shuffled(groups) where group.kind == .messages {
             let victims = random.shuffled(group.voters).prefix(2)
             let sparesOthers = groups.allSatisfy {

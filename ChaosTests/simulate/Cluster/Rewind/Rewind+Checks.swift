@@ -115,7 +115,7 @@ extension Rewind {
         }
     }
 
-    private mutating func isThere(_ message: Message) throws(Violation) -> Bool {
+    mutating func isThere(_ message: Message) throws(Violation) -> Bool {
         let before = SequenceNumber(message.seq.rawValue - 1)
         let response = try call(.read(message.chat, after: before), as: people[0])
         guard response.status != 404 else { return false }

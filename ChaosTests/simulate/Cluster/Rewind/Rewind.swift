@@ -20,6 +20,8 @@ struct Rewind {
         case recoverMessages
         /// All disks are lost, and the secrets are kept.
         case beginAnew
+        /// The coordination group goes on from a replica that has missed a split.
+        case recoverCoordination
     }
 
     struct Person {
@@ -52,7 +54,8 @@ struct Rewind {
     }
 
     mutating func run() throws(Violation) {
-        let kind = random.choice(of: Kind.allCases)
+        let skipped: Kind = cluster.plan.splits > 0 ? .beginAnew : .recoverCoordination
+        let kind = random.choice(of: Kind.allCases.filter { $0 != skipped })
         cluster.isRestored = true
         cluster.transcript.note(cluster.now, "going back in time: \(kind)")
         try live(steps: 6)
@@ -61,8 +64,9 @@ struct Rewind {
         switch kind {
         case .restore: try restore()
         case .recoverAccounts: try recover(GroupNumbers.membership)
-        case .recoverMessages: try recover(GroupNumbers.messages(of: ShardID(0)))
+        case .recoverMessages: try recover(lostMessageGroup)
         case .beginAnew: try beginAnew()
+        case .recoverCoordination: try recoverCoordination()
         }
     }
 
@@ -88,6 +92,7 @@ struct Rewind {
 
     private mutating func restore() throws(Violation) {
         let monday = try backUp()
+        if cluster.plan.splits > 0, random.chance(0.5) { try splitAfter(monday) }
         try live(steps: 12)
         let (tuesday, lost) = (try backUp(), try remember())
         stop(Array(cluster.nodes.indices))
@@ -109,7 +114,7 @@ struct Rewind {
     }
 
     private mutating func recover(_ group: ReplicaGroupID) throws(Violation) {
-        let planned = cluster.plans[0].groups.first { $0.id == group }?.voters ?? []
+        let planned = cluster.growth.groups.first { $0.id == group }?.voters ?? []
         let voters = random.shuffled(planned).map { Int($0.rawValue) - 1 }
         stop([voters[0]])
         try live(steps: 12)
@@ -160,7 +165,7 @@ struct Rewind {
         }
     }
 
-    private mutating func start(_ node: Int, after nanoseconds: Int64) {
+    mutating func start(_ node: Int, after nanoseconds: Int64) {
         cluster.nodes[node].awayUntil = cluster.now
         cluster.scheduleStart(node, after: nanoseconds)
     }
@@ -177,7 +182,7 @@ struct Rewind {
         for _ in 0..<120 {
             pass(nanoseconds: 500 * Nanoseconds.millisecond)
             let groups = cluster.survey().groups
-            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }) {
+            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }), cluster.unfinishedChange == nil {
                 return
             }
         }

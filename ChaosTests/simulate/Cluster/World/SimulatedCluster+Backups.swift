@@ -27,7 +27,7 @@ extension SimulatedCluster {
     /// Compares the replicas of ready nodes, when clients have stopped writing.
     var secondHistory: Violation? {
         let ready = nodes.filter { $0.process.first?.isReadyForClients == true }
-        for group in plans[0].groups.map(\.id) {
+        for group in growth.groups.map(\.id) {
             guard let leader = ready.first(where: { leads($0.index, group) })?.process.first else {
                 continue
             }

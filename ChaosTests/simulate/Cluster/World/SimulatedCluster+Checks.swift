@@ -16,7 +16,9 @@ struct CommittedConfiguration: Sendable {
 extension SimulatedCluster {
     /// Checks the replicas that a node's turn has changed.
     mutating func observe(_ node: Int) {
-        guard nodes[node].isUp, !isRestored else { return }
+        guard nodes[node].isUp else { return }
+        followGrowth(on: node)
+        guard !isRestored else { return }
         BadDayChecks.checkInstalledSnapshots(on: node, &self)
         let clock = nodes[node].clock.monotonic(at: now)
         coordination.observe(
@@ -32,6 +34,7 @@ extension SimulatedCluster {
     mutating func sweep() {
         for node in nodes.indices {
             checkRuns(on: node)
+            checkShards(on: node)
             guard let instance = nodes[node].process.first else { continue }
             instance.forEachReplica { $0.checkInvariants() }
             coordination.sweep(instance, on: node, into: &violations)
@@ -88,8 +91,8 @@ extension SimulatedCluster {
             // the damage: a quorum tolerates such failures.
             nodes[node].hasLostData || nodes[node].damage != nil ? nil : recoverDurableLog(of: node)
         }
-        for (group, commit) in raft.commits where commit > .zero {
-            guard let configuration = configurations[group]?.configuration else { continue }
+        for (group, commit) in raft.commits where !growth.isRetired(group) {
+            guard commit > raft.committedLog(of: group)?.base ?? .zero, let configuration = configurations[group]?.configuration else { continue }
             let sets = [configuration.voters, configuration.outgoing].filter { !$0.isEmpty }
             // Each side of a joint configuration decides alone before the joint configuration is
             // committed.
@@ -177,16 +180,15 @@ extension SimulatedCluster {
     /// member.
     var hasConverged: Bool {
         var applied = SortedMap<ReplicaMember, LogIndex>()
-        let registrable = nodes.filter { $0.status != .refused }.map {
-            NodeID(UInt16($0.index + 1))
-        }
-        for node in nodes where node.status != .refused {
+        let registrable = nodes.filter(\.mayRun).map { NodeID(index: $0.index) }
+        let epoch = nodes.first(where: \.mayRun)?.process.first?.ring.epoch
+        for node in nodes where node.mayRun {
             guard node.status == .running, hasAllRuns(node.index) else { return false }
             guard let process = node.process.first, process.isRegistered,
                 process.registeredNodes == registrable
             else { return false }
             guard process.isReadyForClients, process.acceptsClients,
-                process.ring.epoch == nodes[0].process.first?.ring.epoch,
+                process.ring.epoch == epoch,
                 process.ring.nodes.allSatisfy(registrable.contains)
             else { return false }
             var hasStray = false
@@ -197,7 +199,7 @@ extension SimulatedCluster {
             }
             guard !hasStray else { return false }
         }
-        for group in plans[0].groups.map(\.id) {
+        for group in growth.groups.map(\.id) {
             guard let configuration = configurations[group]?.configuration,
                 !configuration.isJoint
             else {
@@ -222,7 +224,7 @@ extension SimulatedCluster {
 
     /// Describes the nodes' states for the report of a run that does not complete.
     var unfinished: String {
-        nodes.map { node in
+        (unfinishedChange.map { " \($0);" } ?? "") + nodes.map { node in
             var text = " n\(node.index + 1) \(node.status)"
             if let process = node.process.first {
                 text += process.isRegistered ? "" : " not registered"

@@ -15,6 +15,7 @@ extension SimulatedCluster {
             if lacksSpace(for: directive, lane, node, freed: freed) {
                 return refuseSpace(list, lane, node)
             }
+            if crashesInTrim(node, before: directive) { return }
             if let left = nodes[node].killAfterDirectives {
                 guard left > 0 else {
                     transcript.note(now, "n\(node + 1) is killed before \(directive)")

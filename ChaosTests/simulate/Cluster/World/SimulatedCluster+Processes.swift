@@ -41,17 +41,13 @@ extension SimulatedCluster {
                     nodes[node].disk.contents, unreadable: nodes[node].disk.unreadable,
                     freeBytes: nodes[node].space.usableBytes),
                 incarnation: incarnation, seed: seed, at: moment, into: &directives)
-            if nodes[node].rightPlan != nil {
-                violations.append(
-                    Violation(
-                        "ShardsStay",
-                        "n\(node + 1) starts with \(plans[node].partitions.shardsCount) shards"))
-            }
+            _ = correctPlan(of: node)
             checkDamageReport(node, directives)
             checkCoverage(of: instance, on: node)
             raft.processStarted(node: node)
             nodes[node].incarnation = incarnation
             nodes[node].startedAt = now
+            nodes[node].startedGone = growth.state(of: node) == .gone
             coordination.expiries.processStarted(node: node)
             ring.processStarted(node: node)
             nodes[node].process = [instance]
@@ -70,9 +66,6 @@ extension SimulatedCluster {
     private mutating func refused(_ node: Int, _ failure: NodeStartFailure) {
         transcript.note(now, "n\(node + 1) does not start: \(failure)")
         if case .noSpace = failure, nodes[node].capacityBytes ?? nodes[node].capacityFiles != nil {
-            return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
-        }
-        if correctPlan(of: node) {
             return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
         }
         guard let damage = nodes[node].damage else {

@@ -85,7 +85,7 @@ extension SimulatedCluster {
             readers.append((Bytes(provider.destinationName + "/notifications"), held))
         }
         var count = 0
-        for group in plans[0].groups where group.kind == .messages {
+        for group in growth.groups where group.kind == .messages {
             let leader = nodes.first { leads($0.index, group.id) }?.process.first
             for (reader, except) in readers {
                 let query = MessageQuery.backlog(reader: reader, after: ChatID(0), except: except)

@@ -63,7 +63,7 @@ extension SimulatedCluster {
     }
 
     private func needs(_ part: AttachmentPart, _ process: NodeInstance) -> Bool {
-        process.parts(of: part.group).contains(part)
+        process.groups.contains { process.parts(of: $0).contains(part) }
     }
 
     /// A process finds the runs and parts of all seals that its snapshots count.
@@ -71,7 +71,7 @@ extension SimulatedCluster {
         // A part that a later command has removed is not fetched.
         if node != runs.victim, let part = missingPart(of: process, on: node),
             nodes.allSatisfy({
-                $0.process.first.map { needs(part, $0) } ?? false || $0.index == node
+                $0.process.first.map { needs(part, $0) } ?? false || $0.index == node || !isInCluster($0.index)
             })
         {
             violations.append(

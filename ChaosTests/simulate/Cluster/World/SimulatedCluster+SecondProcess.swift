@@ -112,8 +112,11 @@ extension SimulatedCluster {
                 if case .peering(.rejected(_, .alreadyRunning)) = observation {
                     second?.hasSaidWhy = true
                 }
+            case .refuse:
+                second?.hasSaidWhy = true
+                return removeSecondProcess()
             case .restart, .halt, .finished: return removeSecondProcess()
-            case .sendToClient, .closeClient, .pauseClient, .resumeClient, .work: break
+            case .sendToClient, .closeClient, .pauseClient, .resumeClient, .work, .dialSeed, .locatePeers: break
             }
         }
         events.schedule(.secondTurn, at: now.advanced(by: 3 * Nanoseconds.millisecond))

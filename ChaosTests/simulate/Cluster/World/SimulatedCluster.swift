@@ -56,6 +56,8 @@ public struct SimulatedCluster: Sendable {
     public var wallOffsetMilliseconds: Int64 = 0
     var second: SecondProcess?
     var runs = RunLedger()
+    var growth: GrowthLedger
+    var aim: CrashAim
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
     /// How far the membership group had committed when scenes connected, the earliest first.
@@ -69,6 +71,8 @@ public struct SimulatedCluster: Sendable {
     init(plans: [NodePlan], plan: FaultPlan, chance: Chance, detail: Transcript.Detail) {
         self.plans = plans
         self.plan = plan
+        growth = GrowthLedger(founded: plans[0].groups)
+        aim = CrashAim(random: chance.stream(.nemesis, member: 3))
         ring = RingChecker(nodes: plans.count)
         coordination = CoordinationChecker(
             nodes: plans.count, isEnabled: plan.coordinationClients > 0,
@@ -234,6 +238,7 @@ public struct SimulatedCluster: Sendable {
         if nodes[node].inbox.isEmpty { nodes[node].inbox = inbox }
         perform(output, node)
         checkBrokenDisk(node)
+        crashIfAimed(node, after: output)
         output.removeAll(keepingCapacity: true)
         directives = output
         awaitDeadline(node)
@@ -296,6 +301,10 @@ public struct SimulatedCluster: Sendable {
             network.dial(
                 from: endpoint(node, connection), to: Int(peer.rawValue) - 1,
                 port: .peer(channel), at: now, into: &events)
+        case .dialSeed(let connection, let address): dialSeed(at: address, node, connection)
+        // The virtual network finds a node by its id.
+        case .locatePeers: break
+        case .refuse(let refusal): turnedAway(node, refusal)
         case .storage(let lane, let list): enqueue(list, lane, node)
         case .work(let id, .history(let step)):
             // It reads the disk later, when a run may be gone.
@@ -306,17 +315,31 @@ public struct SimulatedCluster: Sendable {
             let (result, end) = work(on: request, for: node)
             events.schedule(
                 .work(node: node, processNumber: nodes[node].processNumber, id, result), at: end)
-        case .observe(let observation):
-            transcript.note(now, "n\(node + 1) \(observation)")
-            if case .raft(_, .becameLeader) = observation { noteNewLeader(node) }
-            if case .peering(.lost) = observation { badDay?.lastLostLink = now }
-            if case .raft(_, .diverged) = observation {
-                violations.append(Violation("CommittedStays", "n\(node + 1) \(observation)"))
-            }
+        case .observe(let observation): note(observation, of: node)
         case .halt(let reason): halted(node, reason)
         case .restart: restart(node)
         case .finished: end(node, by: .exit)
         }
+    }
+
+    private mutating func note(_ observation: Observation, of node: Int) {
+        transcript.note(now, "n\(node + 1) \(observation)")
+        if case .raft(_, .becameLeader) = observation { noteNewLeader(node) }
+        if case .peering(.lost) = observation { badDay?.lastLostLink = now }
+        if case .raft(_, .diverged) = observation {
+            violations.append(Violation("CommittedStays", "n\(node + 1) \(observation)"))
+        }
+        if case .replicaRemoved(let group, let replica) = observation {
+            checkRemoval(of: replica, in: group, on: node)
+        }
+    }
+
+    private mutating func dialSeed(at address: String, _ node: Int, _ connection: ConnectionID) {
+        let seed = plans.firstIndex { ClusterBlueprint.peerAddress(of: $0.node) == address }
+        guard let seed else { unreachable("n\(node + 1) dials \(address), which no file names") }
+        aim.seeds[node] = seed
+        network.dial(
+            from: endpoint(node, connection), to: seed, port: .peer(.bulk), at: now, into: &events)
     }
 
     private mutating func send(_ bytes: Bytes, _ node: Int, _ connection: ConnectionID) {

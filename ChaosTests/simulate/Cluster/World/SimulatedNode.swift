@@ -14,6 +14,8 @@ struct SimulatedNode: Sendable {
         case paused
         /// The node does not start because its disk is damaged, and stays down.
         case refused
+        /// The node has not joined yet, is lost or was removed. Only the operator starts it.
+        case outside
     }
 
     let index: Int
@@ -29,6 +31,8 @@ struct SimulatedNode: Sendable {
     /// The incarnation of the current process.
     var incarnation = Incarnation(0)
     var startedAt = WorldTime.start
+    /// Whether the node had been removed when its process started.
+    var startedGone = false
     /// The node's instance while its process runs, otherwise empty.
     var process: [NodeInstance] = []
     var inbox: [NodeEvent] = []
@@ -59,8 +63,7 @@ struct SimulatedNode: Sendable {
     /// A copy of the data directory, which is put back at the end of the run.
     var backup: VirtualDisk?
     var failsNextSync = false
-    /// What to start with after the present plan, which names another number of shards, was
-    /// refused.
+    /// What to start with after the present plan, which names another number of shards.
     var rightPlan: NodePlan?
     /// No sync of the log completes before this time, also for later processes.
     var logStalledUntil = WorldTime.start
@@ -76,6 +79,8 @@ struct SimulatedNode: Sendable {
     }
 
     var isUp: Bool { !process.isEmpty }
+    /// Whether it must run once the faults have ended.
+    var mayRun: Bool { status != .refused && status != .outside }
 
     var space: DiskSpace {
         DiskSpace(

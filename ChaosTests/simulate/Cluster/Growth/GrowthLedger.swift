@@ -1,0 +1,96 @@
+import Base
+import ClusterNode
+import Coordination
+import FaultTesting
+import Placement
+import Raft
+import ZooKeeperWire
+
+extension FaultPlan {
+    /// Whether an operator changes the cluster's nodes or groups during the run.
+    var grows: Bool { splits > 0 || nodeChanges > 0 }
+}
+
+/// The nodes and groups of the cluster, as the newest replica of the tree has them.
+struct GrowthLedger: Sendable {
+    /// The groups of the new cluster.
+    let founded: [GroupPlan]
+    /// Empty in a plan without growth.
+    private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
+    private(set) var roster = SortedMap<NodeID, NodeRecord.State>()
+    /// The applied index of the replica that was read last.
+    private(set) var index = LogIndex.zero
+    /// The ends that any replica has applied.
+    var ends = SortedMap<ReplicaGroupID, GroupEnd>()
+    var cases: [GrowthCase] = []
+
+    init(founded: [GroupPlan]) { self.founded = founded }
+
+    var groups: [GroupPlan] {
+        guard !assignments.isEmpty else { return founded }
+        return assignments.map { id, assignment in
+            GroupPlan(
+                id: id, kind: founded.first { $0.id == id }?.kind ?? .messages,
+                shard: GroupNumbers.shard(of: id), voters: assignment.voters,
+                preferredLeader: assignment.preferredLeader)
+        }
+    }
+
+    /// The message groups that have not been told to end.
+    var servingGroups: [ReplicaGroupID] {
+        groups.map(\.id).filter {
+            GroupNumbers.storesMessages($0) && assignments[$0]?.successors.isEmpty != false
+        }
+    }
+
+    var isSplitting: Bool { assignments.values.contains { !$0.successors.isEmpty } }
+
+    func state(of node: Int) -> NodeRecord.State? { roster[NodeID(index: node)] }
+
+    /// Whether the group has ended, and its successors no longer need it.
+    func isRetired(_ group: ReplicaGroupID) -> Bool {
+        ends[group] != nil && assignments[group] == nil
+    }
+
+    mutating func read(
+        _ tree: CoordinationMachine, at applied: LogIndex, into violations: inout [Violation]
+    ) {
+        index = applied
+        (assignments, roster) = (SortedMap(), SortedMap())
+        do {
+            for (number, data) in try Self.children(of: RookeryPaths.groups, in: tree) {
+                assignments[ReplicaGroupID(number)] = try GroupAssignment(decoding: data)
+            }
+            for (number, data) in try Self.children(of: RookeryPaths.roster, in: tree) {
+                roster[NodeID(UInt16(number))] = try NodeRecord(decoding: data).state
+            }
+        } catch {
+            violations.append(Violation("TablesAreWellFormed", "at \(applied): \(error)"))
+        }
+    }
+
+    private static func children(
+        of path: ZnodePath, in tree: CoordinationMachine
+    ) throws(ZooKeeperError) -> [(UInt32, Bytes)] {
+        var found: [(UInt32, Bytes)] = []
+        do throws(ZooKeeperError) {
+            for name in try tree.children(at: path, for: []).names {
+                guard let number = name.text.flatMap({ UInt32($0) }),
+                    let data = try tree.data(at: path.child(named: name), for: []).data
+                else { continue }
+                found.append((number, data))
+            }
+        } catch {
+            // A new cluster has no tables yet.
+            guard error == .noNode else { throw error }
+        }
+        return found
+    }
+}
+
+extension NodeID {
+    /// The simulator counts its nodes from 0.
+    init(index: Int) { self.init(UInt16(index + 1)) }
+
+    var index: Int { Int(rawValue) - 1 }
+}

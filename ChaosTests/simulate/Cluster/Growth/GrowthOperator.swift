@@ -1,0 +1,184 @@
+import AdminWire
+import Base
+import FaultTesting
+import Placement
+
+/// Joins, drains and removes nodes, moves replicas and splits groups through the admin port, during
+/// all other faults. It draws from a stream of its own, so plans without growth run as before.
+///
+/// It reads no answer. It repeats an order, to any node, until the tree shows it.
+struct GrowthOperator: Sendable {
+    private enum Task: Equatable {
+        case join(Int)
+        case split
+        case changeNode
+    }
+
+    private enum Order {
+        case split(ReplicaGroupID)
+        case node(Int, NodeChange.Action)
+        case move(ReplicaGroupID, from: NodeID, to: NodeID)
+    }
+
+    /// The cluster may refuse an order for good, so the operator gives up after this time.
+    private static let patience = 4 * Nanoseconds.second
+    /// Clients need this time to create accounts and chats.
+    private static let firstTaskMilliseconds: Int64 = 4_000
+
+    private var random: SeededRandom
+    private var tasks: [(at: WorldTime, task: Task)] = []
+    private var orders: [(until: WorldTime, order: Order)] = []
+    /// The removed nodes that have come back with their old disks.
+    private var returned: [Int] = []
+
+    init(plan: FaultPlan, chance: Chance) {
+        random = chance.stream(.nemesis, member: 2)
+        guard plan.grows else { return }
+        let joiners = plan.nodeChanges > 0 ? (0..<plan.nodes).suffix(plan.lateNodes) : 0..<0
+        let first = Self.firstTaskMilliseconds
+        let span = max(0, plan.faultSeconds * 1_000 - first)
+        for task in joiners.map(Task.join) + repeatElement(.split, count: plan.splits)
+            + repeatElement(.changeNode, count: plan.nodeChanges)
+        {
+            // Early joins leave time to use the new nodes.
+            let last = if case .join = task { span / 2 } else { span }
+            let time = (first + random.within(0...last)) * Nanoseconds.millisecond
+            tasks.append((WorldTime(nanoseconds: time), task))
+        }
+    }
+
+    // MARK: During the faults
+
+    mutating func work(_ cluster: inout SimulatedCluster) {
+        guard cluster.plan.grows else { return }
+        cluster.freeFilledDisks()
+        let isSplitDue = orders.contains { if case .split = $0.order { true } else { false } }
+        let isBusy = isSplitDue || cluster.growth.isSplitting || cluster.growth.assignments.isEmpty
+        let due = tasks.firstIndex { $0.at <= cluster.now && !($0.task == .split && isBusy) }
+        if let due { begin(tasks.remove(at: due).task, &cluster) }
+        for node in cluster.nodes.indices where cluster.nodes[node].status == .outside {
+            let state = cluster.growth.state(of: node)
+            if state == .active || state == .draining { send(.node(node, .remove), &cluster) }
+            if state == .gone, random.chance(0.1) { bringBack(node, &cluster) }
+        }
+        for (until, order) in exchange(&orders, with: []) {
+            guard isTaken(order, cluster.growth) else {
+                guard cluster.now < until else { continue }
+                orders.append((until, order))
+                send(order, &cluster)
+                continue
+            }
+            if case .move = order { cluster.growth.cases.append(.moved) }
+        }
+    }
+
+    private mutating func begin(_ task: Task, _ cluster: inout SimulatedCluster) {
+        switch task {
+        case .join(let node):
+            arm(CrashPoint.ofJoins, &cluster)
+            cluster.admit(node)
+        case .split:
+            arm(CrashPoint.ofSplits, &cluster)
+            // The newest groups make further generations.
+            let groups = cluster.growth.servingGroups
+            let group = random.choice(of: random.chance(0.5) ? groups : Array(groups.suffix(2)))
+            give(.split(group), at: cluster.now)
+        case .changeNode: changeNode(&cluster)
+        }
+    }
+
+    private mutating func changeNode(_ cluster: inout SimulatedCluster) {
+        let members = cluster.nodes.indices.filter {
+            cluster.growth.state(of: $0) ?? .gone != .gone && cluster.nodes[$0].status != .outside
+        }
+        guard !members.isEmpty else { return }
+        let node = random.choice(of: members)
+        switch random.below(6) {
+        case 0: give(.node(node, .drain), at: cluster.now)
+        case 1:
+            let drained = members.first { cluster.growth.state(of: $0) != .active }
+            give(.node(drained ?? node, .undrain), at: cluster.now)
+        case 2:
+            arm([.controller, .leavingNode], &cluster)
+            give(.node(node, .remove), at: cluster.now)
+        case 3:
+            guard members.count > 3, cluster.canLoseDisk(node) else { return }
+            arm([.controller], &cluster)
+            cluster.transcript.note(cluster.now, "n\(node + 1) is lost")
+            cluster.lose(node)
+        default:
+            let group = random.choice(of: cluster.growth.groups.dropFirst().map(\.self))
+            guard let target = random.shuffled(members).map(NodeID.init(index:))
+                .first(where: { !group.voters.contains($0) })
+            else { return }
+            give(.move(group.id, from: random.choice(of: group.voters), to: target), at: cluster.now)
+        }
+    }
+
+    /// Some changes meet no aimed crash, and some meet two.
+    private mutating func arm(_ points: [CrashPoint], _ cluster: inout SimulatedCluster) {
+        for point in random.shuffled(points).prefix(random.below(3))
+        where !cluster.aim.armed.contains(point) {
+            cluster.aim.armed.append(point)
+        }
+    }
+
+    private mutating func give(_ order: Order, at now: WorldTime) {
+        orders.append((now.advanced(by: Self.patience), order))
+    }
+
+    private func isTaken(_ order: Order, _ ledger: GrowthLedger) -> Bool {
+        switch order {
+        case .split(let group): !ledger.servingGroups.contains(group)
+        case .node(let node, .drain): ledger.state(of: node) != .active
+        case .node(let node, .undrain): ledger.state(of: node) == .active
+        case .node(let node, .remove): [.leaving, .gone].contains(ledger.state(of: node))
+        case .move(let group, _, let to): ledger.assignments[group]?.voters.contains(to) == true
+        }
+    }
+
+    private mutating func send(_ order: Order, _ cluster: inout SimulatedCluster) {
+        let running = cluster.nodes.indices.filter { cluster.nodes[$0].status == .running }
+        guard !running.isEmpty else { return }
+        let asked = random.choice(of: running)
+        cluster.transcript.note(cluster.now, "n\(asked + 1): operator orders \(Self.text(of: order))")
+        switch order {
+        case .split(let group): cluster.sendAdminRequest(AdminRoutes.splitGroup(group), to: asked)
+        case .node(let node, let action):
+            let call = AdminRoutes.changeNode(NodeID(index: node), NodeChange(action))
+            cluster.sendAdminRequest(call, to: asked)
+        case .move(let group, let from, let to):
+            let call = AdminRoutes.moveReplica(group, ReplicaMove(from: from, to: to))
+            cluster.sendAdminRequest(call, to: asked)
+        }
+    }
+
+    private static func text(of order: Order) -> String {
+        switch order {
+        case .split(let group): "split \(group)"
+        case .node(let node, let action): "\(action) n\(node + 1)"
+        case .move(let group, let from, let to): "move \(group) from \(from) to \(to)"
+        }
+    }
+
+    private mutating func bringBack(_ node: Int, _ cluster: inout SimulatedCluster) {
+        guard !returned.contains(node) else { return }
+        returned.append(node)
+        cluster.admit(node)
+    }
+
+    // MARK: After the faults
+
+    /// Ends all drains, and starts each node that is not being removed. Removals and splits must
+    /// end by themselves. Each removed node comes back once.
+    mutating func finish(_ cluster: inout SimulatedCluster) {
+        guard cluster.plan.grows else { return }
+        cluster.aim.armed = []
+        for node in cluster.nodes.indices {
+            let state = cluster.growth.state(of: node)
+            if state == .draining { send(.node(node, .undrain), &cluster) }
+            guard cluster.nodes[node].status == .outside, state != .leaving else { continue }
+            if state == .gone { bringBack(node, &cluster) } else { cluster.admit(node) }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+import Base
+import ClusterNode
+import FaultTesting
+import HistoryStorage
+import Placement
+import Raft
+
+/// Follows nodes and groups that come and go, and checks the rules of these changes.
+///
+/// - *SuccessorsContinue*: a successor's log goes on from its parent's end.
+/// - *ParentsStay*: a voter keeps its replica of a parent as long as the tree assigns it.
+/// - *GoneStaysOut*: a removed node never serves again, and no other node is turned away.
+/// - *ShardsStay*: a node that serves clients routes by the cluster's groups, not by its file's.
+extension SimulatedCluster {
+    /// Call it after each turn, before the checks of Raft.
+    mutating func followGrowth(on node: Int) {
+        guard plan.grows else { return }
+        followTree(on: node)
+        guard !isRestored else { return }
+        for end in ends(on: node) where growth.ends[end.parent.group] == nil {
+            growth.ends[end.parent.group] = end
+            growth.cases.append(GroupNumbers.isSuccessor(end.parent.group) ? .splitAgain : .split)
+            for successor in end.successors { raft.begin(successor.group, after: end.index) }
+        }
+        checkSuccessors(on: node)
+        if nodes[node].startedGone, nodes[node].process.readFirst({ $0.isReadyForClients }) == true
+        {
+            violations.append(Violation("GoneStaysOut", "n\(node + 1) is gone, and serves again"))
+        }
+    }
+
+    /// The ends that the node's replicas have applied.
+    mutating func ends(on node: Int) -> [GroupEnd] {
+        nodes[node].process.readFirst { process in
+            process.groups.compactMap { process.rules(of: $0)?.end }
+        } ?? []
+    }
+
+    /// After a loss of data a lower index can be the newer one, so then the leader's tree counts.
+    private mutating func followTree(on node: Int) {
+        let group = GroupNumbers.coordination
+        guard let applied = nodes[node].process.readFirst({ $0.applied(of: group) }),
+            isRestored ? applied != growth.index && leads(node, group) : applied > growth.index
+        else { return }
+        let before = growth.roster
+        nodes[node].process.first?.withCoordination { _, tree in
+            growth.read(tree, at: applied, into: &violations)
+        }
+        for (id, state) in growth.roster where state != before[id] {
+            switch state {
+            case .active: if before[id] == nil, !plans[id.index].seeds.isEmpty { noteJoin(of: id) }
+            case .draining: growth.cases.append(.drained)
+            case .leaving: break
+            case .gone:
+                growth.cases.append(nodes[id.index].status == .outside ? .removedLost : .removed)
+            }
+        }
+    }
+
+    private mutating func noteJoin(of id: NodeID) {
+        growth.cases.append(.joined)
+        aim.joiner = id.index
+    }
+
+    private mutating func checkSuccessors(on node: Int) {
+        var wrong: [String] = []
+        let raft = raft
+        nodes[node].forEachReplica { replica in
+            guard GroupNumbers.isSuccessor(replica.group), replica.lastIndex > .zero,
+                replica.firstIndex <= raft.committedLog(of: replica.group)?.base ?? replica.lastIndex
+            else { return }
+            wrong.append("the log of \(replica.group) begins at \(replica.firstIndex)")
+        }
+        violations += wrong.map { Violation("SuccessorsContinue", "on n\(node + 1) \($0)") }
+    }
+
+    mutating func checkRemoval(of replica: ReplicaID, in group: ReplicaGroupID, on node: Int) {
+        let member = RaftMember(node: NodeID(index: node), replica: replica)
+        guard !isRestored, growth.ends[group] != nil,
+            growth.assignments[group]?.voters.contains(member.node) == true,
+            configurations[group]?.configuration.isVoter(member) == true
+        else { return }
+        violations.append(
+            Violation("ParentsStay", "n\(node + 1) removes \(group), which is not retired"))
+    }
+
+    /// Call it once a second.
+    mutating func checkShards(on node: Int) {
+        guard !plan.grows, let process = nodes[node].process.first, process.isReadyForClients,
+            process.partitions.shardsCount != plan.shards
+        else { return }
+        violations.append(
+            Violation(
+                "ShardsStay", "n\(node + 1) serves with \(process.partitions.shardsCount) shards"))
+    }
+
+    // MARK: Nodes
+
+    /// Whether the roster has the node, or will have it soon.
+    func isInCluster(_ node: Int) -> Bool {
+        growth.state(of: node).map { $0 != .gone } ?? (nodes[node].status != .outside)
+    }
+
+    /// Ends the node's process. No other one starts until `admit`.
+    mutating func lose(_ node: Int, by end: ProcessEnd = .kill) {
+        self.end(node, by: end)
+        nodes[node].status = .outside
+    }
+
+    /// Starts a node that is new, was lost or was removed, on the disk that it has.
+    mutating func admit(_ node: Int) {
+        transcript.note(now, "n\(node + 1) is switched on")
+        nodes[node].status = .down
+        scheduleStart(node, after: 1)
+    }
+
+    mutating func turnedAway(_ node: Int, _ refusal: NodeRefusal) {
+        transcript.note(now, "n\(node + 1) is turned away: \(refusal)")
+        if growth.state(of: node) != .gone {
+            violations.append(Violation("GoneStaysOut", "n\(node + 1) is not gone: \(refusal)"))
+        }
+        if nodes[node].startedGone { growth.cases.append(.oldDiskRefused) }
+        lose(node, by: .exit)
+    }
+
+    // MARK: The end of all changes
+
+    /// Names a change that is not finished; nil if there is none.
+    var unfinishedChange: String? {
+        guard plan.grows else { return nil }
+        for (id, state) in growth.roster where state != .active {
+            guard state == .gone else { return "\(id) is \(state)" }
+            if nodes[id.index].status != .outside { return "\(id) is gone, and runs" }
+        }
+        for (group, assignment) in growth.assignments {
+            if !assignment.successors.isEmpty { return "\(group) is not retired" }
+            if assignment.parent != nil { return "\(group) has a parent" }
+            let voters = configurations[group]?.configuration.voters.map(\.node).sorted()
+            if !isRestored, voters != assignment.voters {
+                return "\(group) has the voters \(voters ?? []), not \(assignment.voters)"
+            }
+        }
+        return nodes.indices.lazy.compactMap(leftover).first
+    }
+
+    /// Names a replica, a run or a part that the node should have given up.
+    private func leftover(on node: Int) -> String? {
+        guard let process = nodes[node].process.first else { return nil }
+        var needed: Set<FileName> = []
+        for group in process.groups {
+            guard let assignment = growth.assignments[group] else {
+                return "n\(node + 1) keeps \(group)"
+            }
+            for name in process.runs(of: group).map(\.name) {
+                guard name.group == group || name.partitions == assignment.partitions else {
+                    return "n\(node + 1) has not trimmed \(name.file) for \(group)"
+                }
+                needed.insert(name.file)
+            }
+        }
+        let stray = nodes[node].disk.contents.keys.first { file in
+            RunName(file).map { growth.assignments[$0.group] == nil } == true
+                && !needed.contains(file)
+        }
+        return stray.map { "n\(node + 1) keeps \($0)" }
+    }
+}
