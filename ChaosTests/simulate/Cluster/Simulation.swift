@@ -261,7 +261,8 @@ public struct Simulation: Sendable {
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
             electionsCount: cluster.raft.elections.electionsCount,
-            coordination: coordination.counts, growth: cluster.growth.cases, tail: cluster.transcript.tail)
+            coordination: coordination.counts, growth: cluster.growth.cases,
+            tail: cluster.transcript.tail)
     }
 }
 

@@ -168,7 +168,7 @@ extension SimulatedCluster {
         let planned = growth.groups.map { PlannedGroup($0, replicasCount: 3) }
         var survey = ClusterSurvey(time: VirtualClock.wall(at: now), planned: planned)
         for node in nodes.indices where isInCluster(node) {
- guard nodes[node].status == .running else {
+            guard nodes[node].status == .running else {
                 survey.silent.append(plans[node].node)
                 continue
             }

@@ -108,10 +108,12 @@ struct GrowthOperator: Sendable {
             cluster.lose(node)
         default:
             let group = random.choice(of: cluster.growth.groups.dropFirst().map(\.self))
-            guard let target = random.shuffled(members).map(NodeID.init(index:))
-                .first(where: { !group.voters.contains($0) })
+            guard
+                let target = random.shuffled(members).map(NodeID.init(index:))
+                    .first(where: { !group.voters.contains($0) })
             else { return }
-            give(.move(group.id, from: random.choice(of: group.voters), to: target), at: cluster.now)
+            give(
+                .move(group.id, from: random.choice(of: group.voters), to: target), at: cluster.now)
         }
     }
 
@@ -141,7 +143,8 @@ struct GrowthOperator: Sendable {
         let running = cluster.nodes.indices.filter { cluster.nodes[$0].status == .running }
         guard !running.isEmpty else { return }
         let asked = random.choice(of: running)
-        cluster.transcript.note(cluster.now, "n\(asked + 1): operator orders \(Self.text(of: order))")
+        cluster.transcript.note(
+            cluster.now, "n\(asked + 1): operator orders \(Self.text(of: order))")
         switch order {
         case .split(let group): cluster.sendAdminRequest(AdminRoutes.splitGroup(group), to: asked)
         case .node(let node, let action):

@@ -43,7 +43,9 @@ extension SimulatedCluster {
         of point: CrashPoint, on node: Int, after directives: [NodeDirective]
     ) -> Int? {
         func has(_ isWanted: (Observation) -> Bool) -> Bool {
-            directives.contains { if case .observe(let seen) = $0 { isWanted(seen) } else { false } }
+            directives.contains {
+                if case .observe(let seen) = $0 { isWanted(seen) } else { false }
+            }
         }
         switch point {
         case .controller:
@@ -62,7 +64,8 @@ extension SimulatedCluster {
         case .beforeSuccessors, .afterSuccessors:
             let groups = nodes[node].process.readFirst { $0.groups } ?? []
             let isDue = ends(on: node).contains { end in
-                end.successors.allSatisfy { groups.contains($0.group) } == (point == .afterSuccessors)
+                end.successors.allSatisfy { groups.contains($0.group) }
+                    == (point == .afterSuccessors)
             }
             return isDue && aim.random.chance(point == .afterSuccessors ? 0.02 : 0.1) ? node : nil
         case .inTrim: return nil

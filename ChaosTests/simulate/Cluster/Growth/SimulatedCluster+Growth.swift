@@ -67,7 +67,8 @@ extension SimulatedCluster {
         let raft = raft
         nodes[node].forEachReplica { replica in
             guard GroupNumbers.isSuccessor(replica.group), replica.lastIndex > .zero,
-                replica.firstIndex <= raft.committedLog(of: replica.group)?.base ?? replica.lastIndex
+                replica.firstIndex <= raft.committedLog(of: replica.group)?.base
+                    ?? replica.lastIndex
             else { return }
             wrong.append("the log of \(replica.group) begins at \(replica.firstIndex)")
         }

@@ -110,7 +110,8 @@ struct ClusterBlueprint: Sendable {
             + shards.map { GroupNumbers.messages(of: $0) }
         let placement = ReplicaPlacement(
             groups: numbers,
-            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") }, replicas: min(3, ids.count))
+            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") },
+            replicas: min(3, ids.count))
         return numbers.map { number in
             let shard = GroupNumbers.shard(of: number)
             let isCoordination = number == GroupNumbers.coordination

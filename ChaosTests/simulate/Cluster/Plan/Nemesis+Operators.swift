@@ -99,7 +99,8 @@ extension SimulatedCluster {
     func canLoseDisk(_ node: Int) -> Bool {
         guard nodes.count >= 3,
             nodes.allSatisfy({
-                $0.index == node || !isInCluster($0.index) || $0.isUp && $0.damage == nil && !$0.hasLostData
+                $0.index == node || !isInCluster($0.index)
+                    || $0.isUp && $0.damage == nil && !$0.hasLostData
             }), runs.victim.map({ $0 == node || hasAllRuns($0) }) ?? true
         else { return false }
         let own = plans[node].node

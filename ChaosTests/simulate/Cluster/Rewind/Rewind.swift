@@ -182,7 +182,9 @@ struct Rewind {
         for _ in 0..<120 {
             pass(nanoseconds: 500 * Nanoseconds.millisecond)
             let groups = cluster.survey().groups
-            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }), cluster.unfinishedChange == nil {
+            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }),
+                cluster.unfinishedChange == nil
+            {
                 return
             }
         }

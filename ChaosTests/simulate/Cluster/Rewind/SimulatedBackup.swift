@@ -1,3 +1,4 @@
+import Placement
 import Backup
 import Base
 import ClusterNode
@@ -17,7 +18,7 @@ struct SimulatedBackup {
 
     /// Whether this backup may replace another one.
     func continues(_ earlier: SimulatedBackup) -> Bool {
-        var cut = CutCheck(shardsCount: manifest.groups.count - 1, continuing: earlier.manifest)
+        var cut = CutCheck(of: manifest.layout, continuing: earlier.manifest)
         do throws(BackupFailure) {
             for (group, state) in zip(manifest.groups, states) {
                 _ = try cut.add(group.id, at: group.index, state: state)
@@ -30,7 +31,7 @@ struct SimulatedBackup {
 
     /// What `clusterctl restore` would write for one node.
     func disk(of node: NodePlan) throws(Violation) -> VirtualDisk {
-        var plan = RestorePlan(cluster: node.cluster, groups: node.groups)
+        var plan = RestorePlan(of: manifest, on: node.nodes, configured: node.groups)
         var (snapshots, disk) = ([SnapshotFile](), VirtualDisk())
         do throws(BackupFailure) {
             for (group, state) in zip(manifest.groups, states) {
@@ -44,7 +45,8 @@ struct SimulatedBackup {
             disk.save(snapshot.encode(), as: snapshot.name)
         }
         for group in manifest.groups where plan.voters(of: group.id).contains(node.node) {
-            for name in group.runs.map(\.name.file) + group.parts.map(\.file) {
+            for name in group.runs.map(\.name.file) + group.parts.map(\.file)
+            where disk.byteCount(of: name) == 0 {
                 disk.save(files[name] ?? Bytes(), as: name)
             }
         }
@@ -66,10 +68,14 @@ extension Rewind {
     /// Takes each group from its leader, while nobody writes.
     mutating func backUp() throws(Violation) -> SimulatedBackup {
         try settle()
-        var cut = CutCheck(shardsCount: cluster.plan.shards)
+        let shares = cluster.nodes[0].process.first?.partitions.shares ?? []
+        guard let layout = BackupGroups(shares) else {
+            throw Violation("BackupsOpen", "n1 routes by \(shares)")
+        }
+        var cut = CutCheck(of: layout)
         var (groups, states) = ([BackupManifest.Group](), [Bytes]())
         var files = SortedMap<FileName, Bytes>()
-        for id in BackupManifest.groups(shardsCount: cluster.plan.shards) {
+        for id in layout.ids {
             guard let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
                 let process = leader.process.first, let captured = process.captured(id)
             else { throw Violation("BackupsOpen", "\(id) has no leader with a state") }

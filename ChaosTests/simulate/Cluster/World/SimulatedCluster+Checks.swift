@@ -92,7 +92,9 @@ extension SimulatedCluster {
             nodes[node].hasLostData || nodes[node].damage != nil ? nil : recoverDurableLog(of: node)
         }
         for (group, commit) in raft.commits where !growth.isRetired(group) {
-            guard commit > raft.committedLog(of: group)?.base ?? .zero, let configuration = configurations[group]?.configuration else { continue }
+            guard commit > raft.committedLog(of: group)?.base ?? .zero,
+                let configuration = configurations[group]?.configuration
+            else { continue }
             let sets = [configuration.voters, configuration.outgoing].filter { !$0.isEmpty }
             // Each side of a joint configuration decides alone before the joint configuration is
             // committed.
@@ -224,22 +226,23 @@ extension SimulatedCluster {
 
     /// Describes the nodes' states for the report of a run that does not complete.
     var unfinished: String {
-        (unfinishedChange.map { " \($0);" } ?? "") + nodes.map { node in
-            var text = " n\(node.index + 1) \(node.status)"
-            if let process = node.process.first {
-                text += process.isRegistered ? "" : " not registered"
-                text += process.isReadyForClients ? "" : " not ready"
-                text += hasAllRuns(node.index) ? "" : " lacks runs"
-                text += " \(process.registeredNodes ?? [])"
-            }
-            node.process.first?.forEachReplica {
-                text +=
-                    " \($0.group) \($0.isOutside ? "outside" : "\($0.role)")@\($0.term)"
-                    + " \($0.appliedIndex)/\($0.commitIndex)"
-                    + "/\($0.lastIndex)"
-            }
-            return text
-        }.joined(separator: ";")
+        (unfinishedChange.map { " \($0);" } ?? "")
+            + nodes.map { node in
+                var text = " n\(node.index + 1) \(node.status)"
+                if let process = node.process.first {
+                    text += process.isRegistered ? "" : " not registered"
+                    text += process.isReadyForClients ? "" : " not ready"
+                    text += hasAllRuns(node.index) ? "" : " lacks runs"
+                    text += " \(process.registeredNodes ?? [])"
+                }
+                node.process.first?.forEachReplica {
+                    text +=
+                        " \($0.group) \($0.isOutside ? "outside" : "\($0.role)")@\($0.term)"
+                        + " \($0.appliedIndex)/\($0.commitIndex)"
+                        + "/\($0.lastIndex)"
+                }
+                return text
+            }.joined(separator: ";")
     }
 
     mutating func sendFromClient(_ bytes: Bytes, _ endpoint: Endpoint) {

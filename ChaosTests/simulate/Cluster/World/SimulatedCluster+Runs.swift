@@ -71,7 +71,8 @@ extension SimulatedCluster {
         // A part that a later command has removed is not fetched.
         if node != runs.victim, let part = missingPart(of: process, on: node),
             nodes.allSatisfy({
-                $0.process.first.map { needs(part, $0) } ?? false || $0.index == node || !isInCluster($0.index)
+                $0.process.first.map { needs(part, $0) } ?? false || $0.index == node
+                    || !isInCluster($0.index)
             })
         {
             violations.append(

@@ -116,7 +116,9 @@ extension SimulatedCluster {
                 second?.hasSaidWhy = true
                 return removeSecondProcess()
             case .restart, .halt, .finished: return removeSecondProcess()
-            case .sendToClient, .closeClient, .pauseClient, .resumeClient, .work, .dialSeed, .locatePeers: break
+            case .sendToClient, .closeClient, .pauseClient, .resumeClient, .work, .dialSeed,
+                .locatePeers:
+                break
             }
         }
         events.schedule(.secondTurn, at: now.advanced(by: 3 * Nanoseconds.millisecond))

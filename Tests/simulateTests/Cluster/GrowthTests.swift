@@ -1,0 +1,31 @@
+import Base
+import FaultTesting
+import Testing
+import simulate
+
+@Suite("Runs with growth")
+struct GrowthTests {
+    private static func run(_ change: (inout FaultPlan) -> Void) -> SimulationResult {
+        var plan = FaultPlan(name: "test")
+        (plan.faultSeconds, plan.healSeconds, plan.clients, plan.nemeses) = (12, 60, 3, [])
+        plan.operationIntervalMilliseconds = 400
+        change(&plan)
+        var simulation = Simulation(plan: plan, seed: 1)
+        return simulation.run()
+    }
+
+    @Test("the operator splits a group, and then a successor")
+    func splits() {
+        let result = Self.run { ($0.shards, $0.splits) = (1, 4) }
+        #expect(result.violations.isEmpty)
+        #expect(result.growth.count { $0 == .split } == 1)
+        #expect(result.growth.contains(.splitAgain))
+    }
+
+    @Test("late nodes join from seeds")
+    func joins() {
+        let result = Self.run { ($0.nodes, $0.lateNodes, $0.nodeChanges) = (5, 2, 1) }
+        #expect(result.violations.isEmpty)
+        #expect(result.growth.count { $0 == .joined } == 2)
+    }
+}
