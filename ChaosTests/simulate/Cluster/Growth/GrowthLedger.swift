@@ -1,3 +1,5 @@
+import Settings
+import Controller
 import Base
 import ClusterNode
 import Coordination

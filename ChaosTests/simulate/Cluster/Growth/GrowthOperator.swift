@@ -1,3 +1,4 @@
+import Settings
 import AdminWire
 import Base
 import FaultTesting
@@ -107,7 +108,7 @@ struct GrowthOperator: Sendable {
             cluster.transcript.note(cluster.now, "n\(node + 1) is lost")
             cluster.lose(node)
         default:
-            let group = random.choice(of: cluster.growth.groups.dropFirst().map(\.self))
+            let group = random.choice(of: Array(cluster.growth.groups.dropFirst()))
             guard
                 let target = random.shuffled(members).map(NodeID.init(index:))
                     .first(where: { !group.voters.contains($0) })

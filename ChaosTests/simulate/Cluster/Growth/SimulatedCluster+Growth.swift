@@ -1,3 +1,4 @@
+import LogStorage
 import Base
 import ClusterNode
 import FaultTesting
