@@ -187,7 +187,7 @@ let modules: [Module] = [
             "FaultTesting", "ClusterNode", "Backup", "Gateway", "Replication", "HistoryStorage",
             "Peering", "CoordinationService", "ClientCore", "Configuration", "Coordination",
             "Messages", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire", "Placement", "Raft",
-            "Controller", "LogStorage", "PushWire", "Base", "Settings",
+            "LogStorage", "PushWire", "Base", "Settings",
         ]),
     Module(
         name: "chaos", layer: .programs, kind: .test,

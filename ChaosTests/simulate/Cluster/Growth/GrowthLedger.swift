@@ -1,5 +1,4 @@
 import Settings
-import Controller
 import Base
 import ClusterNode
 import Coordination
@@ -60,10 +59,10 @@ struct GrowthLedger: Sendable {
         index = applied
         (assignments, roster) = (SortedMap(), SortedMap())
         do {
-            for (number, data) in try Self.children(of: RookeryPaths.groups, in: tree) {
+            for (number, data) in try Self.children(of: "/rookery/groups", in: tree) {
                 assignments[ReplicaGroupID(number)] = try GroupAssignment(decoding: data)
             }
-            for (number, data) in try Self.children(of: RookeryPaths.roster, in: tree) {
+            for (number, data) in try Self.children(of: "/rookery/roster", in: tree) {
                 roster[NodeID(UInt16(number))] = try NodeRecord(decoding: data).state
             }
         } catch {
