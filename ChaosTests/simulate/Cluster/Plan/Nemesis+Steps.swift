@@ -1,3 +1,4 @@
+import Settings
 import Base
 import ClusterNode
 import Configuration
