@@ -31,7 +31,7 @@ public struct NewCluster: Sendable {
               cluster: \(Self.quoted(name)),
               stateDirectory: "/var/lib/rookery",
               secretDirectory: "secrets",
-              // The number of message groups. It cannot change after the first start.
+              // Message groups at the first start. "clusterctl group split" makes more.
               shards: \(shardsCount),
               // clusterctl asks each node on its admin port. Keep these ports and the peer ports
               // inside your private network.
