@@ -74,9 +74,11 @@ def fill(cluster, options, noise):
         with contextlib.closing(files.http):
             return files.upload(random.Random(seed).randbytes(PART_BYTES)), (token, seed)
 
-    asyncio.run(write())
+    # Parts become files with the next seal, so the texts come after them.
     with concurrent.futures.ThreadPoolExecutor(16) as threads:
-        return writers, dict(threads.map(upload, range(options.parts)))
+        uploads = dict(threads.map(upload, range(options.parts)))
+    asyncio.run(write())
+    return writers, uploads
 
 
 def check(cluster, writers, noise, uploads):

@@ -193,12 +193,14 @@ class Load:
         """Prints how long it took, and how the sends of that time fared."""
         began = time.monotonic()
         yield
+        took = time.monotonic() - began
+        # Requests may feel a short step only after its end.
+        time.sleep(max(0, 1 - took))
         ended = time.monotonic()
         self.await_answers(ended)
         waits = sorted(end - start for start, end in self.waits if end > began and start < ended)
-        waits = waits or [0]
         print(
-            f"{name}: {ended - began:.1f} s; {len(waits) / (ended - began):.0f} sends a second,"
+            f"{name}: {took:.1f} s; {len(waits) / (ended - began):.0f} sends a second,"
             f" p99 {1000 * waits[len(waits) * 99 // 100]:.0f} ms,"
             f" longest {1000 * waits[-1]:.0f} ms",
             flush=True,
