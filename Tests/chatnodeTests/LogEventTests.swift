@@ -106,6 +106,8 @@ struct LogEventTests {
             .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
+            .audit(AuditedChange(.split(group), .begun)),
+            .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
             .audit(AuditedChange(.voidTokens, .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
@@ -233,9 +235,11 @@ struct LogEventTests {
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
+        audit.requested_node_change info actor peer action result
         audit.requested_purge info actor result
         audit.requested_push_test info actor user result
         audit.requested_setting info actor setting value result
+        audit.requested_split info actor group result
         audit.requested_token info actor result reason
         audit.requested_token info actor user result
         audit.requested_token_voiding info actor result

@@ -78,6 +78,10 @@ package struct PendingGroupChanges: Sendable {
             let known = group.routedLeader
             return .notLeader(known == group.node.id ? nil : known, of: group.id)
         }
+        if change.action != .transfer, group.assignment?.successors.isEmpty == false {
+            let message = "\(group.id) is being split: change its successors when it is retired"
+            return GroupRefusal("change_running", message)
+        }
         // Moving a replica may leave one voter fewer for a while. One more, and the loss of a node
         // could lose the group.
         guard !change.allowsFewerReplicas, change.action == .demote || change.action == .remove,

@@ -20,6 +20,8 @@ extension GroupStatus {
             status.first = raft.firstIndex
             status.last = raft.lastIndex
             status.lastTerm = raft.lastTerm
+            status.partitions = tables.share(of: group.id)?.partitions
+            status.hasEnded = replicas.end(of: group.id) != nil
             let preferred = tables.assignments[group.id]?.preferredLeader ?? group.preferredLeader
             status.describe(raft, preferred: preferred, at: now)
             return status

@@ -40,6 +40,7 @@ extension NodeInstance {
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
             groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
         report.health = monitor.health(readings, plan: plan, replicas: replicas, peers: peers)
+        report.holdings = NodeHoldings(of: self)
         return report
     }
 
@@ -85,6 +86,8 @@ extension NodeInstance {
                 let own = part(for: question, at: moment)
                 gathered(own, for: question.request, from: plan.node, at: moment)
             case .answer(let gathering):
+                let reports = gathering.survey.reports
+                if admin.resume(gathering.connection, with: .reports(reports)) { continue }
                 admin.respond(answer(to: gathering, at: moment), to: gathering.connection)
             case .refuse(let connection):
                 admin.respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), to: connection)
