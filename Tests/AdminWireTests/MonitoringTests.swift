@@ -33,6 +33,27 @@ import Testing
         return survey
     }
 
+    @Test("the tables count more than the file: a retired group is not missed")
+    func tablesOverFile() {
+        var survey = survey()
+        var wanted = survey.planned[0]
+        wanted.votersCount = 5
+        survey.planned[0].group = ReplicaGroupID(101)
+        survey.reports[0].health?.planned = [wanted]
+        #expect(Diagnosis.problems(in: survey).map(\.what) == ["g100 has 3 of 5 voters"])
+    }
+
+    @Test("a change is stuck when no node has seen progress", arguments: [59, 60] as [UInt32])
+    func stuck(seconds: UInt32) {
+        var survey = survey()
+        var symptoms = [Symptom](repeating: Symptom(.changeStuck, group: Self.group), count: 2)
+        (symptoms[0].seconds, symptoms[0].isCritical, symptoms[1].seconds) = (300, true, seconds)
+        survey.reports[0].health?.symptoms = symptoms
+        let problems = Diagnosis.problems(in: survey)
+        #expect(problems.map(\.severity) == ["critical"])
+        #expect(problems.first?.isPending == (seconds < 60))
+    }
+
     @Test("a sound cluster has no problems")
     func sound() { #expect(Diagnosis.problems(in: survey()).isEmpty) }
 

@@ -52,6 +52,14 @@ struct LogEventTests {
         .controller(.readable("/rookery/ring")),
         .controller(.refused(.bootstrap(znodesCount: 12), .badVersion)),
         .controller(.flapping(peer)), .controller(.withoutQuorum(group)),
+        .controllerChanges(.record(peer)),
+        .controllerChanges(.gone(peer)),
+        .controllerChanges(.voterAdded(group, peer)),
+        .controllerChanges(.voterRemoved(group, peer)),
+        .controllerChanges(.move(group, from: peer, to: peer)),
+        .controllerChanges(.orderExpired(group)),
+        .controllerChanges(.partitions(epoch: 2, groupsCount: 5)),
+        .controllerChanges(.retirement(group)),
         .controllerChanges(.bootstrap(znodesCount: 12)),
         .controllerChanges(
             .ring(
@@ -250,10 +258,18 @@ struct LogEventTests {
         controller.failed_change info reason
         controller.failed_decoding error znode reason
         controller.proposed_bootstrap info count
+        controller.proposed_fewer_voters info group peer
         controller.proposed_format info format
         controller.proposed_leader info group peer
+        controller.proposed_move info group peer
+        controller.proposed_partitions info count
+        controller.proposed_record info peer
+        controller.proposed_release info group
+        controller.proposed_removal info peer
         controller.proposed_replica info group peer
+        controller.proposed_retirement info group
         controller.proposed_ring info epoch count
+        controller.proposed_voter info group peer
         controller.recovered_decoding info znode
         coordination.became_read_only warn
         coordination.became_writable info

@@ -24,6 +24,10 @@ public enum Metric: String, CaseIterable, Sendable {
     case groupCommit = "rookery_group_commit"
     case groupApplied = "rookery_group_applied"
     case stateBytes = "rookery_state_bytes"
+    case nodes = "rookery_nodes"
+    case groupsChanging = "rookery_groups_changing"
+    case replicasToMove = "rookery_replicas_to_move"
+    case moveBytesLeft = "rookery_move_bytes_left"
     case logSegments = "rookery_log_segments"
     case diskFreeBytes = "rookery_disk_free_bytes"
     case diskUsedBytes = "rookery_disk_used_bytes"
@@ -97,6 +101,11 @@ public enum Metric: String, CaseIterable, Sendable {
         case .groupApplied: (.gauge, ["group"], "Applied index.")
         case .stateBytes:
             (.gauge, ["group"], "Size of the last snapshot and of the commands since.")
+        case .nodes: (.gauge, ["state"], "Nodes in the roster: active, draining, leaving, gone.")
+        case .groupsChanging: (.gauge, ["change"], "Groups of the cluster that move or split.")
+        case .replicasToMove: (.gauge, [], "Replicas that leaving nodes still have.")
+        case .moveBytesLeft:
+            (.gauge, [], "Bytes that the new replicas of moving groups still lack.")
         case .logSegments: (.gauge, [], "Segments of the write-ahead log.")
         case .diskFreeBytes: (.gauge, [], "Free space of the data directory's disk.")
         case .diskUsedBytes: (.gauge, [], "Used or reserved space of the data directory's disk.")

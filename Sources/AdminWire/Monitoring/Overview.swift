@@ -6,8 +6,11 @@ public struct Overview: AdminShape {
     public var problems: [Problem]
     public var survey: ClusterSurvey
     public var ring: RingStatus
+    /// What moves, and what it waits for. Nil from nodes of an earlier version.
+    public var roster: RosterStatus?
 
-    public init(survey: ClusterSurvey, ring: RingStatus) {
+    public init(survey: ClusterSurvey, ring: RingStatus, roster: RosterStatus? = nil) {
+        self.roster = roster
         problems = Diagnosis.problems(in: survey).filter { !$0.isPending }
         self.survey = survey
         self.ring = ring
@@ -18,6 +21,7 @@ public struct Overview: AdminShape {
         json.member("problems", problems)
         json.member("survey", shape: survey)
         json.member("ring", shape: ring)
+        if let roster { json.member("roster", shape: roster) }
         json.endObject()
     }
 
@@ -26,5 +30,6 @@ public struct Overview: AdminShape {
         problems = try fields.list("problems")
         survey = try fields.shape("survey")
         ring = try fields.shape("ring")
+        roster = try fields.value("roster").map(RosterStatus.init)
     }
 }

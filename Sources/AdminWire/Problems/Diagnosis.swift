@@ -231,17 +231,19 @@ public struct Diagnosis {
         }
     }
 
-    /// All nodes watch each change. The one that has seen it stand still for longest counts.
+    /// All nodes watch each change. Only the receiver of a replica sees its bytes arrive, so the
+    /// latest progress that any node has seen counts.
     private var stuckChanges: [Problem] {
         var shown: [Symptom] = []
-        for symptom in seen(.changeStuck).sorted(by: { $0.seconds > $1.seconds })
+        for symptom in seen(.changeStuck).sorted(by: { $0.seconds < $1.seconds })
         where !shown.contains(where: { $0.node == symptom.node && $0.group == symptom.group }) {
             shown.append(symptom)
         }
         return shown.map { symptom in
             var found = problem(
                 .changeStuck, symptom.detail, on: symptom.node, seconds: symptom.seconds)
-            if symptom.isCritical { found.severity = ProblemCode.Severity.critical.rawValue }
+            let waits = seen(.changeStuck).contains { $0.group == symptom.group && $0.isCritical }
+            if waits { found.severity = ProblemCode.Severity.critical.rawValue }
             return found
         }
     }

@@ -11,7 +11,7 @@ struct MetricsPage {
     let readings: NodeReadings
     let groups: [GroupStatus]
     /// Of the whole cluster.
-    let problems: [Problem]
+    let overview: Overview
     let commits: Histogram
     let elections: SortedMap<ReplicaGroupID, UInt64>
 
@@ -38,7 +38,8 @@ struct MetricsPage {
         switch metric {
         case .problems:
             let codes = ProblemCode.allCases.map(\.rawValue)
-            return .counts(codes.map { code in (code, problems.count { $0.code == code }) })
+            return .counts(
+                codes.map { code in (code, overview.problems.count { $0.code == code }) })
         case .messages:
             let accepted = traffic.sends.count
             return .counts([
@@ -73,6 +74,10 @@ struct MetricsPage {
         case .groupCommit: return byGroup(\.commit.rawValue)
         case .groupApplied: return byGroup(\.applied.rawValue)
         case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
+        case .nodes: return .counts(overview.nodesByState)
+        case .groupsChanging: return .counts(overview.changingGroups)
+        case .replicasToMove: return .count(overview.replicasToMoveCount)
+        case .moveBytesLeft: return .count(overview.moveBytesLeft)
         case .logSegments: return .count(readings.segmentsCount)
         case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
         case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)

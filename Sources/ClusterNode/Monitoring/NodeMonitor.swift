@@ -14,7 +14,7 @@ struct NodeMonitor: Sendable {
     /// The period of present rates.
     private static let recentSeconds = 10
     private static let eventsMaximum = 10_000
-    private static let versionCheckInterval: Duration = .seconds(60)
+    private static let versionCheckInterval: Duration = .seconds(10)
 
     /// The files of the operator's page.
     private(set) var pages: [StaticPage] = []
@@ -28,6 +28,8 @@ struct NodeMonitor: Sendable {
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
     private var digested: [GroupStatus] = []
     private var hasMixedVersions = false
+    private var differingFiles: [Symptom] = []
+    private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
     private var elections = SortedMap<ReplicaGroupID, UInt64>()
     private var commits = CommitTimer()
@@ -55,8 +57,31 @@ struct NodeMonitor: Sendable {
     private mutating func checkVersions(of replicas: ReplicaSet, plan: NodePlan, at now: Instant) {
         guard nextVersionCheck <= now else { return }
         nextVersionCheck = now + Self.versionCheckInterval
-        hasMixedVersions = (replicas.registrations?.values ?? []).contains {
+        let registrations = replicas.registrations ?? SortedMap()
+        hasMixedVersions = registrations.values.contains {
             $0.version != plan.version || $0.formats != plan.formats
+        }
+        // The keys of tokens differ while they are rotated. `secrets_differ` knows when that harms.
+        differingFiles =
+            Self.differences(in: "hooks", \.hooks, among: registrations)
+            + Self.differences(in: "accounts.appKeys", \.appKeys, among: registrations)
+    }
+
+    /// Names the nodes that differ from most others. All nodes find the same sentence.
+    private static func differences(
+        in section: String, _ hash: (FileHashes) -> UInt64,
+        among registrations: SortedMap<NodeID, NodeRegistration>
+    ) -> [Symptom] {
+        var sides = SortedMap<UInt64, [NodeID]>()
+        for (node, registration) in registrations {
+            if let files = registration.files { sides[hash(files), default: []].append(node) }
+        }
+        let bySize = sides.values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
+        return bySize.dropFirst().map {
+            Symptom(
+                .filesDiffer,
+                detail: "\(section) in the file of \($0.names) differs from that of \(bySize[0][0])"
+            )
         }
     }
 
@@ -69,7 +94,9 @@ struct NodeMonitor: Sendable {
             secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
             hasMixedVersions: hasMixedVersions, replicasCount: replicasCount)
         let (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
-        return ages.note(seen, lags: lags, at: readings.moment.monotonic)
+        let now = readings.moment.monotonic
+        return ages.note(seen + differingFiles, lags: lags, at: now)
+            + changes.note(readings.changes, at: now)
     }
 
     private var recentFigures: Figures {
@@ -123,11 +150,11 @@ struct NodeMonitor: Sendable {
     }
 
     func metrics(
-        _ readings: NodeReadings, groups: [GroupStatus], problems: [Problem], plan: NodePlan,
+        _ readings: NodeReadings, groups: [GroupStatus], overview: Overview, plan: NodePlan,
         replicas: ReplicaSet, hooks: HookDispatcher
     ) -> AdminAnswer {
         MetricsPage(
-            readings: readings, groups: groups, problems: problems, commits: commits.durations,
+            readings: readings, groups: groups, overview: overview, commits: commits.durations,
             elections: elections
         ).answer(plan: plan, replicas: replicas, hooks: hooks)
     }

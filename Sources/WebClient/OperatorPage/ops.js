@@ -99,6 +99,9 @@ function show({ overview, history, events }) {
   find("main").hidden = false;
   find("main").classList.toggle("many", areMany);
   showProblems(overview);
+  const changes = panels.changeRows(overview.roster);
+  find("#changes").hidden = !changes.length;
+  patch(find("#changes table"), changes);
   patch(find("#charts"), charts(overview, history));
   find("#groups h2 small").textContent =
     `${plural(survey.planned.length, "group")} on ${plural(nodes.length, "node")}`;

@@ -49,6 +49,20 @@ function row(tone, title, ...cells) {
     element("th", "", ...[title].flat()), ...cells.map((cell) => element("td", "", cell)));
 }
 
+/** Nodes that are drained or leave, then what groups wait for. Older nodes send no roster. */
+export function changeRows({ nodes = [], groups = [] } = {}) {
+  const ofGroups = new Set(groups.flatMap((group) => group.waits_for));
+  return [
+    ...nodes.filter(({ state }) => state === "draining" || state === "leaving").flatMap((node) => [
+      row("", `n${node.node}`, node.state, `has ${plural(node.arcs, "arc")} and `
+        + `${plural(node.replicas.length, "replica")}, leads ${number(node.leads.length)}`),
+      ...node.waits_for.filter((text) => !ofGroups.has(text)).map((text) => row("", "", "", text)),
+    ]),
+    ...groups.flatMap(({ group, successors, waits_for: left }) =>
+      left.map((text) => row("", `g${group}`, successors ? "splits" : "moves", text))),
+  ];
+}
+
 export function groupTable(survey, nodes, isCompact) {
   const heads = nodes.map(({ id, tone, state, uptime_seconds: uptime }) => {
     const note = state === "ready" ? `up ${duration(uptime)}` : state;
