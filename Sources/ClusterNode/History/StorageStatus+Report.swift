@@ -43,6 +43,7 @@ extension StorageStatus.Group {
         chats = UInt64(replica.machine.chatsCount)
         mergeDebtBytes = UInt64(history.mergeDebtBytes(of: group))
         unpurgedRuns = UInt64(history.unpurgedRunsCount(of: group))
+        sharedRuns = UInt64(history.sharedRunsCount(of: group))
         attachments = UInt64(replica.machine.attachmentsCount)
         attachmentBytes = UInt64(replica.machine.attachmentBytes)
         missingParts = UInt64(history.missingPartsCount(of: group))
