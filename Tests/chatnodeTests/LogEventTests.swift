@@ -52,6 +52,14 @@ struct LogEventTests {
         .controller(.readable("/rookery/ring")),
         .controller(.refused(.bootstrap(znodesCount: 12), .badVersion)),
         .controller(.flapping(peer)), .controller(.withoutQuorum(group)),
+        .controllerChanges(.record(peer)),
+        .controllerChanges(.gone(peer)),
+        .controllerChanges(.voterAdded(group, peer)),
+        .controllerChanges(.voterRemoved(group, peer)),
+        .controllerChanges(.move(group, from: peer, to: peer)),
+        .controllerChanges(.orderExpired(group)),
+        .controllerChanges(.partitions(epoch: 2, groupsCount: 5)),
+        .controllerChanges(.retirement(group)),
         .controllerChanges(.bootstrap(znodesCount: 12)),
         .controllerChanges(
             .ring(
@@ -106,6 +114,8 @@ struct LogEventTests {
             .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
+            .audit(AuditedChange(.split(group), .begun)),
+            .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
             .audit(AuditedChange(.voidTokens, .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
@@ -233,9 +243,11 @@ struct LogEventTests {
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
+        audit.requested_node_change info actor peer action result
         audit.requested_purge info actor result
         audit.requested_push_test info actor user result
         audit.requested_setting info actor setting value result
+        audit.requested_split info actor group result
         audit.requested_token info actor result reason
         audit.requested_token info actor user result
         audit.requested_token_voiding info actor result
@@ -246,10 +258,18 @@ struct LogEventTests {
         controller.failed_change info reason
         controller.failed_decoding error znode reason
         controller.proposed_bootstrap info count
+        controller.proposed_fewer_voters info group peer
         controller.proposed_format info format
         controller.proposed_leader info group peer
+        controller.proposed_move info group peer
+        controller.proposed_partitions info count
+        controller.proposed_record info peer
+        controller.proposed_release info group
+        controller.proposed_removal info peer
         controller.proposed_replica info group peer
+        controller.proposed_retirement info group
         controller.proposed_ring info epoch count
+        controller.proposed_voter info group peer
         controller.recovered_decoding info znode
         coordination.became_read_only warn
         coordination.became_writable info

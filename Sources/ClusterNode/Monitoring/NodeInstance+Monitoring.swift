@@ -40,6 +40,7 @@ extension NodeInstance {
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
             groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
         report.health = monitor.health(readings, plan: plan, replicas: replicas, peers: peers)
+        report.holdings = NodeHoldings(of: self)
         return report
     }
 
@@ -85,6 +86,8 @@ extension NodeInstance {
                 let own = part(for: question, at: moment)
                 gathered(own, for: question.request, from: plan.node, at: moment)
             case .answer(let gathering):
+                let reports = gathering.survey.reports
+                if admin.resume(gathering.connection, with: .reports(reports)) { continue }
                 admin.respond(answer(to: gathering, at: moment), to: gathering.connection)
             case .refuse(let connection):
                 admin.respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), to: connection)
@@ -96,11 +99,13 @@ extension NodeInstance {
     private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
         let ring = RingStatus(
             plan, tables: tables, replicas: replicas, isFenced: isFenced, withRuns: false)
-        let overview = Overview(survey: gathering.survey, ring: ring)
+        let overview = Overview(
+            survey: gathering.survey, ring: ring,
+            roster: RosterStatus(GrowthFacts(of: self, reports: gathering.survey.reports)))
         if let answer = gathering.answer(with: overview) { return answer }
         let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
         return monitor.metrics(
-            NodeReadings(of: self, at: moment), groups: groups, problems: overview.problems,
+            NodeReadings(of: self, at: moment), groups: groups, overview: overview,
             plan: plan,
             replicas: replicas, hooks: hooks)
     }
