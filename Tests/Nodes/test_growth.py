@@ -46,9 +46,10 @@ class Growth(unittest.TestCase):
         twin = cluster.newcomer(4, "twin", stateDirectory="twin")[0]
         self.assert_refused(twin, 4, "n4 is alive at")
         for secret in ["cluster", "tokens"]:
-            folder = shutil.copytree(cluster.folder / "secrets", cluster.folder / secret)
+            name = f"other-{secret}"
+            folder = shutil.copytree(cluster.folder / "secrets", cluster.folder / name)
             (folder / secret).write_text(os.urandom(32).hex() + "\n")
-            file = cluster.newcomer(9, secret, stateDirectory=secret, secretDirectory=secret)[0]
+            file = cluster.newcomer(9, name, stateDirectory=name, secretDirectory=name)[0]
             self.assert_refused(file, 9, f"another {secret} secret|differs .* {secret}")
         self.assertEqual([row["node"] for row in cluster.order("node", "list")], [1, 2, 3, 4])
 
