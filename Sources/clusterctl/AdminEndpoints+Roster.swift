@@ -76,7 +76,10 @@ extension NodeConfiguration {
         if ["", "0.0.0.0", "::"].contains(adminHost) { adminHost = host }
         let coordination = Self.parts(of: row.coordinationAddress).port
         coordinationPort = coordination == 0 ? nil : coordination
-        clientPort = Self.parts(of: row.clientURL).port
+        // The roster knows only the URL, which may be that of a proxy.
+        let authority = row.clientURL.split(separator: "/").dropFirst().first ?? ""
+        let client = Self.parts(of: String(authority))
+        clientPort = client.host == host && client.port != 0 ? client.port : model.clientPort
         publicURL = row.clientURL.isEmpty ? nil : row.clientURL
     }
 
