@@ -31,8 +31,10 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
         self.script = Mutex(script)
     }
 
-    /// All requests received, in order.
-    var requests: [HTTPRequest] { received.withLock { $0 } }
+    /// All requests received, in order, but for the roster with which every command begins.
+    var requests: [HTTPRequest] {
+        received.withLock { $0.filter { $0.target.text != "/admin/v1/roster" } }
+    }
 
     func stop() { stopSignal.ring() }
 

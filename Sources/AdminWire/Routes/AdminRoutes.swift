@@ -52,7 +52,7 @@ public enum AdminRoutes {
     /// The nodes and groups in this node's tables. It asks no other node.
     public static let roster = Read<RosterStatus>(.get, "/admin/v1/roster")
     /// The same with `waits_for`, for which it asks all nodes.
-    public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress", for: .pages)
+    public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress")
     /// Drains, undrains or removes a node. Any node takes this order and the next two.
     public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
         .post, "/admin/v1/nodes/*/change")

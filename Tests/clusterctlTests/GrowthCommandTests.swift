@@ -1,0 +1,103 @@
+import AdminWire
+import Base
+import clusterctl
+import HTTPWire
+import Testing
+
+struct GrowthCommandTests {
+    private static let rosterRequest = "GET /admin/v1/roster"
+    private static let progressRequest = "GET /admin/v1/roster/progress"
+    private static let parent = ReplicaGroupID(100)
+
+    private static func row(
+        _ node: UInt16, _ state: RosterNode.State = .active, waitsFor: [String] = []
+    ) -> RosterNode {
+        var row = RosterNode(node: NodeID(node), state: state)
+        row.waitsFor = waitsFor
+        return row
+    }
+
+    private static func roster(
+        _ nodes: [RosterNode], groups: [RosterGroup] = []
+    ) -> AdminResponder.Reply {
+        var roster = RosterStatus(node: NodeID(1), isFenced: false, format: .third)
+        (roster.nodes, roster.groups) = (nodes, groups)
+        return .init(body: roster.encoded())
+    }
+
+    @Test("a node that only the roster names is asked, and one that is gone is not")
+    func followsRoster() throws {
+        let storage = AdminResponder.Reply(body: StorageStatus(node: NodeID(4)).encoded())
+        let other = try TestCluster([["GET /admin/v1/storage": [storage]]])
+        var joined = Self.row(4)
+        joined.adminAddress = "127.0.0.1:\(other.adminPorts[0])"
+        let roster = Self.roster([Self.row(1, .gone), Self.row(2, .gone), joined])
+        let cluster = try TestCluster([nil, [Self.rosterRequest: [roster]]])
+        let (status, _, errors) = cluster.run("storage")
+        #expect(status == .good)
+        #expect(errors == "")
+        #expect(other.responders[0]?.requests.count == 1)
+        #expect(cluster.run("storage", "--node", "4").status == .good)
+        #expect(cluster.run("storage", "--node", "5").errors.contains("it has: 4"))
+    }
+
+    @Test("a removal waits until the node is gone")
+    func waitsForRemoval() throws {
+        let leaving = Self.row(2, .leaving)
+        let cluster = try TestCluster([
+            [
+                "POST /admin/v1/nodes/2/change": [.init(body: leaving.encoded())],
+                Self.progressRequest: [Self.roster([leaving]), Self.roster([Self.row(2, .gone)])],
+            ]
+        ])
+        let (status, output, _) = cluster.run("node", "remove", "n2", "--wait", "30", "--json")
+        #expect(status == .good)
+        #expect(try RosterNode.decode(Bytes(output)).state == .gone)
+    }
+
+    @Test("when the time is up, a split says what is left and exits with 1")
+    func saysWhatIsLeft() throws {
+        var group = RosterGroup(group: Self.parent, kind: .messages)
+        group.waitsFor = ["n3 does not answer"]
+        let begun = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)]
+        let split = GroupSplit(ended: [Self.parent], begun: begun, outcome: .begun)
+        let cluster = try TestCluster([
+            [
+                "POST /admin/v1/groups/100/split": [.init(body: split.encoded())],
+                Self.progressRequest: [Self.roster([], groups: [group])],
+            ]
+        ])
+        let (status, output, errors) = cluster.run(
+            "group", "split", "100", "--wait", "0.01", "--json")
+        #expect(status == .bad)
+        #expect(output == "{\"ended\":[100],\"begun\":[2000,2001],\"outcome\":\"begun\"}\n")
+        #expect(errors == "the time is up, and the work goes on:\nn3 does not answer\n")
+    }
+
+    @Test("a move is done when the new node votes in place of the old one")
+    func waitsForMove() throws {
+        var group = RosterGroup(group: Self.parent, kind: .messages)
+        group.voters = [NodeID(4)]
+        let move = ReplicaMove(from: NodeID(1), to: NodeID(4))
+        let moved = ReplicaMoved(group: Self.parent, move: move, outcome: .begun)
+        let cluster = try TestCluster([
+            [
+                "POST /admin/v1/groups/100/move": [.init(body: moved.encoded())],
+                Self.progressRequest: [Self.roster([], groups: [group])],
+            ]
+        ])
+        let (status, output, _) = cluster.run("group", "move", "g100", "n1", "n4", "--wait", "30")
+        #expect(status == .good)
+        #expect(output == "n4 votes in g100 in place of n1\n")
+    }
+
+    @Test("a refusal is final, also for a group without a quorum")
+    func stopsAtRefusal() throws {
+        let refusal = Scripts.rejection(409, "no_quorum", "g100 has no quorum")
+        let cluster = try TestCluster([["POST /admin/v1/nodes/2/change": [refusal]], [:]])
+        let (status, _, errors) = cluster.run("node", "remove", "2")
+        #expect(status == .bad)
+        #expect(errors == "g100 has no quorum (no_quorum)\n")
+        #expect(cluster.responders[1]?.requests.isEmpty == true)
+    }
+}
