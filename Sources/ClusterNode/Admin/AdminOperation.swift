@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Gateway
 import HTTPWire
+import ZooKeeperWire
 
 /// The steps of an operator's request, as a small state machine.
 ///
@@ -35,12 +36,17 @@ enum AdminDirective: Sendable {
     case tell(ClusterRequest)
     /// The operation's `change` is made.
     case audit
+    case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
     /// Other steps take the request over.
     case run(any AdminSteps)
     /// The same a moment later, when a follower has learned of the latest commits.
     case runSoon(any AdminSteps)
+    /// The steps start again with the reports of all nodes.
+    case survey(any ResumedSteps)
+    /// The steps start again when the tree has accepted or refused the multi.
+    case write([MultiOperation], any ResumedSteps)
     case beginScrub
     /// Metrics show the digests that were computed last.
     case keepDigests([GroupStatus])
@@ -97,7 +103,7 @@ extension AdminOperation {
 /// The table of all operations.
 package enum AdminOperations {
     private static let all: [any AdminOperation.Type] =
-        monitoring + cluster + storage + users + apps
+        monitoring + cluster + growth + storage + users + apps
 
     package static var paths: [AdminPath] { all.map { $0.path } }
 

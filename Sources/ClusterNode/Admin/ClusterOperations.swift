@@ -146,7 +146,8 @@ struct ChangeSetting: AdminOperation {
     let input: SettingsStatus.Setting
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.changeSetting(input)]
+        guard input.key == SettingsStatus.replicasKey else { return [.changeSetting(input)] }
+        return [.survey(GiveOrder(.replicas(input.value), at: moment))]
     }
 }
 

@@ -55,6 +55,13 @@ extension NodeInstance {
                 }
             case .tell(let request): submit(request, for: .unawaited, at: moment)
             case .audit: note(steps.change, .done)
+            case .auditResult(let result): note(steps.change, result)
+            case .survey(let next):
+                admin.suspend(next, of: connection)
+                gather(.problems, for: connection, at: moment)
+            case .write(let operations, let next):
+                admin.suspend(next, of: connection)
+                writeTables(operations, for: .order(for: connection), at: moment)
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)

@@ -1,0 +1,108 @@
+import AdminWire
+import Base
+import Gateway
+import ZooKeeperWire
+
+extension AdminOperations {
+    /// The roster, and the orders that change it or the groups.
+    static let growth: [any AdminOperation.Type] = [
+        ShowRoster.self, ShowProgress.self, ChangeNode.self, MoveReplica.self, SplitGroup.self,
+    ]
+}
+
+struct ShowRoster: AdminOperation {
+    static let route = AdminRoutes.roster
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [respond(RosterStatus(GrowthFacts(of: node)))]
+    }
+}
+
+struct ShowProgress: AdminOperation, ResumedSteps {
+    static let route = AdminRoutes.progress
+    var result: AwaitedResult?
+
+    init(input: NoInput) {}
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard case .reports(let reports) = result else { return [.survey(self)] }
+        return [respond(RosterStatus(GrowthFacts(of: node, reports: reports)))]
+    }
+}
+
+struct ChangeNode: AdminOperation {
+    static let route = AdminRoutes.changeNode
+    let input: ChangeOf<NodeID, NodeChange>
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.survey(GiveOrder(.node(input.subject, input.body.action), at: moment))]
+    }
+}
+
+struct MoveReplica: AdminOperation {
+    static let route = AdminRoutes.moveReplica
+    let input: ChangeOf<ReplicaGroupID, ReplicaMove>
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.survey(GiveOrder(.move(input.subject, input.body), at: moment))]
+    }
+}
+
+struct SplitGroup: AdminOperation {
+    static let route = AdminRoutes.splitGroup
+    let input: ReplicaGroupID
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.survey(GiveOrder(.split(input), at: moment))]
+    }
+}
+
+/// Asks all nodes for their reports, plans the order, and writes it. Begins anew while the obstacle
+/// may pass by itself, or if the tables have changed meanwhile.
+struct GiveOrder: ResumedSteps {
+    /// Leaders write the tables once a second, and a split that has just begun needs a few of these
+    /// turns. `clusterctl` waits for 12 s.
+    private static let patience: Duration = .seconds(5)
+
+    private let order: GrowthOrder
+    private let deadline: Instant
+    /// What is being written.
+    private var plan: GrowthOrder.Plan?
+    var result: AwaitedResult?
+
+    init(_ order: GrowthOrder, at moment: Moment) {
+        self.order = order
+        deadline = moment.monotonic + Self.patience
+    }
+
+    var change: AuditedChange.Request? { order.audited }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        do throws(GrowthOrder.Refusal) {
+            switch result.take() {
+            case nil: return [.survey(self)]
+            case .reports(let reports):
+                plan = try order.plan(GrowthFacts(of: node, reports: reports))
+                guard let operations = plan?.operations, !operations.isEmpty else { return end() }
+                return [.write(operations, self)]
+            case .written(nil): return end()
+            case .written(let error?): throw Self.refusal(for: error)
+            }
+        } catch {
+            if error.mayPass, moment.monotonic < deadline { return [.runSoon(self)] }
+            return [.refuse(error.status, error.error)]
+        }
+    }
+
+    private func end() -> [AdminDirective] {
+        guard let plan else { unreachable("an order was written without a plan") }
+        return [.auditResult(plan.result), .respond(AdminAnswer(status: 200, body: plan.answer))]
+    }
+
+    private static func refusal(for error: ZooKeeperError) -> GrowthOrder.Refusal {
+        let message = "the order may not have been written (\(error)): give it again"
+        // Orders are safe to repeat, also if this one was written after all.
+        return GrowthOrder.Refusal("timeout", message, status: 503).forNow
+    }
+}
