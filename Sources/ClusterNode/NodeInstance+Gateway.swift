@@ -69,7 +69,7 @@ extension NodeInstance {
     }
 
     mutating func tellGatewayReadiness() {
-        let isReady = isReadyForClients
+        let isReady = isReadyForClients && !tables.isDrained(plan.node)
         gateway.call { gateway, _ in gateway.isNodeReady = isReady }
     }
 

@@ -124,8 +124,7 @@ extension NodeInstance {
                 let time = agreed(moment).wall
                 carryOutOrder(.noteBackup(at: time, tables: tables, for: connection), at: moment)
             case .respond(let connection, let runs):
-                var status = BackupStatus(
-                    cluster: plan.cluster, shardsCount: tables.partitions.shardsCount)
+                var status = BackupStatus(cluster: plan.cluster, partitions: tables.partitions)
                 (status.captures, status.runs) = (backup.captures, runs)
                 admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
             case .answer(let answer, let connection): admin.respond(answer, to: connection)
