@@ -17,6 +17,8 @@ enum TableChange: Hashable, Sendable {
     case setting(SettingsStatus.Setting, for: ConnectionID)
     /// The record of a node that has called. It calls again, so nobody waits.
     case record
+    /// The roster or the assignments, for an operator who waits on this connection.
+    case order(for: ConnectionID)
     /// The time of the last backup, for an operator who waits on this connection.
     case backup(for: ConnectionID)
 }

@@ -140,6 +140,7 @@ extension NodeInstance {
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
         case .record: break
+        case .order(let caller): admin.resume(caller, with: .written(error))
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])
         case .setting(let setting, let caller):
