@@ -21,6 +21,8 @@ public struct NodePlan: Sendable {
     public var settings: NodeSettings
     /// The cluster formats that the node reads. Tests narrow them, to run older programs.
     public var formats = ClusterFormat.supported
+    /// `replicas` of the configuration file; nil for as many as the groups have.
+    public var replicasCount: Int?
     /// What the program was built from, for operators; nil if that is unknown.
     public var commit: String?
     /// An operator says that the coordination group lost its majority for good, and that its
@@ -63,7 +65,7 @@ public struct NodePlan: Sendable {
         }
         return ControllerFoundation(
             ring: ring, partitions: partitions, groups: assignments, nodes: registrations,
-            limits: settings.limits, formats: formats)
+            limits: settings.limits, formats: formats, replicas: replicasCount)
     }
 
     /// The ring of the configuration file, which may name other nodes than the cluster's has. So it

@@ -119,6 +119,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
         plan.seeds = configuration.seeds.map(\.description)
+        plan.replicasCount = configuration.replicas
         plan.commit = Build.commit
         plan.restoreAll = { SharedRestoration.restore($0) }
         return plan

@@ -24,9 +24,10 @@ struct CheckReadiness: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         // A drained node serves whoever asks, but load balancers should send it nobody.
-        let isDrained = node.state == .ready && node.tables.isDrained(node.plan.node)
-        let body = Bytes("{\"status\":\"\(isDrained ? "draining" : node.state.rawValue)\"}")
-        let isReady = node.state == .ready && !isDrained
+        let (state, isMarked) = (node.state, node.tables.isDrained(node.plan.node))
+        let isDrained = state == .ready && isMarked
+        let body = Bytes("{\"status\":\"\(isDrained ? "draining" : state.rawValue)\"}")
+        let isReady = state == .ready && !isDrained
         return [.respond(AdminAnswer(status: isReady ? 200 : 503, body: body))]
     }
 }

@@ -18,10 +18,8 @@ struct BalanceMarks {
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
         set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
-        for group in node.ledGroups
-        where GroupNumbers.isSuccessor(group)
-            && node.tables.version(of: RookeryPaths.group(group)) != nil
-        {
+        for group in node.ledGroups where GroupNumbers.isSuccessor(group) {
+            guard node.tables.version(of: RookeryPaths.group(group)) != nil else { continue }
             let shares = node.history.sharedRunsCount(of: group) > 0
             set(RookeryPaths.sharedRuns(of: group), exists: shares, for: group, in: tree)
         }

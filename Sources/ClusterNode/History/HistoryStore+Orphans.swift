@@ -6,8 +6,8 @@ import Placement
 extension HistoryStore {
     /// - Parameter isFenced: the node may have lost a part of its log.
     mutating func discardOrphans(
-        of node: NodeID, tables: borrowing ClusterTables, replicas: borrowing ReplicaSet,
-        storage: borrowing NodeStorage, isFenced: Bool
+        of node: NodeID, tables: ClusterTables, replicas: ReplicaSet,
+        storage: NodeStorage, isFenced: Bool
     ) {
         // The runs of a log that was left may be the last ones until the node is whole again.
         let isWhole = !isFenced && !storage.hasLeftFiles
