@@ -79,6 +79,23 @@ struct RestoreTests {
         )
     }
 
+    @Test("a successor in the timeline of its recovered parent is no new recovery")
+    func successorOfRecovered() throws {
+        var registry = try Registry(users: 1).restored(at: Self.first, by: .upgrade)
+        func lastRecovery(afterGroup group: UInt32, in id: UInt32) throws -> LogIndex {
+            let timeline = Timeline(
+                id: TimelineID(id), cause: .recovery, era: .first, shared: .zero,
+                time: WallTime(milliseconds: Self.first))
+            _ = try registry.apply(.timeline(.agree(ReplicaGroupID(group), timeline)))
+            let answer = registry.machine.answer(.chatList(user: UserID(1), since: .zero))
+            return if case .chatList(let list) = answer { list.lastRecovery } else { .zero }
+        }
+        let first = try lastRecovery(afterGroup: 100, in: 7)
+        #expect(first > .zero)
+        #expect(try lastRecovery(afterGroup: 2_000, in: 7) == first)
+        #expect(try lastRecovery(afterGroup: 2_001, in: 8) > first)
+    }
+
     @Test("the same backup gives other ids later, and a wrong clock still skips a million")
     func clocks() throws {
         let backup = try Registry(users: 2)

@@ -179,6 +179,89 @@ struct ChatRequestsTests {
         #expect(!requests.hasDirectives)
     }
 
+    private static let halves = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)]
+    /// After a split of the first group.
+    private static let split = partitions.succeeded(by: [
+        GroupShare(halves[0], partitions: 0..<256), GroupShare(halves[1], partitions: 256..<512),
+    ])
+
+    @Test("the successors answer for a group that has ended, and the other answers hold")
+    func asksSuccessors() throws {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        let since = (Self.groups + [Self.accounts]).map {
+            HeadsPosition(group: $0, index: .init(3))
+        }
+        let wanted = ListRequest(user: UserID(1), since: since, before: nil, limit: 3)
+        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.found(
+            Self.account(4, 9, [3, 300, 900]), Self.partitions, for: Self.request, at: Self.start)
+        _ = requests.takeDirectives()
+        let other = Self.list([Self.head(3, at: 70)], through: 7)
+        requests.received(other, from: Self.groups[1], Self.partitions, for: Self.request)
+        requests.received(.failed(.groupEnded), from: Self.groups[0], Self.split, for: Self.request)
+        for case .query(.shownList(_, .zero, _, _), let group, _) in requests.takeDirectives() {
+            let heads = [Self.head(UInt64(group.rawValue), at: Int64(group.rawValue))]
+            requests.received(
+                Self.list(heads, through: 9), from: group, Self.split, for: Self.request)
+        }
+        let found = try #require(Self.answer(&requests))
+        #expect(found.heads.map(\.chat.rawValue) == [2_001, 2_000, 3])
+        #expect(found.missing.isEmpty && found.isDone && !found.isOutdated)
+        #expect(found.ended == [Self.groups[0]])
+    }
+
+    @Test("a page ends with the share of a group that has ended after its first answer")
+    func endsAfterShare() throws {
+        var requests = Self.asked(limit: 20)
+        let (parent, share) = (Self.groups[0], (1...15).map { Self.head($0, at: 99 - Int64($0)) })
+        requests.received(
+            Self.list(share, through: 9, isDone: false), from: parent, Self.split, for: Self.request
+        )
+        requests.received(
+            Self.list([], through: 5), from: Self.groups[1], Self.split, for: Self.request)
+        #expect(requests.takeDirectives().count == 3)
+        requests.received(.failed(.groupEnded), from: parent, Self.split, for: Self.request)
+        let found = try #require(Self.answer(&requests))
+        #expect(found.heads == share && found.missing.isEmpty && !found.isDone)
+    }
+
+    @Test("a parent's cursor is outdated only by a later recovery", arguments: [2, 4] as [UInt64])
+    func parentRecovered(at index: UInt64) throws {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        let since = [Self.groups[0], Self.accounts].map {
+            HeadsPosition(group: $0, index: .init(3))
+        }
+        let wanted = ListRequest(user: UserID(1), since: since, before: nil, limit: 3)
+        requests.askList(wanted, in: .newest, for: Self.request)
+        var account = UserChatList(
+            position: 1, count: 1, partitions: [PartitionID(3)],
+            updates: UserUpdateList(through: LogIndex(77)))
+        account.lastRecovery = LogIndex(index)
+        requests.found(.found(.chatList(account)), Self.split, for: Self.request, at: Self.start)
+        _ = requests.takeDirectives()
+        requests.received(
+            Self.list([], through: 9), from: Self.halves[0], Self.split, for: Self.request)
+        #expect(Self.answer(&requests)?.isOutdated == (index == 4))
+    }
+
+    @Test("marks for a group that has ended are divided among its successors")
+    func dividesMarks() throws {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        let (parent, ended) = (Self.groups[0], ClusterResponse.failed(.groupEnded))
+        let marks = (1...40).map { Mark(chat: ChatID($0), user: UserID(1), read: .init(2)) }
+            .filter { Self.partitions.group(of: $0.chat) == parent }
+        requests.proposed(marks, to: parent, ended, Self.partitions, at: Self.start)
+        #expect(requests.nextDeadline == nil)
+        requests.proposed(marks, to: parent, ended, Self.split, at: Self.start)
+        requests.timeDidAdvance(to: try #require(requests.nextDeadline))
+        var groups: [ReplicaGroupID] = []
+        for case .propose(let part, let group) in requests.takeDirectives() {
+            #expect(part == marks.filter { Self.split.group(of: $0.chat) == group })
+            groups.append(group)
+        }
+        #expect(groups == Self.halves)
+    }
+
     @Test("marks of one reader are merged and proposed together after the interval")
     func marks() throws {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)

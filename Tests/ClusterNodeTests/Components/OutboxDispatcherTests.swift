@@ -150,6 +150,17 @@ struct OutboxDispatcherTests {
         #expect(outbox.takeSent().contains(other[0]))
     }
 
+    @Test("a successor does not wait behind the backlog of its parent")
+    func successorsHaveLanes() {
+        var outbox = Self.leading(outbox: [])
+        for chat in Self.chats(2_000) { outbox.recordAdded(.first(of: chat)) }
+        _ = outbox.takeSent()
+        let successor = GroupShare(ReplicaGroupID(2_000), partitions: .allPartitions)
+        outbox.follow(Self.partitions.succeeded(by: [successor]))
+        outbox.recordAdded(.first(of: Self.chat))
+        #expect(outbox.takeSent() == [Self.chat])
+    }
+
     @Test("stuck chats give their places to the chats behind them")
     func stuckChats() throws {
         let chats = Self.chats(OutboxDispatcher.backlogChangesMaximum + 1)
