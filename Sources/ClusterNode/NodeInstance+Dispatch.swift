@@ -144,13 +144,3 @@ extension NodeInstance {
         }
     }
 }
-
-extension GatewayWorkResult {
-    init(_ result: WorkResult) {
-        switch result {
-        case .hashed(let bytes): self = .hashed(bytes)
-        case .verified(let isRight): self = .verified(isRight)
-        case .encoded, .restored, .released, .history, .posted, .pushed, .failed: self = .failed
-        }
-    }
-}

@@ -303,3 +303,20 @@ extension Observation: Loggable {
             .file(damage.file.text), .offset(damage.offset), .reason(damage.what))
     }
 }
+
+extension Recovery {
+    /// What a node says about its disk when it starts.
+    func observations(on node: NodeID) -> [Observation] {
+        var observations: [Observation] = [.started(node, log.incarnation)]
+        if let tornTail {
+            observations.append(.tornTailCut(tornTail.segment, offset: tornTail.offset))
+        }
+        for (group, recovered) in groups {
+            let snapshot = recovered.snapshot?.index
+            let last = recovered.entries.last?.index ?? snapshot ?? .zero
+            observations.append(
+                .recovered(group, term: recovered.term, snapshot: snapshot, last: last))
+        }
+        return observations + damage.map(Observation.damaged)
+    }
+}

@@ -46,17 +46,18 @@ struct SplitTests {
             try #require(answer.status == 200, "\(answer.body.text ?? "")")
         }
 
-        mutating func retires(_ group: ReplicaGroupID = SplitTests.first) -> Bool {
-            cluster.run(atMost: .seconds(30)) { cluster in
+        mutating func awaitRetirement(of group: ReplicaGroupID = SplitTests.first) throws {
+            let isRetired = cluster.run(atMost: .seconds(30)) { cluster in
                 cluster.nodes.indices.allSatisfy { cluster.replica(of: group, at: $0) == nil }
             }
+            try #require(isRetired)
         }
 
-        mutating func isWhole(at node: Int) throws -> Bool {
-            for chat in chats where try cluster.texts(of: chat, by: bert, at: node) != texts {
-                return false
+        mutating func expectTexts(at node: Int) throws {
+            for chat in chats {
+                let found = try cluster.texts(of: chat, by: bert, at: node)
+                #expect(found == texts)
             }
-            return true
         }
     }
 
@@ -67,16 +68,16 @@ struct SplitTests {
         scene.cluster.pass(.seconds(1))
         try scene.split()
         for _ in 0..<3 { try scene.write(at: 3) }
-        #expect(scene.retires())
+        try scene.awaitRetirement()
         try scene.split(Self.halves[1])
         try scene.write(at: 3)
-        #expect(scene.retires(Self.halves[1]))
+        try scene.awaitRetirement(of: Self.halves[1])
         try phone.read(&scene.cluster)
         for chat in scene.chats {
             #expect(phone.positions(of: chat) == [7, 8, 9, 10])
             #expect(phone.gaps(of: chat).isEmpty)
         }
-        #expect(try scene.isWhole(at: 3))
+        try scene.expectTexts(at: 3)
     }
 
     @Test("a repeat finds the message that the parent has stored")
@@ -86,7 +87,7 @@ struct SplitTests {
         let sent: SendReceipt = try scene.cluster.get(
             .postMessage(chat), draft, by: scene.anna, at: 0)
         try scene.split()
-        #expect(scene.retires())
+        try scene.awaitRetirement()
         let again: SendReceipt = try scene.cluster.get(
             .postMessage(chat), draft, by: scene.anna, at: 1)
         #expect(again.seq == sent.seq)
@@ -100,26 +101,28 @@ struct SplitTests {
         scene.cluster.pass(.milliseconds(delay))
         for node in 0..<3 { scene.cluster.kill(node) }
         for node in 0..<3 { try scene.cluster.start(node) }
-        #expect(scene.retires())
+        try scene.awaitRetirement()
         try scene.write(at: 1)
-        #expect(try scene.isWhole(at: 2))
+        try scene.expectTexts(at: 2)
         scene.cluster.pass(.seconds(1))
         for group in Self.halves { #expect(scene.cluster.agrees(on: group)) }
     }
 
-    @Test("the parent waits for a voter that has missed the end, which then begins the successors")
+    @Test("the parent waits for a voter that crashes before it has begun the successors")
     func waitsForVoter() throws {
         var scene = try Scene()
         let away = try scene.cluster.follower(of: Self.first)
         let (here, replica) = ((away + 1) % 3, scene.cluster.replica(of: Self.first, at: away))
-        scene.cluster.kill(away)
+        scene.cluster.hang(.writing, on: away)
         try scene.split(at: here)
+        scene.cluster.kill(away)
+        scene.cluster.nodes[away].hanging = [:]
         try scene.write(at: here)
         scene.cluster.pass(.seconds(10))
         #expect(scene.cluster.replica(of: Self.first, at: here) != nil)
         try scene.cluster.start(away)
-        #expect(scene.retires())
+        try scene.awaitRetirement()
         for group in Self.halves { #expect(scene.cluster.replica(of: group, at: away) == replica) }
-        #expect(try scene.isWhole(at: away))
+        try scene.expectTexts(at: away)
     }
 }

@@ -231,8 +231,8 @@ struct SplitCluster {
             }
             nodes[others[attempt % others.count]].store
                 .receive(question, of: group, from: peer, at: now)
-        case .answer(let group, let answer, let asker):
-            nodes[Int(asker.node.rawValue) - 1].store.receive(
+        case .answer(let group, let answer, let peer):
+            nodes[Int(peer.node.rawValue) - 1].store.receive(
                 answer, of: group, from: peer, at: now)
         case .sealed(let group, let seal, _):
             let isLast = seal.number == self[group.rawValue].sealsCount

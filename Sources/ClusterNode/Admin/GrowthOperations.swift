@@ -63,7 +63,7 @@ struct SplitGroup: AdminOperation {
 struct GiveOrder: ResumedSteps {
     /// Leaders write the tables once a second, and a split that has just begun needs a few of these
     /// turns. `clusterctl` waits for 12 s.
-    private static let patience: Duration = .seconds(5)
+    private static let retryTimeout: Duration = .seconds(5)
 
     private let order: GrowthOrder
     private let deadline: Instant
@@ -73,7 +73,7 @@ struct GiveOrder: ResumedSteps {
 
     init(_ order: GrowthOrder, at moment: Moment) {
         self.order = order
-        deadline = moment.monotonic + Self.patience
+        deadline = moment.monotonic + Self.retryTimeout
     }
 
     var change: AuditedChange.Request? { order.audited }

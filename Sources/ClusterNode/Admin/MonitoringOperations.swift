@@ -23,7 +23,7 @@ struct CheckReadiness: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        // A drained node serves whoever asks, but load balancers should send it nobody.
+        // A drained node still serves, but load balancers should send it no clients.
         let (state, isMarked) = (node.state, node.tables.isDrained(node.plan.node))
         let isDrained = state == .ready && isMarked
         let body = Bytes("{\"status\":\"\(isDrained ? "draining" : state.rawValue)\"}")

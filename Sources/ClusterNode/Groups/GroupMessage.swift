@@ -74,3 +74,13 @@ extension RaftMessage {
         }
     }
 }
+
+extension PeerSection {
+    /// The body of a message that names one node or replica.
+    func number<ID: Identifier>() throws(DecodeFailure) -> ID {
+        var reader = ByteReader(body)
+        let id = ID(rawValue: try reader.read())
+        try reader.expectEnd()
+        return id
+    }
+}

@@ -97,16 +97,11 @@ extension NodeInstance {
     }
 
     private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
-        let ring = RingStatus(
-            plan, tables: tables, replicas: replicas, isFenced: isFenced, withRuns: false)
-        let overview = Overview(
-            survey: gathering.survey, ring: ring,
-            roster: RosterStatus(GrowthFacts(of: self, reports: gathering.survey.reports)))
+        let overview = Overview(gathering.survey, on: self)
         if let answer = gathering.answer(with: overview) { return answer }
         let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
         return monitor.metrics(
-            NodeReadings(of: self, at: moment), groups: groups, overview: overview,
-            plan: plan,
+            NodeReadings(of: self, at: moment), groups: groups, overview: overview, plan: plan,
             replicas: replicas, hooks: hooks)
     }
 }

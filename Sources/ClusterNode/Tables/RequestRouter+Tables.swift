@@ -18,3 +18,11 @@ extension RequestRouter {
         forgetEnded(except: tables.groups.map(\.id) + tables.partitions.messageGroups)
     }
 }
+
+extension PartitionMap {
+    /// Where the router sends a request about the chat.
+    func place(of chat: ChatID) -> (group: ReplicaGroupID, partition: PartitionID?) {
+        let partition = PartitionID.of(chat: chat)
+        return (group(of: partition), partition)
+    }
+}

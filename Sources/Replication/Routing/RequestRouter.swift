@@ -118,17 +118,24 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     /// Accepts a request. `purpose` comes back with its result.
     ///
-    /// - Parameter partition: the only one that the request is about. If the group ends, such a
-    ///   request goes on to a successor. The result of any other is `ended`.
+    /// If the group ends, the result is `ended`.
     public mutating func submit(
-        _ payload: Bytes, to group: ReplicaGroupID, partition: PartitionID? = nil,
+        _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
+        _ repetition: Repetition, for purpose: Purpose, at now: Instant
+    ) {
+        submit(payload, to: (group, nil), as: kind, repetition, for: purpose, at: now)
+    }
+
+    /// The same for a request about one partition. If the group ends, it goes on to a successor.
+    public mutating func submit(
+        _ payload: Bytes, to place: (group: ReplicaGroupID, partition: PartitionID?),
         as kind: RoutedRequest.Kind, _ repetition: Repetition, for purpose: Purpose, at now: Instant
     ) {
         let request = GroupRoute<Purpose>.Waiting(
             purpose: purpose, kind: kind, payload: payload, repetition: repetition,
-            partition: partition, submittedAt: now,
+            partition: place.partition, submittedAt: now,
             deadline: now + environment.settings.requestTimeout, state: .queued)
-        enqueue(request, for: group, at: now)
+        enqueue(request, for: place.group, at: now)
     }
 
     private mutating func enqueue(

@@ -25,7 +25,7 @@ struct HandOverTests {
 
     private mutating func submit(_ name: String, about partition: UInt16?) {
         router.submit(
-            Bytes(name), to: Self.parent, partition: partition.map { PartitionID($0) },
+            Bytes(name), to: (Self.parent, partition.map { PartitionID($0) }),
             as: .command, .harmless, for: name, at: now)
     }
 

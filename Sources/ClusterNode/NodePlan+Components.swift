@@ -1,0 +1,68 @@
+import Replication
+import Peering
+import LogStorage
+import Base
+import CoordinationService
+import Credentials
+import Gateway
+import Placement
+import Settings
+
+/// The components that a plan describes.
+extension NodePlan {
+    func gateway(
+        ring: Ring, urls: SortedMap<NodeID, String>, random: SeededRandom
+    ) -> GatewayInstance {
+        let push = PushOffer(settings.push, webPushKey: secrets.webPushPublicKey)
+        var gateway = GatewayInstance(
+            node: node,
+            groups: StreamingGroups(
+                messageGroupsCount: messageGroups.count, accounts: membershipGroup?.id),
+            ring: ring, urls: urls, tokens: secrets.signer, settings: settings.gateway,
+            random: random, push: push)
+        gateway.assertions = AssertionVerifier(keys: secrets.appKeys)
+        return gateway
+    }
+
+    func coordinationServer(
+        incarnation: Incarnation, at moment: Moment
+    ) -> CoordinationServer {
+        var settings = self.settings.coordination
+        settings.superDigest = secrets.coordinationSuper
+        settings.users = secrets.coordinationUsers
+        return CoordinationServer(
+            service: CoordinationServiceInstance(
+                node: node, incarnation: incarnation, secret: secrets.cluster,
+                settings: settings, at: moment),
+            session: ClusterSession(
+                node: node, registration: NodeRegistration(of: self, incarnation: incarnation),
+                at: moment.monotonic))
+    }
+
+    func peerLinks(
+        to nodes: [NodeID], log: WriteAheadLog, random: SeededRandom, at now: Instant
+    ) -> PeerLinks {
+        let identity = PeeringIdentity(
+            cluster: LogIdentity.hash(ofClusterName: cluster), node: node,
+            incarnation: log.incarnation, secret: secrets.cluster,
+            // The log's format is in force, so all peers must read it.
+            formats: max(formats.lowerBound, log.format)...formats.upperBound)
+        let peering = PeeringInstance(
+            identity: identity, peers: nodes, settings: settings.peering, random: random, at: now)
+        return PeerLinks(
+            peering, own: node, nodes: nodes, frameBytesMaximum: settings.frameBytesMaximum)
+    }
+
+    func router(among nodes: [NodeID], random: inout SeededRandom) -> RequestRouter<RequestPurpose>
+    {
+        var voters: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
+        for group in groups { voters[group.id] = group.voters }
+        // No earlier incarnation of this node began with this number, because it is random: peers
+        // may still answer the requests of that incarnation.
+        let number = random.next() >> 2
+        return RequestRouter(
+            own: node, nodes: nodes, groups: voters,
+            numberedFrom: isPlanted(.requestNumbersStartOver) ? 0 : number,
+            settings: settings.router)
+    }
+}

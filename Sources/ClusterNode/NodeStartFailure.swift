@@ -1,0 +1,40 @@
+import Base
+import LogStorage
+import Settings
+
+/// Why a node must not start.
+public enum NodeStartFailure: Error, Hashable, Sendable {
+    case log(LogStorageFailure)
+    /// The damaged or missing bytes were the only replica of a group.
+    case damaged([LogDamage])
+    /// This program cannot decode an undamaged snapshot, which is the only replica of its group.
+    case snapshot(FileName, DecodeFailure)
+    /// The run is of another history than the snapshot of its group.
+    case otherLineage(FileName)
+    /// No run covers these seals, and the group has no other replica.
+    case runsMissing(ReplicaGroupID, seals: ClosedRange<UInt64>)
+    /// A new log and its reserve do not fit on the disk.
+    case noSpace(freeBytes: Int, neededBytes: Int)
+    case settings(String)
+}
+
+extension StoredFiles {
+    /// Only its reserve lets a log survive a full disk, so none begins without space for that.
+    func checkSpace(
+        for settings: LogStorageSettings
+    ) throws(NodeStartFailure) {
+        let needed = (settings.spareSegments + 2) * settings.segmentBytes
+        guard let free = freeBytes, free < needed else { return }
+        throw .noSpace(freeBytes: free, neededBytes: needed)
+    }
+}
+
+extension Recovery {
+    /// Throws if damage has hit the only replica of a group. The file of a node with seeds says
+    /// nothing about replicas.
+    func checkDamage(under plan: NodePlan) throws(NodeStartFailure) {
+        let unreplicated = plan.groups.filter { $0.initialVoters == [plan.node] }.map(\.id)
+        let isLost = damage.contains { $0.affected.contains(where: unreplicated.contains) }
+        if isLost, plan.seeds.isEmpty { throw .damaged(damage) }
+    }
+}
