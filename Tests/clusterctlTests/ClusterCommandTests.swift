@@ -58,7 +58,7 @@ struct ClusterCommandTests {
         #expect(status == .good)
         #expect(
             output.contains(
-                "g100   messages    -       -      n1            2       9        9  n1 n2 n3  -         n2 n3"
+                "g100   messages    -       -      n1            2       9        9  n1 n2 n3  -         n2 n3     -"
             ))
         #expect(cluster.run("status").status == .bad)
     }
