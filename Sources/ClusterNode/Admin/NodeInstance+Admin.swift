@@ -55,6 +55,13 @@ extension NodeInstance {
                 }
             case .tell(let request): submit(request, for: .unawaited, at: moment)
             case .audit: note(steps.change, .done)
+            case .auditResult(let result): note(steps.change, result)
+            case .survey(let next):
+                admin.suspend(next, of: connection)
+                gather(.problems, for: connection, at: moment)
+            case .write(let operations, let next):
+                admin.suspend(next, of: connection)
+                writeTables(operations, for: .order(for: connection), at: moment)
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)
@@ -117,8 +124,7 @@ extension NodeInstance {
                 let time = agreed(moment).wall
                 carryOutOrder(.noteBackup(at: time, tables: tables, for: connection), at: moment)
             case .respond(let connection, let runs):
-                var status = BackupStatus(
-                    cluster: plan.cluster, shardsCount: tables.partitions.shardsCount)
+                var status = BackupStatus(cluster: plan.cluster, partitions: tables.partitions)
                 (status.captures, status.runs) = (backup.captures, runs)
                 admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
             case .answer(let answer, let connection): admin.respond(answer, to: connection)
