@@ -117,6 +117,8 @@ struct LogEventTests {
             .audit(AuditedChange(.split(group), .begun)),
             .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
             .audit(AuditedChange(.voidTokens, .done)),
+            .roster(.seedSilent("a:1")), .roster(.waiting(seed: "a:1")), .roster(.joined),
+            .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
             .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
@@ -135,7 +137,7 @@ struct LogEventTests {
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
         .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
-        .nameUnknown(peer, reason: "x"), .hashingFailed(reason: "x"),
+        .nameUnknown(peer, reason: "x"), .seedUnknown(reason: "x"), .hashingFailed(reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 
@@ -165,7 +167,7 @@ struct LogEventTests {
         let files = try #require(FileManager.default.enumerator(atPath: sources.path))
         let pattern = try Regex(
             #""((raft|peering|replication|storage|membership|node|controller|coordination|gateway"#
-                + #"|history|hooks|push|audit)\.[a-z_]+)""#,
+                + #"|history|hooks|push|audit|roster)\.[a-z_]+)""#,
             as: (Substring, Substring, Substring).self)
         var events: Set<String> = []
         for case let path as String in files where path.hasSuffix(".swift") {
@@ -189,7 +191,7 @@ struct LogEventTests {
                 "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_hashing", "node.failed_lookup", "node.failed_peer_tls",
-                "node.failed_reading_usage",
+                "node.failed_reading_usage", "node.failed_seed_lookup",
                 "node.failed_tls", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
                 "peering.lost_large_frame",
@@ -197,7 +199,8 @@ struct LogEventTests {
                 "peering.took_detour", "push.failed", "push.gave_up", "push.recovered",
                 "push.rejected", "push.token_removed",
                 "raft.dropped_invalid_message", "replication.declined_replica",
-                "replication.rejected_snapshot", "storage.detected_peer_rollback",
+                "replication.rejected_snapshot", "roster.awaited_record", "roster.failed_decoding",
+                "roster.missed_seed", "storage.detected_peer_rollback",
                 "storage.postponed_snapshot",
             ])
         #expect(
@@ -313,6 +316,7 @@ struct LogEventTests {
         node.failed_peer_tls warn reason
         node.failed_reading_usage warn reason
         node.failed_reload error reason
+        node.failed_seed_lookup warn reason
         node.failed_start error reason
         node.failed_tls warn reason
         node.fenced warn
@@ -371,6 +375,10 @@ struct LogEventTests {
         replication.removed_replica info group replica
         replication.saved_snapshot info group index bytes
         replication.stopped_at_unknown_rules error group index reason
+        roster.awaited_record info
+        roster.failed_decoding warn reason
+        roster.joined info
+        roster.missed_seed warn
         storage.detected_low_space warn bytes
         storage.detected_peer_rollback error peer reason
         storage.detected_rollback error peer reason
