@@ -1,3 +1,4 @@
+import Replication
 import Base
 import Peering
 import Raft
@@ -51,5 +52,16 @@ enum LeaderSearch {
         }
         if let raft = group.raft { directives.append(.send(.report(raft, to: leader))) }
         return directives
+    }
+}
+
+extension ReplicaSet {
+    /// A member trusts only its own replica. Other nodes go by what they have been told.
+    func reachesLeader(
+        of group: ReplicaGroupID, from own: NodeID, _ router: RequestRouter<RequestPurpose>,
+        _ peers: PeerLinks
+    ) -> Bool {
+        let leader = isMember(of: group) ? leader(of: group) : router.leader(of: group)
+        return leader.map { $0 == own || peers.isOpen($0, .bulk) } ?? false
     }
 }

@@ -29,9 +29,7 @@ extension NodeInstance {
     /// Nobody can log in without the membership group. A message group costs its own chats only.
     private var reachesMembership: Bool {
         guard let group = plan.membershipGroup?.id else { return true }
-        let leader =
-            replicas.isMember(of: group) ? replicas.leader(of: group) : router.leader(of: group)
-        return leader.map { $0 == plan.node || peers.isOpen($0, .bulk) } ?? false
+        return replicas.reachesLeader(of: group, from: plan.node, router, peers)
     }
 
     public mutating func report(at moment: Moment) -> StatusReport {
