@@ -63,6 +63,15 @@ class Hook(http.server.ThreadingHTTPServer):
                 self.heads[chat] = max(head, seq)
 
 
+class Uploads(Files):
+    def request(self, *arguments, **headers):
+        """A node that starts or stops says "later" for longer than `Files` asks."""
+        response = super().request(*arguments, **headers)
+        if response.status == 503:
+            raise ConnectionRefusedError
+        return response
+
+
 class Client:
     """One user in one chat, with one message in flight. It follows `goaway`."""
 
@@ -182,7 +191,7 @@ class Load:
         """Two files a second. One whose node stops meanwhile is given up."""
         while not self.is_over:
             session, content = random.choice(self.clients).session, random.randbytes(70_000)
-            files = Files(self.cluster, session["token"], random.choice([*self.cluster.running]))
+            files = Uploads(self.cluster, session["token"], random.choice([*self.cluster.running]))
             with contextlib.closing(files.http):
                 with contextlib.suppress(OSError, http.client.HTTPException):
                     self.files[files.upload(content)] = session, content
