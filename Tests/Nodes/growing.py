@@ -51,6 +51,25 @@ class Cluster(test_backup.Cluster):
             print(f"the nodes' log is in {copy.name}")
             raise
 
+    def create(self, owner, *members):
+        """Also asks again after a timeout, as when a leader changes. A second chat does no harm."""
+        body = {"kind": "group", "members": [member["user"] for member in members]}
+        for _ in attempts("a new chat"):
+            status, answer = self.call(owner, "POST", "/v1/chats", body)
+            if status != 504:
+                assert status < 300, answer
+                return answer["chat"]
+
+    def register(self, name):
+        """A request that timed out may have created the account."""
+        account = {"name": name, "password": nodes.PASSWORD}
+        for _ in attempts(f"the account {name}"):
+            self.call(None, "POST", "/v1/users", account)
+            status, answer = self.call(None, "POST", "/v1/sessions", account)
+            if status != 504 and status != 401:
+                assert status < 300, answer
+                return answer
+
     def join(self):
         index = len(self.nodes)
         self.files[index], node = self.newcomer(index + 1, f"n{index + 1}")
