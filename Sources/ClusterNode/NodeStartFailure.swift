@@ -1,3 +1,4 @@
+import Placement
 import Base
 import LogStorage
 import Settings
@@ -30,11 +31,16 @@ extension StoredFiles {
 }
 
 extension Recovery {
-    /// Throws if damage has hit the only replica of a group. The file of a node with seeds says
-    /// nothing about replicas.
+    /// Throws if damage has hit the only replica of a group. The file says nothing about replicas
+    /// if it has seeds, or if other nodes have joined.
     func checkDamage(under plan: NodePlan) throws(NodeStartFailure) {
+        guard plan.seeds.isEmpty, !plan.isOutgrown else { return }
         let unreplicated = plan.groups.filter { $0.initialVoters == [plan.node] }.map(\.id)
-        let isLost = damage.contains { $0.affected.contains(where: unreplicated.contains) }
-        if isLost, plan.seeds.isEmpty { throw .damaged(damage) }
+        // A successor has as many replicas as the groups that it comes from.
+        let hasSuccessors = unreplicated.contains(where: GroupNumbers.storesMessages)
+        let isLost = damage.flatMap(\.affected).contains { group in
+            unreplicated.contains(group) || hasSuccessors && GroupNumbers.isSuccessor(group)
+        }
+        if isLost { throw .damaged(damage) }
     }
 }

@@ -1,3 +1,4 @@
+import LogStorage
 import AdminWire
 import Base
 import ChatWire
@@ -21,7 +22,7 @@ struct SplitTests {
         var texts: [String] = []
 
         init(nodes: Int = 3) throws {
-            cluster = try Cluster(nodes, shards: 1, replicas: 3) {
+            cluster = try Cluster(nodes, shards: 1, replicas: min(nodes, 3)) {
                 $0.replica.sealBytes = 2_000
                 $0.gateway.goawayPerSecondMaximum = 0
                 $0.controller.balanceDelay = .seconds(3_600)
@@ -106,6 +107,21 @@ struct SplitTests {
         try scene.expectTexts(at: 2)
         scene.cluster.pass(.seconds(1))
         for group in Self.halves { #expect(scene.cluster.agrees(on: group)) }
+    }
+
+    @Test("a node does not start without the snapshot of a successor that only it has")
+    func keepsOnlyReplica() throws {
+        var scene = try Scene(nodes: 1)
+        try scene.split()
+        try scene.awaitRetirement()
+        scene.cluster.kill(0)
+        let snapshots = scene.cluster.nodes[0].files.keys.filter {
+            SnapshotFile.identify($0)?.group == Self.halves[0]
+        }
+        try #require(!snapshots.isEmpty)
+        for file in snapshots { scene.cluster.nodes[0].files[file] = nil }
+        var cluster = scene.cluster
+        #expect(throws: NodeStartFailure.self) { try cluster.start(0) }
     }
 
     @Test("the parent waits for a voter that crashes before it has begun the successors")
