@@ -125,13 +125,17 @@ public enum ReferenceText {
           secretDirectory: "../.build/rookery/reference/secrets",
 
           // The number of message groups, which share all chats. Higher: more parallel work on a
-          // large cluster, more overhead. It cannot be changed later.
+          // large cluster, more overhead. It counts only for a new cluster.
           // 1 to \(Limits.partitionsCount) groups, default 4
           shards: 4,
 
           // Replicas of each group, if there are enough nodes. More: more nodes may fail at once (1
           // of 3, 2 of 5), more writing. 1 to \(Limits.votersMaximum) replicas, default 3
           replicas: 3,
+
+          // For a node that joins a running cluster: the peer ports of some of its nodes. Such a
+          // file has only that node in "nodes", and no "shards". Default: none.
+          // seeds: ["10.0.0.1:7081", "10.0.0.2:7081"],
 
           // The nodes of the cluster, 1 to \(NodeListReader.nodesMaximum).
           nodes: [

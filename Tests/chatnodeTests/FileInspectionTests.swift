@@ -60,7 +60,6 @@ final class FileInspectionTests {
             ("echo x >> cluster.json5", "cluster.json5:"),
             ("sed -i 's/id: 1/id: 3/' cluster.json5", "has no node 1"),
             ("sed -i s/tea/coffee/ cluster.json5", "but its name is tea"),
-            ("sed -i 's/shards: 2/shards: 3/' cluster.json5", "sets shards to 3"),
             ("rm secrets/tokens", "tokens does not exist"),
             ("chmod o+r secrets/admin", "admin is accessible to others"),
             ("cp secrets/admin secrets/cluster", "not the secret that the running nodes use"),

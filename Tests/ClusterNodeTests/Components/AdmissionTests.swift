@@ -1,0 +1,50 @@
+import Base
+import ClusterNode
+import Placement
+import Testing
+
+@Suite("The answer to a call")
+struct AdmissionTests {
+    private let node = NodeID(4)
+    private let caller = NodeRegistration(host: "new", zone: "", incarnation: Incarnation(7))
+
+    private func facts(with record: NodeRecord, format: ClusterFormat = .third) -> AdmissionFacts {
+        var roster = Roster()
+        roster[node] = record
+        var facts = AdmissionFacts(
+            known: roster, format: format, files: FileHashes(hooks: 1, appKeys: 2, tokens: 3))
+        facts.current = roster
+        return facts
+    }
+
+    @Test("tells a removed node so, also without a current tree")
+    func removed() {
+        var facts = facts(with: NodeRecord(caller, state: .gone))
+        facts.current = nil
+        #expect(facts.decide(on: caller, of: node).answer == .removed)
+    }
+
+    @Test("changes the addresses of a record, and keeps its state")
+    func moved() {
+        var moved = caller
+        moved.peerAddress = "elsewhere:7000"
+        let decision = facts(with: NodeRecord(caller, state: .draining)).decide(on: moved, of: node)
+        #expect(decision.write == NodeRecord(moved, state: .draining))
+    }
+
+    @Test("writes nothing before format 3")
+    func oldFormat() {
+        let decision = facts(with: NodeRecord(), format: .rules).decide(on: caller, of: NodeID(5))
+        #expect(decision.answer == .format(.rules) && decision.write == nil)
+    }
+
+    @Test("is read as it was written")
+    func bytes() throws {
+        let facts = facts(with: NodeRecord(caller))
+        let answers: [Admission] = [
+            .admitted(facts.known), .later(Roster()), .removed, .alive(Incarnation(3), at: "a:1"),
+            .format(.rules), .otherFiles(facts.files), .full,
+        ]
+        for answer in answers { #expect(try Admission(decoding: answer.encoded()) == answer) }
+    }
+}

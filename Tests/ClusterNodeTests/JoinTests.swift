@@ -1,0 +1,86 @@
+import Base
+import ClusterNode
+import Placement
+import Settings
+import Testing
+
+@Suite("Nodes that join")
+struct JoinTests {
+    private func running(
+        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+    ) throws -> Cluster {
+        var cluster = try Cluster()
+        for node in 0..<3 {
+            cluster.kill(node)
+            cluster.nodes[node].files = SortedMap()
+            cluster.nodes[node].plan.formats = formats
+            for other in 0..<3 {
+                cluster.nodes[node].plan.nodes[other].peerAddress = "node\(other + 1):7000"
+            }
+        }
+        for node in 0..<3 { try cluster.start(node) }
+        #expect(cluster.waitForLeaders())
+        cluster.pass(.seconds(1))
+        return cluster
+    }
+
+    /// Starts a fourth process, whose file names only itself and the second node.
+    private func join(
+        _ cluster: inout Cluster, as id: UInt16 = 4, _ change: (inout NodePlan) -> Void = { _ in }
+    ) throws {
+        var plan = Cluster.plans(1, shards: 4)[0]
+        plan.node = NodeID(id)
+        plan.nodes = [NodeDescription(id: plan.node, clientURL: "", peerAddress: "new:7000")]
+        plan.seeds = ["nobody:7000", "node2:7000"]
+        change(&plan)
+        cluster.nodes.append(Cluster.Node(plan: plan))
+        try cluster.start(3)
+    }
+
+    private func refusal(in cluster: inout Cluster) -> String? {
+        _ = cluster.run { $0.nodes[3].halt != nil }
+        return cluster.nodes[3].halt
+    }
+
+    @Test("a new node registers, and needs no seeds after a restart")
+    func joins() throws {
+        var cluster = try running()
+        try join(&cluster)
+        #expect(cluster.run { $0.serves(3) })
+        #expect(cluster.nodes[3].instance?.registeredNodes?.count == 4)
+        cluster.kill(3)
+        cluster.nodes[3].plan.seeds = ["nobody:7000"]
+        try cluster.start(3)
+        #expect(cluster.run { $0.serves(3) })
+    }
+
+    @Test("a node whose seeds are away begins no cluster")
+    func waits() throws {
+        var cluster = try running()
+        try join(&cluster) { $0.seeds = ["nobody:7000"] }
+        cluster.pass(.seconds(5))
+        #expect(cluster.nodes[3].instance?.consensus(of: GroupNumbers.coordination) == nil)
+        #expect(cluster.nodes[3].halt == nil)
+    }
+
+    @Test("a node with other keys of tokens is refused")
+    func otherFiles() throws {
+        var cluster = try running()
+        try join(&cluster) { $0.secrets.tokens = "another key that signs tokens" }
+        #expect(refusal(in: &cluster) == "\(NodeRefusal.otherFiles(["the secret tokens"]))")
+    }
+
+    @Test("a node with the id of a living one is refused")
+    func alive() throws {
+        var cluster = try running()
+        try join(&cluster, as: 3)
+        #expect(refusal(in: &cluster) == "\(NodeRefusal.alive(NodeID(3), at: "node3:7000"))")
+    }
+
+    @Test("seeds of an older program do not leave the node waiting")
+    func oldProgram() throws {
+        var cluster = try running(formats: .first ... .rules)
+        try join(&cluster) { $0.seeds = ["node2:7000"] }
+        #expect(refusal(in: &cluster) == "\(NodeRefusal.seedsHangUp)")
+    }
+}

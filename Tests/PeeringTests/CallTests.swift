@@ -1,0 +1,71 @@
+import Base
+import Peering
+import Testing
+
+@Suite("Calls and changing peers")
+struct CallTests {
+    private let first = NodeID(1)
+    private let second = NodeID(2)
+
+    /// The second node calls the first one, which does not know it.
+    private func call(in pair: inout Pair) throws {
+        pair.run(first) { $0.setPeers([], at: $1.monotonic, into: &$2) }
+        let now = pair.now.monotonic
+        let connection = pair.nodes[second]?.beginCall(asking: "may I?", at: now)
+        pair.dial(try #require(connection), from: second, to: first)
+    }
+
+    @Test("a node that is no peer asks, and gets the answer")
+    func answered() throws {
+        var pair = Pair()
+        try call(in: &pair)
+        guard case .asked(let connection, second, "may I?") = pair.calls.first else {
+            Issue.record("\(pair.calls)")
+            return
+        }
+        pair.run(first) { $0.answer(connection, with: "yes", at: $1, into: &$2) }
+        #expect(pair.calls.dropFirst() == [.ended(.answered("yes"))])
+        #expect(pair.wires.isEmpty)
+    }
+
+    @Test("a caller learns that the name or the secret is another, and asks nothing")
+    func strangers() throws {
+        var named = Pair(clusters: [1, 2])
+        try call(in: &named)
+        #expect(named.calls == [.ended(.otherCluster)])
+        var keyed = Pair(secrets: ["one", "other"])
+        try call(in: &keyed)
+        #expect(keyed.calls == [.ended(.otherSecret)])
+    }
+
+    @Test("a program before format 3 hangs up")
+    func oldProgram() throws {
+        var pair = Pair(formats: [.first ... .rules, ClusterFormat.supported])
+        try call(in: &pair)
+        #expect(pair.calls == [.ended(.hungUp)])
+    }
+
+    @Test("a call without an answer ends")
+    func silent() throws {
+        var pair = Pair()
+        pair.silent = [first]
+        try call(in: &pair)
+        pair.pass(seconds: 10)
+        #expect(pair.calls == [.ended(.failed)])
+    }
+
+    @Test("a former peer loses its links and stays out, and others keep theirs")
+    func removedAndAdded() {
+        var three = Pair.three()
+        let third = NodeID(3)
+        three.pass(seconds: 1)
+        let kept = three.nodes[third]?.connection(to: second, .bulk)
+        three.run(third) { $0.setPeers([second], at: $1.monotonic, into: &$2) }
+        three.pass(seconds: 3)
+        #expect(three.nodes[first]?.isOpen(third, .consensus) == false)
+        three.run(third) { $0.setPeers([first, second], at: $1.monotonic, into: &$2) }
+        three.pass(seconds: 3)
+        #expect(three.nodes[first]?.isOpen(third, .consensus) == true)
+        #expect(kept != nil && three.nodes[third]?.connection(to: second, .bulk) == kept)
+    }
+}
