@@ -29,9 +29,7 @@ extension NodeInstance {
     /// Nobody can log in without the membership group. A message group costs its own chats only.
     private var reachesMembership: Bool {
         guard let group = plan.membershipGroup?.id else { return true }
-        let leader =
-            replicas.isMember(of: group) ? replicas.leader(of: group) : router.leader(of: group)
-        return leader.map { $0 == plan.node || peers.isOpen($0, .bulk) } ?? false
+        return replicas.reachesLeader(of: group, from: plan.node, router, peers)
     }
 
     public mutating func report(at moment: Moment) -> StatusReport {
@@ -97,16 +95,11 @@ extension NodeInstance {
     }
 
     private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
-        let ring = RingStatus(
-            plan, tables: tables, replicas: replicas, isFenced: isFenced, withRuns: false)
-        let overview = Overview(
-            survey: gathering.survey, ring: ring,
-            roster: RosterStatus(GrowthFacts(of: self, reports: gathering.survey.reports)))
+        let overview = Overview(gathering.survey, on: self)
         if let answer = gathering.answer(with: overview) { return answer }
         let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
         return monitor.metrics(
-            NodeReadings(of: self, at: moment), groups: groups, overview: overview,
-            plan: plan,
+            NodeReadings(of: self, at: moment), groups: groups, overview: overview, plan: plan,
             replicas: replicas, hooks: hooks)
     }
 }
