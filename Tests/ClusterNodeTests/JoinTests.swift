@@ -19,7 +19,8 @@ struct JoinTests {
             }
         }
         for node in 0..<3 { try cluster.start(node) }
-        #expect(cluster.waitForLeaders())
+        let hasLeaders = cluster.waitForLeaders()
+        #expect(hasLeaders)
         cluster.pass(.seconds(1))
         return cluster
     }
@@ -46,12 +47,14 @@ struct JoinTests {
     func joins() throws {
         var cluster = try running()
         try join(&cluster)
-        #expect(cluster.run { $0.serves(3) })
+        let serves = cluster.run { $0.serves(3) }
+        #expect(serves)
         #expect(cluster.nodes[3].instance?.registeredNodes?.count == 4)
         cluster.kill(3)
         cluster.nodes[3].plan.seeds = ["nobody:7000"]
         try cluster.start(3)
-        #expect(cluster.run { $0.serves(3) })
+        let servesAgain = cluster.run { $0.serves(3) }
+        #expect(servesAgain)
     }
 
     @Test("a node whose seeds are away begins no cluster")
