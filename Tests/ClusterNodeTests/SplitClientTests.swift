@@ -46,7 +46,7 @@ struct SplitClientTests {
         }
         try #require(
             try scene.cluster.ask(AdminRoutes.splitGroup(Self.parent), at: 0).status == 200)
-        var sockets: [(socket: Socket, key: String)] = []
+        var sockets: [(socket: Socket, key: StaticString)] = []
         for _ in 0..<10 {
             sockets.append((try scene.begin("GET", "/v1/chats"), "chats"))
             sockets.append((try scene.begin("GET", "/v1/search?q=ferry"), "entries"))

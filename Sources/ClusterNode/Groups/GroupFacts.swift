@@ -72,6 +72,8 @@ struct GroupFacts: Sendable {
     let assignment: GroupAssignment?
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
+    /// False if the tree was recovered without them, although this node has read them before.
+    let hasVotersZnode: Bool
     let recovery: GroupRecovery?
     /// The voters that the group should have; nil if the cluster has no such group.
     let wantedVotersCount: Int?
@@ -102,6 +104,7 @@ struct GroupFacts: Sendable {
         self.routedLeader = routedLeader
         assignment = tables.assignments[group]
         writtenVoters = tables.voters[group]
+        hasVotersZnode = tables.version(of: ClusterTables.voters(of: group)) != nil
         recovery = tables.recoveries[group]
         let planned = node.filedGroups.first { $0.id == group }
         plan = tables.plan(of: group)

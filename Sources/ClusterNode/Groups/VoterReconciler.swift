@@ -31,7 +31,7 @@ package struct VoterReconciler: Sendable {
         else { return [] }
         var directives: [GroupDirective] = []
         let voters = raft.configuration.voterNodes
-        if group.writtenVoters != voters {
+        if group.writtenVoters != voters || !group.hasVotersZnode {
             let path = ClusterTables.voters(of: group.id)
             directives.append(.writeVoters(group.id, NodeList(voters).encoded(), to: path))
         }

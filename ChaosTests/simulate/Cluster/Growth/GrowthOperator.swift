@@ -22,7 +22,7 @@ struct GrowthOperator: Sendable {
     }
 
     /// The cluster may refuse an order for good, so the operator gives up after this time.
-    private static let patience = 4 * Nanoseconds.second
+    private static let orderTimeout = 4 * Nanoseconds.second
     /// Clients need this time to create accounts and chats.
     private static let firstTaskMilliseconds: Int64 = 4_000
 
@@ -52,7 +52,7 @@ struct GrowthOperator: Sendable {
 
     mutating func work(_ cluster: inout SimulatedCluster) {
         guard cluster.plan.grows else { return }
-        cluster.freeFilledDisks()
+
         let isSplitDue = orders.contains { if case .split = $0.order { true } else { false } }
         let isBusy = isSplitDue || cluster.growth.isSplitting || cluster.growth.assignments.isEmpty
         let due = tasks.firstIndex { $0.at <= cluster.now && !($0.task == .split && isBusy) }
@@ -127,7 +127,7 @@ struct GrowthOperator: Sendable {
     }
 
     private mutating func give(_ order: Order, at now: WorldTime) {
-        orders.append((now.advanced(by: Self.patience), order))
+        orders.append((now.advanced(by: Self.orderTimeout), order))
     }
 
     private func isTaken(_ order: Order, _ ledger: GrowthLedger) -> Bool {

@@ -72,10 +72,8 @@ struct Nemesis: Sendable {
         case .powerOffOne: cluster.end(node, by: .powerLoss)
         case .powerOffAll:
             for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }
-        case .killMidWrite:
-            if cluster.nodes[node].isUp {
-                cluster.nodes[node].killAfterDirectives = random.below(6)
-            }
+        case .killMidWrite where !cluster.nodes[node].isUp: break
+        case .killMidWrite: cluster.nodes[node].killAfterDirectives = random.below(6)
         case .killVoter:
             cluster.triggeredFaults.append(.voter(random.chance(0.5) ? .kill : .powerLoss))
         case .killInRecovery:

@@ -114,7 +114,11 @@ struct Rewind {
     }
 
     private mutating func recover(_ group: ReplicaGroupID) throws(Violation) {
-        let planned = cluster.growth.groups.first { $0.id == group }?.voters ?? []
+        var planned = cluster.growth.groups.first { $0.id == group }?.voters ?? []
+        // The controller may have assigned a move that the group has not made yet.
+        if cluster.plan.grows, let present = cluster.configurations[group]?.configuration {
+            planned = present.voters.map(\.node).sorted()
+        }
         let voters = random.shuffled(planned).map { Int($0.rawValue) - 1 }
         stop([voters[0]])
         try live(steps: 12)
