@@ -78,7 +78,6 @@ public struct RaftRun: Sendable {
     // MARK: Phases
 
     private mutating func sweep() {
-        freeFilledDisks()
         world.sweep()
         world.events.schedule(.sweep, at: world.now.advanced(by: Self.sweepInterval))
         let passed = world.now.nanoseconds - phaseBegan.nanoseconds

@@ -1,3 +1,4 @@
+import Raft
 import AdminWire
 import Base
 import ChatWire

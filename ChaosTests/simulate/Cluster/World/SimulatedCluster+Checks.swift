@@ -32,6 +32,7 @@ extension SimulatedCluster {
 
     /// Runs the checks that are too expensive after each turn.
     mutating func sweep() {
+        freeFilledDisks()
         for node in nodes.indices {
             checkRuns(on: node)
             checkShards(on: node)
