@@ -23,6 +23,8 @@ struct GrowthLedger: Sendable {
     private(set) var index = LogIndex.zero
     /// The ends that any replica has applied.
     var ends = SortedMap<ReplicaGroupID, GroupEnd>()
+    /// Unanswered requests to replicas that had applied their end; only for lookups.
+    var lateRequests: Set<RepliesAreUnambiguous.Request> = []
     var cases: [GrowthCase] = []
 
     init(founded: [GroupPlan]) { self.founded = founded }

@@ -34,13 +34,15 @@ extension SimulatedCluster {
                         into: &violations)
                     hasVoted = true
                 case .request:
-                    let id = try RoutedRequest(group: group, decoding: section.body).request
-                    replies.sent(
-                        request(id, group, from: node, to: other), by: nodes[node].processNumber,
-                        into: &violations)
+                    let routed = try RoutedRequest(group: group, decoding: section.body)
+                    let sent = request(routed.request, group, from: node, to: other)
+                    replies.sent(sent, by: nodes[node].processNumber, into: &violations)
+                    try checkHandOver(of: routed, as: sent)
                 case .reply:
-                    let (id, _) = try RequestResult.decode(section.body)
-                    replies.answered(request(id, group, from: other, to: node))
+                    let (id, result) = try RequestResult.decode(section.body)
+                    let answered = request(id, group, from: other, to: node)
+                    replies.answered(answered)
+                    checkAnswer(result, to: answered)
                 case .noSpace: BadDayChecks.checkRefusal(of: node, &self)
                 default: break
                 }
