@@ -74,8 +74,8 @@ package struct LeaderBalancer: Sendable {
 
     /// Call it once a second. A node that should not lead offers the group to its voters.
     ///
-    /// A stalled or drained node also campaigns last. It still may win, since it serves more than no
-    /// leader.
+    /// A stalled or drained node also campaigns last. It still may win, since it serves more than
+    /// no leader.
     func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
         var directives: [GroupDirective] = []
         let campaignsLast = group.node.isStalled || group.node.isDrained
