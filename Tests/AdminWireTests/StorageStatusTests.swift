@@ -35,7 +35,8 @@ import Testing
                 "scrub_bytes":11,"scrubs_completed":12,"damaged_count":13,"repaired_count":14,\
                 "peer_reads":15,"groups":[{"group":100,"seals":21,"unwritten_seals":22,\
                 "missing_seals":23,"runs":24,"run_bytes":25,"open_bytes":26,"row_bytes":27,\
-                "chats":28,"merge_debt_bytes":29,"unpurged_runs":0,"attachments":0,\
+                "chats":28,"merge_debt_bytes":29,"unpurged_runs":0,"shared_runs":0,\
+                "attachments":0,\
                 "attachment_bytes":0,"missing_parts":0}],\
                 "events":[{"time":30,"file":"marks","text":"repaired"}]}
                 """)

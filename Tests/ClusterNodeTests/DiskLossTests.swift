@@ -77,7 +77,7 @@ struct DiskLossTests {
         let before = copies(cluster, 1)
         cluster.kill(1)
         let segment = try #require(
-            cluster.nodes[1].files.keys.last {
+            cluster.nodes[1].files.keys.first {
                 SegmentNames.isLogFile($0) && !$0.text.hasPrefix("spare")
             })
         var bytes = try #require(cluster.nodes[1].files[segment]?.array)

@@ -170,7 +170,7 @@ struct GroupTests {
 
     @Test("is transferred by an operator, and stays there")
     func transferredByOperator() throws {
-        var cluster = try five()
+        var cluster = try five { $0.controller.balanceDelay = .seconds(3_600) }
         #expect(try cluster.change(Self.group, .transfer, 3) == "done")
         #expect(cluster.leader(of: Self.group) == 2)
         cluster.pass(.seconds(60))

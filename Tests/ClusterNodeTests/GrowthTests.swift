@@ -27,7 +27,9 @@ struct GrowthTests {
         _ = try cluster.post(1, "before", to: chat, by: anna, at: 0)
         // The leaders write down their voters.
         cluster.pass(.seconds(2))
-        var plans = Cluster.plans(6, shards: 2, replicas: 3)
+        var plans = Cluster.plans(6, shards: 2, replicas: 3) {
+            $0.controller.balanceDelay = .seconds(3_600)
+        }
         for node in plans.indices {
             for index in plans[node].groups.indices where plans[node].groups[index].shard != nil {
                 plans[node].groups[index].voters = [NodeID(4), NodeID(5), NodeID(6)]

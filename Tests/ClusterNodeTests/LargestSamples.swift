@@ -1,3 +1,4 @@
+import Placement
 import Base
 import ChatTypes
 import ChatWire
@@ -447,6 +448,7 @@ enum LargestSamples {
     static let results: [RequestResult] = [
         .done(bytes(messageAnswers.map { $0.encoded().count }.reduce(0, max))),
         .notLeader(leader: NodeID(.max)), .overloaded, .lost, .unknown, .diskFull,
+        .ended(successors: PartitionMap.balanced(shardsCount: 1_024).shares),
     ]
 
     /// The largest body of each kind of section.

@@ -13,7 +13,13 @@ struct LostMajorityTests {
     /// Five nodes. Those of the group are n3, n4 and n5; all other groups are on n1, n2 and n3.
     /// n4 and n5 end after a message that n3 never saw.
     private func lost() throws -> (Cluster, Person, ChatID) {
-        var cluster = try Cluster(5, shards: 1, replicas: 3)
+        var plans = Cluster.plans(5, shards: 1, replicas: 3) {
+            $0.controller.balanceDelay = .seconds(3_600)
+        }
+        for plan in plans.indices {
+            for node in 3..<5 { plans[plan].nodes[node].roles = [.storage, .gateway] }
+        }
+        var cluster = try Cluster(plans: plans)
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         for number in UInt16(4)...5 {

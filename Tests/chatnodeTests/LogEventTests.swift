@@ -96,6 +96,11 @@ struct LogEventTests {
             .outboxStuck(ChatID(12), version: 4, what: "refused"),
             .nonsense(from: peer, what: "request: truncated"),
             .replicaCreated(group, ReplicaID(1)), .replicaRemoved(group, ReplicaID(1)),
+            .successorBegan(group, at: LogIndex(9)),
+            .groupEnded(
+                GroupEnd(
+                    of: GroupShare(group, partitions: 0..<2), successors: [], voters: [],
+                    index: LogIndex(9), term: Term(2))),
             .snapshotKept(group, LogIndex(9), bytes: 100),
             .snapshotPostponed(group, bytes: 100), .replicaDeclined(group),
             .spaceChanged(.ample, freeBytes: 9), .spaceChanged(.low, freeBytes: 9),
@@ -366,9 +371,11 @@ struct LogEventTests {
         raft.started_transfer info group peer
         raft.transferred_leadership info group peer
         raft.truncated_log info group index
+        replication.began_successor info group
         replication.corrected_log_time warn group ms
         replication.created_replica info group replica
         replication.declined_replica warn group
+        replication.group_ended info group
         replication.ignored_recovery warn group term
         replication.recovered_group warn group index
         replication.rejected_snapshot warn group peer reason

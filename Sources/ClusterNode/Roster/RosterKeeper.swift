@@ -42,7 +42,8 @@ package struct RosterKeeper: Sendable {
     private static let hangUpsMaximum = 10
 
     private let own: NodeID
-    package let registration: NodeRegistration
+    /// One element. An array keeps it on the heap, so the node stays small.
+    private let registrations: [NodeRegistration]
     private let seeds: [String]
     private let fileNodes: [NodeDescription]
     /// A node with an empty disk does not know whether its cluster has a roster.
@@ -64,13 +65,14 @@ package struct RosterKeeper: Sendable {
         _ plan: NodePlan, incarnation: Incarnation, saved: Roster, isNew: Bool, at now: Instant
     ) {
         (own, seeds, fileNodes) = (plan.node, plan.seeds, plan.nodes)
-        registration = NodeRegistration(of: plan, incarnation: incarnation)
+        registrations = [NodeRegistration(of: plan, incarnation: incarnation)]
         self.isNew = isNew
         known = saved
         nextCall = now
         if !saved.isEmpty { announceChange() }
     }
 
+    package var registration: NodeRegistration { registrations[0] }
     package var hasDirectives: Bool { !directives.isEmpty }
     package mutating func takeDirectives() -> [Directive] { directives.take() }
 

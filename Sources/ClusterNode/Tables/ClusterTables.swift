@@ -40,8 +40,8 @@ struct ClusterTables: Sendable {
     private(set) var groups: [GroupPlan]
     /// Empty before format 3.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
-    /// The nodes that are not gone, ascending. They are those of the configuration file until this
-    /// node has read a roster.
+    /// The nodes that are not gone, ascending. A node that only the configuration file names is
+    /// among them, because it needs a replica of the tree before it can get a record.
     private(set) var nodes: [NodeDescription]
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
     /// The voters, as each group's leader has written them down.
@@ -216,7 +216,8 @@ struct ClusterTables: Sendable {
             }
         }
         guard roster != before else { return }
-        nodes = roster.filter { $0.value.state != .gone }.map { NodeDescription($0.key, $0.value) }
+        let listed = roster.filter { $0.value.state != .gone }.map { NodeDescription($0, $1) }
+        nodes = (listed + nodes.filter { roster[$0.id] == nil }).sorted { $0.id < $1.id }
         changes.append(.roster)
     }
 
