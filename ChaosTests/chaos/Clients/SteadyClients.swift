@@ -4,7 +4,8 @@ import FaultTesting
 import SystemIO
 
 /// The devices of the suites, beside a plan's workload. They send far more messages than a history
-/// can keep, so the suites' checks judge them, and the history gets the slowest send of each second.
+/// can keep, so the suites' checks judge them, and the history gets the slowest send of each
+/// second.
 final class SteadyClients: RunPart {
     private static let sendsPerSecondEach = 5
     private static let violationsMaximum = 100

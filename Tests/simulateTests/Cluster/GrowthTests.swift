@@ -16,7 +16,7 @@ struct GrowthTests {
 
     @Test("the operator splits a group, and then a successor")
     func splits() {
-        let result = Self.run { ($0.shards, $0.splits) = (1, 4) }
+        let result = Self.run { ($0.shards, $0.splits, $0.faultSeconds) = (1, 4, 25) }
         #expect(result.violations.isEmpty)
         #expect(result.growth.count { $0 == .split } == 1)
         #expect(result.growth.contains(.splitAgain))
