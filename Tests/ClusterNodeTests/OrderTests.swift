@@ -48,8 +48,11 @@ struct OrderTests {
         #expect(
             try give(AdminRoutes.splitGroup(ReplicaGroupID(0)), &cluster) == "coordination_group")
         #expect(try give(AdminRoutes.splitGroup(ReplicaGroupID(1)), &cluster) == "not_supported")
+        // The group needs all its first voters to begin.
+        cluster.pass(.seconds(3))
         cluster.kill(2)
-        #expect(try give(AdminRoutes.splitGroup(Self.group), &cluster) == "lagging")
+        let code = try give(AdminRoutes.splitGroup(Self.group), &cluster)
+        #expect(code == "lagging")
         let roster = try roster(&cluster)
         #expect(roster.nodes.map(\.state) == [.active, .active, .active])
         #expect(roster.groups.map(\.group.rawValue) == [0, 1, 100])
