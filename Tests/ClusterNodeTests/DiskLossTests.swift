@@ -77,7 +77,7 @@ struct DiskLossTests {
         let before = copies(cluster, 1)
         cluster.kill(1)
         let segment = try #require(
-            cluster.nodes[1].files.keys.first {
+            cluster.nodes[1].files.keys.last {
                 SegmentNames.isLogFile($0) && !$0.text.hasPrefix("spare")
             })
         var bytes = try #require(cluster.nodes[1].files[segment]?.array)
@@ -87,7 +87,8 @@ struct DiskLossTests {
         let damage = cluster.nodes[1].observations.compactMap {
             if case .damaged(let damage) = $0 { damage } else { nil }
         }
-        #expect(damage.first?.file == segment)
+        // If the damage has hit the record that freed an older segment, that one is missed too.
+        #expect(damage.map(\.file).contains(segment))
         let affected = damage.flatMap(\.affected)
         #expect(!affected.isEmpty)
         let isHealed = cluster.run(atMost: .seconds(30)) { cluster in
