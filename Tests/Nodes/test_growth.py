@@ -66,7 +66,7 @@ class Growth(unittest.TestCase):
         self.assert_strangers_are_refused()
         for _ in attempts("a message group on n4"):
             row = cluster.order("node", "list")[3]
-            if max(row["replicas"]) >= 100 and not row["waits_for"]:
+            if max(row["replicas"], default=0) >= 100 and not row["waits_for"]:
                 break
         self.assertEqual(cluster.split(100), [2000, 2001])
         self.assertIn("n4 is up already", self.script("start-node", "4"))
