@@ -274,9 +274,10 @@ extension PlantedFault {
         case .successorBegunTwice: (.plan("splits"), "a node begins a successor once")
         case .parentRemovedAtOnce: (.plan("splits"), "a parent stays until it is retired")
         case .successorCountsAnew: (.plan("splits"), "a successor continues its parent's log")
-        case .requestPassesParent: (.plan("splits"), "requests keep their order across a split")
+        case .requestPassesParent:
+            (.plan("split_requests"), "requests keep their order across a split")
         case .successorStreamedEarly:
-            (.plan("splits"), "a successor's stream follows the end of its parent's")
+            (.plan("split_requests"), "a successor's stream follows the end of its parent's")
         case .sharedRunRemovedEarly: (.plan("splits"), "a shared run stays for all its readers")
         case .trimDropsAmendments: (.plan("splits"), "a trim keeps the amendments of its chats")
         case .hookPositionsLeftBehind: (.plan("splits"), "positions of hooks go with their chats")
