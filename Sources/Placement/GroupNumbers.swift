@@ -3,7 +3,7 @@ public import Base
 /// The numbering of replica groups, which tells operators what a group stores.
 public enum GroupNumbers {
     public static let coordination = ReplicaGroupID(0)
-    /// Users, chats and the members of chats.
+    /// The first membership group: users, chats and the members of chats.
     public static let membership = ReplicaGroupID(1)
     /// Lower numbers are reserved for coordination and for partitions of membership.
     public static let messagesFirst: UInt32 = 100
@@ -11,8 +11,15 @@ public enum GroupNumbers {
     /// Message groups that a split has begun count from here. No number is used twice.
     public static let successorsFirst: UInt32 = 2_000
 
+    /// Membership groups that a split has begun count from here.
+    public static let membershipSuccessorsFirst: UInt32 = 100_000
+
     public static func storesMessages(_ group: ReplicaGroupID) -> Bool {
-        group.rawValue >= messagesFirst
+        (messagesFirst..<membershipSuccessorsFirst).contains(group.rawValue)
+    }
+
+    public static func storesAccounts(_ group: ReplicaGroupID) -> Bool {
+        group != coordination && !storesMessages(group)
     }
 
     /// Whether the group goes on from the state of another one. No node ever bootstraps it.

@@ -374,6 +374,16 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case hookPositionsLeftBehind
     /// A node that was removed from the cluster is let in.
     case goneNodeLetIn
+    /// A cursor has the position of a user's updates under her group, and not under group 1.
+    case updatesUnderSuccessor
+    /// A repeated note is applied again.
+    case noteAppliedTwice
+    /// A call, such as a block, is answered before its notes are applied.
+    case answeredBeforeNotes
+    /// A token is accepted before the revocations of its user's group are read.
+    case tokenAcceptedBeforeList
+    /// Notes are sent during a backup's hold.
+    case notesSentInHold
 
     // MARK: Reports to operators
 

@@ -1,0 +1,20 @@
+// Membership groups have partitions of their own: bits 10 to 19 of XXH64 of an id or a key. With
+// the bits that place messages, all chats of one membership group would load one message group.
+extension PartitionID {
+    /// The partition of the user's account.
+    public static func inAccounts(_ user: UserID) -> PartitionID { inAccounts(id: user.rawValue) }
+
+    /// The partition that decides the chat's members.
+    public static func inAccounts(_ chat: ChatID) -> PartitionID { inAccounts(id: chat.rawValue) }
+
+    public static func inAccounts(id: UInt64) -> PartitionID { inAccounts(hash: XXH64.hash(id)) }
+
+    public static func inAccounts(key: Bytes) -> PartitionID { inAccounts(hash: XXH64.hash(key)) }
+
+    /// The partition of reports, the audit log and the table of server keys.
+    public static let moderation = PartitionID(0)
+
+    private static func inAccounts(hash: UInt64) -> PartitionID {
+        PartitionID(UInt16((hash >> 10) % UInt64(Limits.partitionsCount)))
+    }
+}
