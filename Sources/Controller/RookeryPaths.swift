@@ -12,8 +12,10 @@ public enum RookeryPaths {
     public static let ring: ZnodePath = "/rookery/ring"
     /// Below it a `RingDelta` for each of the latest epochs.
     public static let deltas: ZnodePath = "/rookery/ring/deltas"
-    /// A `PartitionMap`.
+    /// A `PartitionMap` of the message groups.
     public static let partitions: ZnodePath = "/rookery/partitions"
+    /// A `PartitionMap` of the membership groups; missing until `g1` has split.
+    public static let accounts: ZnodePath = "/rookery/accounts"
     /// A `FormatTable`; missing in a cluster that has never written another format than the first.
     public static let format: ZnodePath = "/rookery/format"
     /// A `SettingsTable`; missing while the cluster writes the first format.
