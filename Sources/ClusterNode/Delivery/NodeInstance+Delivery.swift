@@ -2,9 +2,11 @@ import Base
 import Gateway
 import Membership
 import Peering
+import Placement
+import Replication
 import Settings
 
-/// What the delivery of entries wants from the rest of the node.
+/// What the delivery of entries and the revocation of tokens want from the rest of the node.
 extension NodeInstance {
     /// Subscribes to each message group to which this node is not subscribed, as soon as its leader
     /// is known.
@@ -50,5 +52,72 @@ extension NodeInstance {
             }
         }
         delivery.reuse(taken)
+    }
+
+    // MARK: Revocations
+
+    /// Whether the node is registered and knows which tokens were revoked. Others reject clients.
+    public var acceptsClients: Bool {
+        if isPlanted(.revocationsReadTooLate) { return !isFenced }
+        return !isFenced && (revocations.mayServe || plan.membershipGroup == nil)
+    }
+
+    mutating func fenceGateway(at moment: Moment) {
+        let isFenced = !acceptsClients
+        gateway.call { $0.setFenced(isFenced, at: moment, into: &$1) }
+    }
+
+    mutating func revocationsTimeDidAdvance(at moment: Moment) {
+        guard isReady, !isFenced, plan.membershipGroup != nil else { return }
+        revocations.readIfDue(at: moment.monotonic)
+    }
+
+    mutating func carryOutRevocations(at moment: Moment) {
+        guard let membership = plan.membershipGroup?.id else { return }
+        let taken = revocations.takeDirectives()
+        for directive in taken {
+            switch directive {
+            case .read(let index):
+                submit(.lookUp(.revocations(after: index)), for: .revocations, at: moment)
+            case .revoke(let list):
+                gateway.call { $0.revoke(list, at: moment, into: &$1) }
+            case .confirm(let epoch):
+                gateway.call { $0.revocationsRead(in: epoch, at: moment, into: &$1) }
+            case .serve: fenceGateway(at: moment)
+            case .acknowledge(let index): acknowledge(index, to: router.leader(of: membership))
+            case .askTreeIndex(let requester): askTreeIndex(for: requester, at: moment)
+            case .reply(let result, let requester):
+                router.reply(result, to: requester, in: membership, at: moment.monotonic)
+            }
+        }
+        revocations.reuse(taken)
+    }
+
+    private mutating func acknowledge(_ index: LogIndex, to leader: NodeID?) {
+        guard let leader, let membership = plan.membershipGroup?.id else { return }
+        guard leader != plan.node else { return revocations.acknowledged(index, by: leader) }
+        let section = PeerSection(
+            kind: .revocationsKnown, group: membership, body: index.encoded())
+        peers.send(section, to: leader, over: .bulk)
+    }
+
+    /// Without a coordination group, every configured node must know of a revocation.
+    private mutating func askTreeIndex(for requester: Requester, at moment: Moment) {
+        guard coordination != nil else { return revocations.mustApply(.zero, for: requester) }
+        if let index = replicas.treeLeaseIndex(at: moment.monotonic) {
+            return revocations.mustApply(index, for: requester)
+        }
+        submit(.treeIndex, for: .registrations(requester), at: moment)
+    }
+
+    /// Answers the calls whose revocations are known everywhere.
+    mutating func settleRevocations(at moment: Moment) {
+        guard revocations.hasCalls else { return }
+        let isAlone = coordination == nil
+        revocations.settle(
+            registered: isAlone
+                ? tables.nodes.map(\.id) : registeredNodes ?? tables.nodes.map(\.id),
+            applied: isAlone ? .zero : replicas.applied(of: GroupNumbers.coordination),
+            at: moment.monotonic)
     }
 }
