@@ -51,7 +51,6 @@ extension NodeInstance {
                 break
             }
         }
-        if let failure { directives.append(.halt(failure)) }
     }
 
     /// The changes of operators also go into the audit log.

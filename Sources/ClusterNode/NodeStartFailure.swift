@@ -16,7 +16,6 @@ public enum NodeStartFailure: Error, Hashable, Sendable {
     case runsMissing(ReplicaGroupID, seals: ClosedRange<UInt64>)
     /// A new log and its reserve do not fit on the disk.
     case noSpace(freeBytes: Int, neededBytes: Int)
-    case settings(String)
 }
 
 extension StoredFiles {

@@ -68,7 +68,6 @@ public enum ShellFailure: Error, CustomStringConvertible {
         case .noSpace(let free, let needed):
             "a new log needs \(needed) bytes with its reserve, and the disk of \(folder.path) has"
                 + " \(free): make space, or lower log.segmentBytes"
-        case .settings(let what): what
         }
     }
 }
