@@ -41,8 +41,10 @@ extension ClusterResponse {
             return switch (group, kind) {
             case (GroupNumbers.coordination, _):
                 .treeIndex(try CoordinationCounts(decoding: bytes).through)
-            case (GroupNumbers.membership, .query): .found(try MembershipAnswer(decoding: bytes))
-            case (GroupNumbers.membership, _): .membership(try MembershipReply(decoding: bytes))
+            case (_, .query) where GroupNumbers.storesAccounts(group):
+                .found(try MembershipAnswer(decoding: bytes))
+            case _ where GroupNumbers.storesAccounts(group):
+                .membership(try MembershipReply(decoding: bytes))
             case (_, .query): .page(try MessageAnswer(decoding: bytes))
             case (_, .command), (_, .decision): .message(try MessageReply(decoding: bytes))
             }
@@ -65,9 +67,8 @@ extension ReplicaSet {
         return page
     }
 
-    /// The same for the membership group.
-    func answer(_ query: MembershipQuery) -> MembershipAnswer? {
-        let group = GroupNumbers.membership
+    /// The same for a membership group.
+    func answer(_ query: MembershipQuery, of group: ReplicaGroupID) -> MembershipAnswer? {
         guard let bytes = answer(query.encoded(), of: group),
             case .found(let found) = ClusterResponse.decode(bytes, from: group, as: .query)
         else { return nil }

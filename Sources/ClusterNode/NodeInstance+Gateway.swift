@@ -141,7 +141,8 @@ extension NodeInstance {
         _ request: RequestID, of sender: UserID, with posted: Posted, at moment: Moment
     ) {
         var posted = posted
-        let isKnown = replicas.removeBlockers(of: sender, from: &posted.recipients)
+        let isKnown = replicas.removeBlockers(
+            of: sender, from: &posted.recipients, in: tables.accounts)
         guard
             isKnown || tables.format < .rules
                 || gateway.read({ gateway in

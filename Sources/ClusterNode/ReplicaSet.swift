@@ -1,3 +1,4 @@
+import Placement
 import Base
 import ChatTypes
 import Coordination
@@ -14,7 +15,7 @@ import Settings
 package struct ReplicaSet: Sendable {
     private enum Slot: Sendable {
         case coordination
-        case membership
+        case membership(Int)
         case messages(Int)
     }
 
@@ -35,8 +36,8 @@ package struct ReplicaSet: Sendable {
     private var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
     /// Groups that had a replica here, and the last term that it knew when it was removed.
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
-    /// What the replica of the membership group had counted at the last `takeErasures`.
-    private var erasuresSeen = (count: 0, installations: 0)
+    /// What each replica of a membership group had counted at the last `takeErasures`.
+    private var erasuresSeen: [(count: Int, installations: Int)] = []
     /// Whether a request has come since the replicas last ended a turn.
     var isAsked = false
     /// Whether a request was refused as too many since then.
@@ -53,6 +54,9 @@ package struct ReplicaSet: Sendable {
     }
 
     var groups: [ReplicaGroupID] { slots.keys }
+
+    /// Those with a replica here, also ended ones, ascending.
+    var membershipGroups: [ReplicaGroupID] { membership.indices.map { membership.span[$0].group } }
 
     // MARK: Directives
 
@@ -79,7 +83,7 @@ package struct ReplicaSet: Sendable {
         let pulse: ReplicaPulse? =
             switch slots[group] {
             case .coordination: coordination[0].pulse
-            case .membership: membership[0].pulse
+            case .membership(let index): membership[index].pulse
             case .messages(let index): messages[index].pulse
             case nil: nil
             }
@@ -95,9 +99,10 @@ package struct ReplicaSet: Sendable {
     }
 
     mutating func add(_ replica: ReplicaInstance<MembershipMachine>) {
-        slots[replica.group] = .membership
-        membership = [replica]
-        erasuresSeen = (replica.machine.erasuresCount, replica.installationsCount)
+        let place = membership.firstIndex { $0.group > replica.group } ?? membership.count
+        membership.insert(replica, at: place)
+        erasuresSeen.insert((replica.machine.erasuresCount, replica.installationsCount), at: place)
+        renumber()
         updatePulse(of: replica.group)
     }
 
@@ -113,19 +118,20 @@ package struct ReplicaSet: Sendable {
         var last: [ReplicaDirective] = []
         switch slots[group] {
         case .coordination: coordination[0].abandon(into: &last)
-        case .membership: membership[0].abandon(into: &last)
+        case .membership(let index): membership[index].abandon(into: &last)
         case .messages(let index): messages[index].abandon(into: &last)
         case nil: break
         }
         recoveredRemoval(of: group, in: raft(of: group)?.term ?? .zero)
         switch slots.removeValue(forKey: group) {
         case .coordination: coordination = []
-        case .membership: membership = []
-        case .messages(let index):
-            messages.remove(at: index)
-            renumber()
+        case .membership(let index):
+            membership.remove(at: index)
+            erasuresSeen.remove(at: index)
+        case .messages(let index): messages.remove(at: index)
         case nil: break
         }
+        renumber()
         updatePulse(of: group)
         var results: [(Requester, RequestResult)] = []
         for case .reply(let requester, let result) in last { results.append((requester, result)) }
@@ -157,7 +163,7 @@ package struct ReplicaSet: Sendable {
     mutating func setPriority(_ priority: UInt8, in group: ReplicaGroupID) {
         switch slots[group] {
         case .coordination: coordination[0].setPriority(priority)
-        case .membership: membership[0].setPriority(priority)
+        case .membership(let index): membership[index].setPriority(priority)
         case .messages(let index): messages[index].setPriority(priority)
         case nil: break
         }
@@ -167,11 +173,12 @@ package struct ReplicaSet: Sendable {
     /// Whether any replica encodes or writes a snapshot.
     var areKeepingSnapshots: Bool {
         coordination.readFirst { $0.isKeepingSnapshot } == true
-            || membership.readFirst { $0.isKeepingSnapshot } == true
+            || membership.span.indices.contains { membership.span[$0].isKeepingSnapshot }
             || messages.span.indices.contains { messages.span[$0].isKeepingSnapshot }
     }
 
     private mutating func renumber() {
+        for index in membership.indices { slots[membership[index].group] = .membership(index) }
         for index in messages.indices { slots[messages[index].group] = .messages(index) }
     }
 
@@ -180,7 +187,7 @@ package struct ReplicaSet: Sendable {
     func raft(of group: ReplicaGroupID) -> RaftInstance? {
         switch slots[group] {
         case .coordination: coordination.span[0].raft
-        case .membership: membership.span[0].raft
+        case .membership(let index): membership.span[index].raft
         case .messages(let index): messages.span[index].raft
         case nil: nil
         }
@@ -190,7 +197,7 @@ package struct ReplicaSet: Sendable {
     func readRaft(of group: ReplicaGroupID, _ body: (RaftInstance) -> Void) {
         switch slots[group] {
         case .coordination: coordination.read(at: 0) { body($0.raft) }
-        case .membership: membership.read(at: 0) { body($0.raft) }
+        case .membership(let index): membership.read(at: index) { body($0.raft) }
         case .messages(let index): messages.read(at: index) { body($0.raft) }
         case nil: return
         }
@@ -200,7 +207,7 @@ package struct ReplicaSet: Sendable {
     func replicaID(of group: ReplicaGroupID) -> ReplicaID? {
         switch slots[group] {
         case .coordination: coordination.span[0].raft.identity.replica
-        case .membership: membership.span[0].raft.identity.replica
+        case .membership(let index): membership.span[index].raft.identity.replica
         case .messages(let index): messages.span[index].raft.identity.replica
         case nil: nil
         }
@@ -214,7 +221,7 @@ package struct ReplicaSet: Sendable {
         guard isLeader(of: group) else { return false }
         return switch slots[group] {
         case .coordination: coordination.read(at: 0) { $0.hasAppliedOwnTerm }
-        case .membership: membership.read(at: 0) { $0.hasAppliedOwnTerm }
+        case .membership(let index): membership.read(at: index) { $0.hasAppliedOwnTerm }
         case .messages(let index): messages.read(at: index) { $0.hasAppliedOwnTerm }
         case nil: false
         }
@@ -240,7 +247,7 @@ package struct ReplicaSet: Sendable {
     func applied(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
         case .coordination: coordination.span[0].applied
-        case .membership: membership.span[0].applied
+        case .membership(let index): membership.span[index].applied
         case .messages(let index): messages.span[index].applied
         case nil: .zero
         }
@@ -249,7 +256,7 @@ package struct ReplicaSet: Sendable {
     func lastIndex(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
         case .coordination: coordination.span[0].raft.lastIndex
-        case .membership: membership.span[0].raft.lastIndex
+        case .membership(let index): membership.span[index].raft.lastIndex
         case .messages(let index): messages.span[index].raft.lastIndex
         case nil: .zero
         }
@@ -258,7 +265,7 @@ package struct ReplicaSet: Sendable {
     func stateBytes(of group: ReplicaGroupID) -> Int {
         switch slots[group] {
         case .coordination: coordination.read(at: 0) { $0.stateBytes }
-        case .membership: membership.read(at: 0) { $0.stateBytes }
+        case .membership(let index): membership.read(at: index) { $0.stateBytes }
         case .messages(let index): messages.read(at: index) { $0.stateBytes }
         case nil: 0
         }
@@ -266,7 +273,7 @@ package struct ReplicaSet: Sendable {
 
     /// Of the last snapshots of all replicas.
     var snapshotBytes: Int {
-        let accounts = membership.readFirst { $0.snapshotBytes } ?? 0
+        let accounts = membership.indices.reduce(0) { $0 + membership.span[$1].snapshotBytes }
         let tree = coordination.readFirst { $0.snapshotBytes } ?? 0
         return messages.indices.reduce(accounts + tree) { $0 + messages.span[$1].snapshotBytes }
     }
@@ -275,7 +282,7 @@ package struct ReplicaSet: Sendable {
     func loggedRules(of group: ReplicaGroupID) -> MachineRules? {
         switch slots[group] {
         case .coordination: coordination.span[0].loggedRules
-        case .membership: membership.span[0].loggedRules
+        case .membership(let index): membership.span[index].loggedRules
         case .messages(let index): messages.span[index].loggedRules
         case nil: nil
         }
@@ -289,16 +296,16 @@ package struct ReplicaSet: Sendable {
     func digest(of group: ReplicaGroupID) -> UInt64 {
         switch slots[group] {
         case .coordination: coordination.read(at: 0) { $0.machine.digest }
-        case .membership: membership.read(at: 0) { $0.machine.digest }
+        case .membership(let index): membership.read(at: index) { $0.machine.digest }
         case .messages(let index): messages.read(at: index) { $0.machine.digest }
         case nil: 0
         }
     }
 
-    /// The state of the membership group or of a message group, for a backup.
+    /// The state of a membership group or of a message group, for a backup.
     func captured(_ group: ReplicaGroupID) -> CapturedState? {
         switch slots[group] {
-        case .membership: membership.span[0].captured
+        case .membership(let index): membership.span[index].captured
         case .messages(let index): messages.span[index].captured
         case .coordination, nil: nil
         }
@@ -307,7 +314,7 @@ package struct ReplicaSet: Sendable {
     /// Whether a replica has stopped for good, see `ReplicaInstance.isStopped`.
     var hasStopped: Bool {
         coordination.readFirst { $0.isStopped } == true
-            || membership.readFirst { $0.isStopped } == true
+            || membership.span.indices.contains { membership.span[$0].isStopped }
             || messages.span.indices.contains { messages.span[$0].isStopped }
     }
 
@@ -326,7 +333,7 @@ package struct ReplicaSet: Sendable {
     func answer(_ query: Bytes, of group: ReplicaGroupID) -> Bytes? {
         switch slots[group] {
         case .coordination: coordination.read(at: 0) { $0.machine.answer(query) }
-        case .membership: membership.read(at: 0) { $0.machine.answer(query) }
+        case .membership(let index): membership.read(at: index) { $0.machine.answer(query) }
         case .messages(let index): messages.read(at: index) { $0.machine.answer(query) }
         case nil: nil
         }
@@ -340,29 +347,49 @@ package struct ReplicaSet: Sendable {
         return messages.read(at: index) { body($0.machine) }
     }
 
+    /// The same for a membership group.
     func withMembership<Result>(
-        _ body: (borrowing MembershipMachine) -> Result
+        of group: ReplicaGroupID, _ body: (borrowing MembershipMachine) -> Result
     ) -> Result? {
-        membership.readFirst { body($0.machine) }
+        guard case .membership(let index)? = slots[group] else { return nil }
+        return membership.read(at: index) { body($0.machine) }
     }
 
     /// The chat's next change in the outbox, as this node's replica has it.
-    func nextChange(of chat: ChatID) -> MembershipChange? {
-        membership.readFirst { $0.machine.nextChange(of: chat) }
+    func nextChange(of chat: ChatID, in group: ReplicaGroupID) -> MembershipChange? {
+        readMembership(of: group) { $0.nextChange(of: chat) }
     }
 
-    /// Returns false without a replica of the membership group.
-    mutating func removeBlockers(of sender: UserID, from recipients: inout [UserID]) -> Bool {
-        guard !membership.isEmpty else { return false }
-        membership[0].removeBlockers(of: sender, from: &recipients)
-        return true
+    /// Returns false if the group of a recipient has no replica here. That recipient stays.
+    mutating func removeBlockers(
+        of sender: UserID, from recipients: inout [UserID], in accounts: PartitionMap
+    ) -> Bool {
+        if accounts.shardsCount == 1 {
+            guard case .membership(let index)? = slots[accounts.group(of: ShardID(0))] else {
+                return false
+            }
+            membership[index].removeBlockers(of: sender, from: &recipients)
+            return true
+        }
+        var (isKnown, shown) = (true, [UserID]())
+        for recipient in recipients {
+            var one = [recipient]
+            if case .membership(let index)? = slots[accounts.accountsGroup(of: recipient)] {
+                membership[index].removeBlockers(of: sender, from: &one)
+            } else {
+                isKnown = false
+            }
+            shown += one
+        }
+        recipients = shown
+        return isKnown
     }
 
     /// Whether the replica has something to propose or to ask at the end of the turn.
     mutating func hasQueued(in group: ReplicaGroupID) -> Bool {
         switch slots[group] {
         case .coordination: coordination[0].hasQueued
-        case .membership: membership[0].hasQueued
+        case .membership(let index): membership[index].hasQueued
         case .messages(let index): messages[index].hasQueued
         case nil: false
         }
@@ -380,17 +407,23 @@ package struct ReplicaSet: Sendable {
     mutating func takeMembershipEffects(
         of group: ReplicaGroupID
     ) -> [AppliedEffect<MembershipEffect>] {
-        guard case .membership? = slots[group] else { return [] }
-        return membership[0].takeEffects()
+        guard case .membership(let index)? = slots[group] else { return [] }
+        return membership[index].takeEffects()
     }
 
-    /// Whether the replica of the membership group may have erased an account since the last call.
+    /// Whether a replica of a membership group may have erased an account since the last call.
     /// A received snapshot does not tell which of its erasures are new.
     mutating func takeErasures() -> Bool {
-        let now = membership.readFirst { ($0.machine.erasuresCount, $0.installationsCount) }
-        guard let now, now != erasuresSeen else { return false }
-        erasuresSeen = now
-        return erasuresSeen.count > 0
+        var hasErased = false
+        for index in membership.indices {
+            let now = membership.read(at: index) {
+                ($0.machine.erasuresCount, $0.installationsCount)
+            }
+            guard now != erasuresSeen[index] else { continue }
+            erasuresSeen[index] = now
+            if now.0 > 0 { hasErased = true }
+        }
+        return hasErased
     }
 
     // MARK: Requests
@@ -404,7 +437,7 @@ package struct ReplicaSet: Sendable {
             // Effects tell clients, and the leader itself, that their commands were applied.
             let needsReply = !CoordinationServer.isProposal(requester.request)
             coordination[0].propose(command, for: requester, needsReply: needsReply)
-        case .membership: membership[0].propose(command, for: requester)
+        case .membership(let index): membership[index].propose(command, for: requester)
         case .messages(let index): messages[index].propose(command, for: requester)
         case nil: break
         }
@@ -414,7 +447,7 @@ package struct ReplicaSet: Sendable {
         isAsked = true
         switch slots[group] {
         case .coordination: coordination[0].ask(query, for: requester)
-        case .membership: membership[0].ask(query, for: requester)
+        case .membership(let index): membership[index].ask(query, for: requester)
         case .messages(let index): messages[index].ask(query, for: requester)
         case nil: break
         }
@@ -427,8 +460,8 @@ package struct ReplicaSet: Sendable {
         return switch slots[group] {
         case .coordination:
             coordination[0].change(change, at: now, into: &directives.waiting)
-        case .membership:
-            membership[0].change(change, at: now, into: &directives.waiting)
+        case .membership(let index):
+            membership[index].change(change, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].change(change, at: now, into: &directives.waiting)
         case nil: .refused(.notLeader(leader: nil))
@@ -442,8 +475,8 @@ package struct ReplicaSet: Sendable {
         return switch slots[group] {
         case .coordination:
             coordination[0].transferLeadership(to: node, at: now, into: &directives.waiting)
-        case .membership:
-            membership[0].transferLeadership(to: node, at: now, into: &directives.waiting)
+        case .membership(let index):
+            membership[index].transferLeadership(to: node, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].transferLeadership(to: node, at: now, into: &directives.waiting)
         case nil: .refused(.notLeader(leader: nil))
@@ -455,7 +488,8 @@ package struct ReplicaSet: Sendable {
     ) {
         switch slots[group] {
         case .coordination: coordination[0].handle(event, at: now, into: &directives.waiting)
-        case .membership: membership[0].handle(event, at: now, into: &directives.waiting)
+        case .membership(let index):
+            membership[index].handle(event, at: now, into: &directives.waiting)
         case .messages(let index):
             messages[index].handle(event, at: now, into: &directives.waiting)
         case nil: return
@@ -495,8 +529,11 @@ package struct ReplicaSet: Sendable {
         coordination.readFirst(body)
     }
 
-    func readMembership<Value>(_ body: (MembershipMachine) -> Value?) -> Value? {
-        membership.readFirst { body($0.machine) }
+    func readMembership<Value>(
+        of group: ReplicaGroupID, _ body: (MembershipMachine) -> Value?
+    ) -> Value? {
+        guard case .membership(let index)? = slots[group] else { return nil }
+        return membership.read(at: index) { body($0.machine) }
     }
 
     /// What a read of the tree must see, if this node leads and has a lease.

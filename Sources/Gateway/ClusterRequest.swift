@@ -11,6 +11,10 @@ public enum ClusterRequest: Hashable, Sendable {
     case record(MembershipCommand)
     /// Linearizable.
     case lookUp(MembershipQuery)
+    /// Linearizable, at this membership group.
+    case lookUpIn(MembershipQuery, ReplicaGroupID)
+    /// Answered when this membership group has committed the command.
+    case recordIn(MembershipCommand, ReplicaGroupID)
     /// Answered when the command is committed.
     case command(MessageCommand, chat: ChatID)
     /// Answered when this message group has committed the command.
@@ -102,9 +106,9 @@ public struct HeadsPosition: Hashable, Comparable, Sendable {
 
 /// The answer to a `ClusterRequest`: the case that belongs to it, or `.failed`.
 public enum ClusterResponse: Hashable, Sendable {
-    /// To `decide` and `record`.
+    /// To `decide`, `record` and `recordIn`.
     case membership(MembershipReply)
-    /// To `lookUp`.
+    /// To `lookUp` and `lookUpIn`.
     case found(MembershipAnswer)
     /// To `command`, `groupCommand` and `mark`.
     case message(MessageReply)

@@ -45,6 +45,10 @@ public struct PartitionMap: Hashable, Sendable {
             groups: (0..<shardsCount).map { GroupNumbers.messages(of: ShardID(UInt16($0))) })
     }
 
+    /// The map of membership groups with which every cluster begins.
+    public static let firstAccounts = PartitionMap(
+        epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
+
     /// The partitions that `group` has in `balanced`; none if that is no message group of it.
     public static func balancedShare(
         of group: ReplicaGroupID, shardsCount: Int
@@ -69,6 +73,16 @@ public struct PartitionMap: Hashable, Sendable {
 
     /// Returns the replica group that stores `chat`.
     public func group(of chat: ChatID) -> ReplicaGroupID { group(of: shard(of: chat)) }
+
+    /// In a map of membership groups: the one that has the user's account.
+    public func accountsGroup(of user: UserID) -> ReplicaGroupID {
+        group(of: PartitionID.inAccounts(user))
+    }
+
+    /// In a map of membership groups: the one that decides the chat's members.
+    public func accountsGroup(of chat: ChatID) -> ReplicaGroupID {
+        group(of: PartitionID.inAccounts(chat))
+    }
 
     public func group(of partition: PartitionID) -> ReplicaGroupID {
         group(of: shard(of: partition))
@@ -117,6 +131,9 @@ public struct PartitionMap: Hashable, Sendable {
     /// The groups of all shards, in the order of the shards.
     public var messageGroups: [ReplicaGroupID] { groups }
 
+    /// The same, in a map of membership groups.
+    public var membershipGroups: [ReplicaGroupID] { groups }
+
     /// Returns the partitions of `shard`, in ascending order.
     public func partitions(of shard: ShardID) -> [PartitionID] {
         shards.indices.filter { shards[$0] == shard }.map { PartitionID(UInt16($0)) }
@@ -124,9 +141,10 @@ public struct PartitionMap: Hashable, Sendable {
 }
 
 extension MachineRules {
-    /// The partitions of the message group that follows these rules; nil if they do not say it.
+    /// The partitions of the group that follows these rules; nil if they do not say it.
     public func partitions(of group: ReplicaGroupID) -> PartitionRange? {
         if let descent { return descent.share.partitions }
+        if group == GroupNumbers.membership { return .allPartitions }
         guard shardsCount > 0 else { return nil }
         return PartitionMap.balancedShare(of: group, shardsCount: Int(shardsCount))
     }

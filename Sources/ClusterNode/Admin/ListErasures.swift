@@ -58,7 +58,7 @@ struct ListErasures: AdminOperation {
             return try page(of: replica.machine, in: own ?? .allPartitions)
         }
         guard input.subject == .users else { return ErasurePage([], next: nil) }
-        return replicas.readMembership { machine in
+        return replicas.readMembership(of: input.group) { machine in
             let page = machine.deletedAccounts(from: input.position, limit: Self.accountsMaximum)
             return ErasurePage(page.found.map(Erasure.deletedAccount), next: page.next)
         }

@@ -1,10 +1,10 @@
+import Placement
 import AdminWire
 import Base
 import Credentials
 import Gateway
 import Membership
 import Messages
-import Placement
 import Settings
 
 extension AdminOperations {
@@ -27,7 +27,7 @@ struct ShowUser: AdminOperation {
         guard case .found(.account(let account)) = response else { return nil }
         var chatsCount: UInt64 = 0
         if case .chatList(let list)? = node.replicas.answer(
-            .chatList(user: account.user, since: LogIndex(.max)))
+            .chatList(user: account.user, since: LogIndex(.max)), of: GroupNumbers.membership)
         {
             chatsCount = list.count
         }

@@ -144,7 +144,7 @@ package struct DeliveryStreams: Sendable {
         _ group: ReplicaGroupID, _ replicas: ReplicaSet, _ turn: StreamTurn
     ) {
         let applied = replicas.applied(of: group)
-        let batches = replicas.withMembership { machine in
+        let batches = replicas.withMembership(of: group) { machine in
             accounts?.stream(turn, applied: applied, from: machine)
         }
         for (node, batch) in (batches ?? nil) ?? [] {

@@ -34,7 +34,9 @@ struct ChatReconciler: Sendable {
             comparisons = present?.groups.map(ChatComparison.init(of:)) ?? []
         }
         while !comparisons.isEmpty {
-            let request = replicas.withMembership { comparisons[0].request($0, tables.partitions) }
+            let request = replicas.withMembership(of: GroupNumbers.membership) {
+                comparisons[0].request($0, tables.partitions)
+            }
             if let request = request ?? nil {
                 isWaiting = true
                 return request
@@ -53,7 +55,10 @@ struct ChatReconciler: Sendable {
             (occasion, comparisons) = (nil, [])
             return nil
         }
-        guard replicas.withMembership({ comparisons[0].take(response, $0) }) == true else {
+        guard
+            replicas.withMembership(
+                of: GroupNumbers.membership, { comparisons[0].take(response, $0) }) == true
+        else {
             comparisons.append(comparisons.removeFirst())
             return nil
         }

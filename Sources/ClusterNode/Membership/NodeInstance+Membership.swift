@@ -17,7 +17,7 @@ extension NodeInstance {
         guard outbox.isCatchingUp,
             replicas.isCaughtUpLeader(of: GroupNumbers.membership) || isPlanted(.outboxSentInReplay)
         else { return }
-        let chats = replicas.withMembership { $0.chatsInOutbox } ?? []
+        let chats = replicas.withMembership(of: GroupNumbers.membership) { $0.chatsInOutbox } ?? []
         outbox.caughtUp(outbox: chats, partitions: tables.partitions)
     }
 
@@ -35,7 +35,7 @@ extension NodeInstance {
                 let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
                 if !backup.holds(change) { removeFromOutbox(change, at: moment) }
             case .read(let chat):
-                outbox.read(replicas.nextChange(of: chat), of: chat)
+                outbox.read(replicas.nextChange(of: chat, in: membership), of: chat)
             case .reply(let result, let requester):
                 router.reply(result, to: requester, in: membership, at: moment.monotonic)
             case .awaitRevocation(let index, let result, let requester):

@@ -35,6 +35,9 @@ struct ClusterTables: Sendable {
     private(set) var partitions: PartitionMap
     /// Nil until this node has read it.
     @OnHeap private(set) var publishedPartitions: PartitionMap?
+    /// The same two maps for the membership groups.
+    private(set) var accounts = PartitionMap.firstAccounts
+    @OnHeap private(set) var publishedAccounts: PartitionMap?
     /// All groups, also ended parents and planned successors, ascending. They are those of the
     /// configuration file until this node has read the partition map.
     private(set) var groups: [GroupPlan]
@@ -89,22 +92,35 @@ struct ClusterTables: Sendable {
     /// Nil if the cluster has no such group.
     func plan(of group: ReplicaGroupID) -> GroupPlan? { groups.first { $0.id == group } }
 
-    /// The partitions of a message group; nil if the tables do not say them.
+    /// The partitions of a group; nil if the tables do not say them.
     func share(of group: ReplicaGroupID) -> GroupShare? {
         assignments[group]?.partitions.map { GroupShare(group, partitions: $0) }
-            ?? (publishedPartitions ?? partitions).shares.first { $0.group == group }
+            ?? (publishedMap(like: group) ?? map(like: group)).shares.first { $0.group == group }
+    }
+
+    /// The routing map of the group's kind.
+    func map(like group: ReplicaGroupID) -> PartitionMap {
+        GroupNumbers.storesAccounts(group) ? accounts : partitions
+    }
+
+    func publishedMap(like group: ReplicaGroupID) -> PartitionMap? {
+        GroupNumbers.storesAccounts(group) ? publishedAccounts : publishedPartitions
     }
 
     /// The groups that have the partitions of a retired group; nil unless it is retired. Once a
     /// group is retired it stays so, so tables that lag never say it too early.
     func successors(ofRetired share: GroupShare) -> [GroupShare]? {
         guard version(of: RookeryPaths.group(share.group)) == nil else { return nil }
-        return publishedPartitions?.successors(of: share)
+        return publishedMap(like: share.group)?.successors(of: share)
     }
 
     /// The router has handed the requests of an ended group over to these.
     mutating func route(to successors: [GroupShare]) {
-        partitions = partitions.succeeded(by: successors)
+        if successors.contains(where: { GroupNumbers.storesAccounts($0.group) }) {
+            accounts = accounts.succeeded(by: successors)
+        } else {
+            partitions = partitions.succeeded(by: successors)
+        }
     }
 
     // MARK: Limits
@@ -199,12 +215,20 @@ struct ClusterTables: Sendable {
                 if !isPlanted(.shardsTakenFromFile) { tables.partitions = map }
                 return
             }
-            // Only a split changes the map, and none is undone, also in a tree that was recovered.
-            let newer = map.shares.filter { GroupNumbers.isSuccessor($0.group) }
-            tables.publishedPartitions = PartitionMap(
-                epoch: max(known.epoch, map.epoch), shares: known.succeeded(by: newer).shares)
+            tables.publishedPartitions = known.following(map)
         }
-        if isFirst, publishedPartitions != nil { changes.append(.firstMap) }
+        guard publishedPartitions != nil else { return }
+        if isFirst {
+            publishedAccounts = .firstAccounts
+            changes.append(.firstMap)
+        }
+        read(RookeryPaths.accounts, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
+            let map = try PartitionMap(decoding: bytes)
+            guard map.membershipGroups.allSatisfy(GroupNumbers.storesAccounts) else {
+                throw .invalid(what: "a map of accounts with a group of another kind", offset: 0)
+            }
+            tables.publishedAccounts = tables.publishedAccounts?.following(map)
+        }
     }
 
     private mutating func readRoster(_ machine: CoordinationMachine, _ changes: inout [Change]) {
@@ -297,6 +321,14 @@ struct ClusterTables: Sendable {
             seen[path] = nil
             undecodable.removeAll { $0 == "\(path)" }
         }
+    }
+}
+
+extension PartitionMap {
+    /// Only a split changes a map, and none is undone, also in a tree that was recovered.
+    fileprivate func following(_ stored: PartitionMap) -> PartitionMap {
+        let newer = stored.shares.filter { GroupNumbers.isSuccessor($0.group) }
+        return PartitionMap(epoch: max(epoch, stored.epoch), shares: succeeded(by: newer).shares)
     }
 }
 
