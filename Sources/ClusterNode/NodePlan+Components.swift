@@ -47,8 +47,9 @@ extension NodePlan {
             incarnation: log.incarnation, secret: secrets.cluster,
             // The log's format is in force, so all peers must read it.
             formats: max(formats.lowerBound, log.format)...formats.upperBound)
-        let peering = PeeringInstance(
+        var peering = PeeringInstance(
             identity: identity, peers: nodes, settings: settings.peering, random: random, at: now)
+        peering.awaitsPeers = !seeds.isEmpty && nodes == [node]
         return PeerLinks(
             peering, own: node, nodes: nodes, frameBytesMaximum: settings.frameBytesMaximum)
     }

@@ -109,6 +109,7 @@ extension PeeringInstance {
         guard hello.formats.overlaps(identity.formats) else {
             return .noCommonFormat(hello.dialer, hello.formats, own: identity.formats)
         }
+        guard !awaitsPeers else { return .unexpected("hello before this node has the roster") }
         guard hello.dialer < identity.node, links.contains(where: { $0.peer == hello.dialer })
         else { return .unknownNode(hello.dialer) }
         return nil

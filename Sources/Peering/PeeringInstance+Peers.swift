@@ -10,6 +10,7 @@ extension PeeringInstance {
             probes.removeValue(forKey: connection)
             directives.append(.close(connection))
         }
+        awaitsPeers = false
         let before = links
         links = Self.links(of: identity.node, to: peers, at: now)
         let places = before.map { link in

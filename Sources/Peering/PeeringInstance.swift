@@ -31,6 +31,8 @@ public struct PeeringInstance: Sendable {
     private var lastConnection: UInt64 = 0
     /// How far this node's log is durable. Every frame says so.
     public var durableFrame: UInt64 = 0
+    /// The node joins, and `setPeers` has not named its peers yet. They may dial it before that.
+    public var awaitsPeers = false
     /// Frames that were not taken, by reason; those of another cluster, version or incarnation
     /// among them.
     public internal(set) var dropped = PeerDropCounts()

@@ -75,6 +75,27 @@ struct FormatThirdTests {
         try recording.compare(with: "timeline-rows.txt", of: .third)
     }
 
+    @Test("the rules of a successor that has ended are read and written the same")
+    func succession() throws {
+        func share(_ group: UInt32, _ partitions: PartitionRange) -> GroupShare {
+            GroupShare(ReplicaGroupID(group), partitions: partitions)
+        }
+        let own = share(2_001, 128..<256)
+        let parent = Ancestor(
+            share(100, 0..<256), lastIndex: LogIndex(52),
+            lastSeal: Seal(lineage: 53, number: 54, stamp: 55))
+        var rules = MachineRules(version: MachineRules.secondVersion, revision: 3, shardsCount: 4)
+        rules.descent = Descent(of: own, from: [parent])
+        rules.end = GroupEnd(
+            of: own, successors: [share(2_002, 128..<192), share(2_003, 192..<256)],
+            voters: [GroupEnd.Voter(node: NodeID(56), replica: ReplicaID(57))],
+            index: LogIndex(58), term: Term(59))
+        #expect(try MachineRules(decoding: rules.encoded()) == rules)
+        var recording = FormatRecording()
+        recording.add("rules", rules.encoded())
+        try recording.compare(with: "succession-rows.txt", of: .third)
+    }
+
     @Test("requests, choices, the tree of amendments and holds are read and written the same")
     func privacyRows() throws {
         let rules = MachineRules(version: MachineRules.secondVersion)

@@ -54,6 +54,21 @@ struct CallTests {
         #expect(pair.calls == [.ended(.failed)])
     }
 
+    @Test("a node that joins blames nobody who dials it before it knows its peers")
+    func dialledEarly() {
+        var pair = Pair()
+        pair.run(second) {
+            $0.setPeers([], at: $1.monotonic, into: &$2)
+            $0.awaitsPeers = true
+        }
+        pair.pass(seconds: 1)
+        let early = PeerRejection.unexpected("hello before this node has the roster")
+        #expect(Set(pair.learnt.filter { $0.contains("rejects") }) == ["n2 rejects: \(early)"])
+        pair.run(second) { $0.setPeers([first], at: $1.monotonic, into: &$2) }
+        pair.pass(seconds: 3)
+        #expect(pair.nodes[first]?.isOpen(second, .consensus) == true)
+    }
+
     @Test("a former peer loses its links and stays out, and others keep theirs")
     func removedAndAdded() {
         var three = Pair.three()

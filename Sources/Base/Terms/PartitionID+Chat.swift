@@ -5,3 +5,14 @@ extension PartitionID {
         PartitionID(UInt16(XXH64.hash(chat.rawValue) % UInt64(Limits.partitionsCount)))
     }
 }
+
+extension ChatID {
+    private static let indexBit: UInt64 = 1 << 63
+
+    /// The id under which runs store the chat's index of amendments. Chats are numbered from 1, so
+    /// none has it.
+    public var amendmentIndex: ChatID { ChatID(rawValue | Self.indexBit) }
+
+    /// The chat whose entries or index runs store under this id.
+    public var storedChat: ChatID { ChatID(rawValue & ~Self.indexBit) }
+}

@@ -14,7 +14,8 @@ extension HistoryStore {
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
             let isElsewhere = assignment?.voters.contains(node) == false
-            let isRetired = tables.hasRetired(group)
+            let share = share(ofOrphan: group, tables: tables, replicas: replicas)
+            let isRetired = tables.hasRetired(group, with: share)
             guard isRetired || assignment?.successors.isEmpty == false else {
                 if isWhole && isElsewhere || replicas.wasRemoved(group) { discard(group) }
                 continue
@@ -23,7 +24,10 @@ extension HistoryStore {
             // A successor lists the files that it needs only once it has its first state.
             var isAwaited = false
             for (id, planned) in tables.assignments
-            where id > group && GroupNumbers.isSuccessor(id) && scope(of: id).descent == nil {
+            where id > group && GroupNumbers.isSuccessor(id) && GroupNumbers.storesMessages(id) {
+                let isHeir = (share?.partitions ?? .allPartitions)
+                    .overlaps(planned.partitions ?? .allPartitions)
+                guard isHeir, scope(of: id).descent == nil else { continue }
                 let isComing = planned.voters.contains(node) && storage.level == .ample
                 isAwaited =
                     isAwaited
@@ -33,15 +37,32 @@ extension HistoryStore {
             if !isAwaited { discard(group) }
         }
     }
+
+    /// The tables forget the partitions of a retired group. The rules still say those of a group
+    /// with which the cluster began, and its descendants say those of a successor.
+    private func share(
+        ofOrphan group: ReplicaGroupID, tables: ClusterTables, replicas: ReplicaSet
+    ) -> GroupShare? {
+        if let listed = tables.share(of: group) { return listed }
+        guard GroupNumbers.isSuccessor(group) else {
+            let first = replicas.loggedRules(of: GroupNumbers.coordination)?.partitions(of: group)
+            return first.flatMap { $0.isEmpty ? nil : GroupShare(group, partitions: $0) }
+        }
+        let ancestors = tables.assignments.keys.flatMap { scope(of: $0).descent?.ancestors ?? [] }
+        return ancestors.first { $0.share.group == group }?.share
+    }
 }
 
 extension ClusterTables {
     /// Whether newer groups have taken the place of this one. It may never have been on this node:
     /// the files that a successor fetches have its ancestors' numbers.
-    fileprivate func hasRetired(_ group: ReplicaGroupID) -> Bool {
-        guard areComplete, assignments[group] == nil,
-            let published = publishedPartitions?.messageGroups
-        else { return false }
+    ///
+    /// - Parameter share: nil if no replica on this node descends from the group. Then the order of
+    ///   the numbers must do: groups are published in that order.
+    fileprivate func hasRetired(_ group: ReplicaGroupID, with share: GroupShare?) -> Bool {
+        guard areComplete, assignments[group] == nil else { return false }
+        if let share { return successors(ofRetired: share) != nil }
+        guard let published = publishedPartitions?.messageGroups else { return false }
         return !published.contains(group) && published.contains { $0 > group }
     }
 }

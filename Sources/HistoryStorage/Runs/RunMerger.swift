@@ -79,12 +79,9 @@ struct RunMerger: Sendable {
 }
 
 extension EntryChunk {
-    /// `Messages` stores a chat's index of amendments under the chat's id with this bit.
-    private static let indexBit: UInt64 = 1 << 63
-
     fileprivate var partition: PartitionID {
         if isPlanted(.trimDropsAmendments) { return .of(chat: chat) }
-        return .of(chat: ChatID(chat.rawValue & ~Self.indexBit))
+        return .of(chat: chat.storedChat)
     }
 }
 

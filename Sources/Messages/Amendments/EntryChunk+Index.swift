@@ -1,11 +1,6 @@
 internal import Base
 internal import ChatTypes
 
-extension ChatID {
-    /// The id under which runs store the chat's index. Chats are numbered from 1, so none has it.
-    var amendmentIndex: ChatID { ChatID(rawValue | 1 << 63) }
-}
-
 /// The bytes of a sealed index. Runs store it like the entries of a further chat, with the numbers
 /// of the amendments as positions, so merges, transfers and repairs know nothing of it.
 ///
