@@ -9,11 +9,14 @@ import Replication
 
 /// This node's part in a backup: the states that it has captured, until an operator has read them.
 ///
-///     begin ──▶ message groups captured ──▶ membership group captured ──▶ parts are read ──▶ end
-///       └──────────────── the outbox is held ───────────────┘
+///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ parts are read ──▶ end
+///       └──────────── outboxes and notes are held ────────────┘
 ///
-/// While the outbox is held, changes reach their message groups but do not leave it. So a change
-/// that the state of a message group lacks is in the outbox of the membership group's state.
+/// While an outbox is held, changes reach their message groups but do not leave it. So a change
+/// that the state of a message group lacks is in the outbox of its membership group's state.
+///
+/// Notes are neither sent nor removed. So a receiver has only notes that were queued before the
+/// hold, and one that it lacks is still in the sender's queue, also if it was on its way.
 package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
@@ -116,10 +119,9 @@ package struct BackupSource: Sendable {
             begin(request.backup, at: now)
             directives.append(.began)
         case .captureMessages:
-            let others = [GroupNumbers.coordination, GroupNumbers.membership]
-            return capture(facts.led.filter { !others.contains($0) }, for: connection)
+            return capture(facts.led.filter(GroupNumbers.storesMessages), for: connection)
         case .captureAccounts:
-            return capture(facts.led.filter { $0 == GroupNumbers.membership }, for: connection)
+            return capture(facts.led.filter(GroupNumbers.storesAccounts), for: connection)
         case .state(let group, let offset): return answer(.part(part(of: group, from: offset)))
         case .runs(let group):
             guard let seal = seal(of: group) else { return answer(.part(.missing)) }
@@ -203,7 +205,10 @@ package struct BackupSource: Sendable {
         if let open, open.until <= now { end() }
     }
 
-    // MARK: The outbox
+    // MARK: The hold
+
+    /// While it is true, no membership group may send or remove notes.
+    package var isHoldingNotes: Bool { holdsUntil != nil && !isPlanted(.notesSentInHold) }
 
     /// Returns false if the change may leave the outbox at once.
     package mutating func holds(_ change: HeldChange) -> Bool {
@@ -235,6 +240,7 @@ package struct BackupSource: Sendable {
         if let state, groups[group] == nil {
             groups[group] = Capture(index: state.index, seal: state.seal, content: .captured(state))
         }
+        // Only `keep` says that other nodes have captured their membership groups too.
         if group == GroupNumbers.membership { endHold() }
         request?.groups.removeAll { $0 == group }
         if request?.groups.isEmpty == true { endRequest() }
