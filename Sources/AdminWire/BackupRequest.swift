@@ -3,11 +3,11 @@ public import Base
 /// One step of a backup: the body of `POST /admin/v1/backup`.
 public struct BackupRequest: AdminShape {
     public enum Step: Hashable, Sendable {
-        /// Ends any other backup on this node, and holds the outbox.
+        /// Ends any other backup on this node, and holds outboxes and notes.
         case begin
         /// Captures the message groups that this node leads.
         case captureMessages
-        /// Captures the membership group and releases the outbox, if this node leads the group.
+        /// Captures the membership groups that this node leads. That of `g1` ends the hold.
         case captureAccounts
         /// A part of a captured state. The node forgets it after the first part that is not full.
         case state(ReplicaGroupID, offset: Int)
@@ -18,7 +18,7 @@ public struct BackupRequest: AdminShape {
         case allRuns(ReplicaGroupID)
         /// A part of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)
-        /// Says that all is captured and the backup goes on.
+        /// Says that all is captured and the backup goes on. It ends the hold.
         case keep
         case end
         /// The folder has the whole backup. Any node has the cluster remember the time.
@@ -154,6 +154,8 @@ public struct BackupStatus: AdminShape {
     public var shardsCount: Int
     /// The message groups in the order of their partitions; none unless a group was split.
     public var shares: [GroupShare] = []
+    /// The same for the membership groups.
+    public var accounts: [GroupShare] = []
     /// All that this node has captured for the backup.
     public var captures: [Capture] = []
     /// Only for the steps `runs` and `allRuns`.
@@ -169,6 +171,7 @@ public struct BackupStatus: AdminShape {
         json.member("cluster", cluster)
         json.member("shards", Int64(shardsCount))
         if !shares.isEmpty { json.member("groups", shares.map(ShareShape.init)) }
+        if !accounts.isEmpty { json.member("accounts", accounts.map(ShareShape.init)) }
         json.member("captures", captures)
         json.member("runs", runs)
         json.endObject()
@@ -179,13 +182,14 @@ public struct BackupStatus: AdminShape {
         cluster = try fields.text("cluster")
         shardsCount = try fields.size("shards")
         let groups: [ShareShape] = try fields.listIfAny("groups")
-        shares = groups.map(\.share)
+        let membershipGroups: [ShareShape] = try fields.listIfAny("accounts")
+        (shares, accounts) = (groups.map(\.share), membershipGroups.map(\.share))
         captures = try fields.list("captures")
         runs = try fields.list("runs")
     }
 }
 
-/// A message group with its first and its last partition.
+/// A group with its first and its last partition.
 private struct ShareShape: AdminShape {
     let share: GroupShare
 

@@ -84,7 +84,8 @@ public struct ErasurePage: AdminShape {
     public var erasures: [Erasure]
     /// Nil on the last page. Others may be empty.
     public var next: Int?
-    /// Only on pages of the membership group: the message groups that a list must ask too.
+    /// Only on pages of `g1`: the other groups that a list must ask. After `g1` was split, any node
+    /// answers for its deleted messages, and names the membership groups too.
     public var groups: [ReplicaGroupID] = []
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }

@@ -1,39 +1,49 @@
 public import Base
 import Placement
 
-/// The groups that a backup has: the membership group, then the message groups in the order of
-/// their partitions.
+/// The groups that a backup has: the membership groups, then the message groups, each kind in the
+/// order of its partitions.
 public struct BackupGroups: Hashable, Sendable {
-    public static let membership = GroupNumbers.membership
+    /// The only membership group, until it is split.
+    static let firstAccounts = GroupShare(GroupNumbers.membership, partitions: .allPartitions)
 
-    let map: PartitionMap
+    let accounts: PartitionMap
+    let messages: PartitionMap
 
-    /// Those of a cluster that has split no group.
+    /// Nil unless the groups of each kind have each partition once, in order.
     ///
-    /// - Parameter shardsCount: 1 ... `Limits.partitionsCount`.
-    public init(shardsCount: Int) {
-        self.init(valid: PartitionMap.balanced(shardsCount: shardsCount).shares)
-    }
-
-    /// Nil unless the shares are those of message groups, and have each partition once, in order.
-    public init?(_ shares: [GroupShare]) {
-        guard shares.divide(GroupShare(GroupNumbers.membership, partitions: .allPartitions)),
-            shares.allSatisfy({ GroupNumbers.storesMessages($0.group) && !$0.partitions.isEmpty })
+    /// - Parameter accounts: the membership groups; none if the first one was not split.
+    public init?(_ messages: [GroupShare], accounts: [GroupShare] = []) {
+        let accounts = accounts.isEmpty ? [Self.firstAccounts] : accounts
+        func divideAll(_ shares: [GroupShare], _ isOfKind: (ReplicaGroupID) -> Bool) -> Bool {
+            shares.divide(GroupShare(GroupNumbers.coordination, partitions: .allPartitions))
+                && shares.allSatisfy { isOfKind($0.group) && !$0.partitions.isEmpty }
+        }
+        guard divideAll(messages, GroupNumbers.storesMessages),
+            divideAll(accounts, GroupNumbers.storesAccounts),
+            accounts == [Self.firstAccounts]
+                || accounts.allSatisfy({ GroupNumbers.isSuccessor($0.group) })
         else { return nil }
-        self.init(valid: shares)
+        self.init(valid: messages, accounts: accounts)
     }
 
-    init(valid shares: [GroupShare]) { map = PartitionMap(epoch: 1, shares: shares) }
+    init(valid messages: [GroupShare], accounts: [GroupShare]) {
+        self.accounts = PartitionMap(epoch: 1, shares: accounts)
+        self.messages = PartitionMap(epoch: 1, shares: messages)
+    }
 
-    public var ids: [ReplicaGroupID] { [GroupNumbers.membership] + map.messageGroups }
+    public var ids: [ReplicaGroupID] { shares.map(\.group) }
+
+    private var shares: [GroupShare] { accounts.shares + messages.shares }
 
     /// Nodes learn of a split one after the other. This gives each partition to the newer group.
     public func merged(with other: BackupGroups) -> BackupGroups {
-        BackupGroups(valid: map.succeeded(by: other.map.shares).shares)
+        BackupGroups(
+            valid: messages.succeeded(by: other.messages.shares).shares,
+            accounts: accounts.succeeded(by: other.accounts.shares).shares)
     }
 
-    /// The membership group has no partitions of chats.
     func share(of group: ReplicaGroupID) -> GroupShare {
-        map.shares.first { $0.group == group } ?? GroupShare(group, partitions: 0..<0)
+        shares.first { $0.group == group } ?? GroupShare(group, partitions: 0..<0)
     }
 }

@@ -9,7 +9,7 @@ import Settings
 ///
 ///     magic | version | cluster | time | groups | more of each group | CRC-32C
 ///
-/// More of a group: its parts, its timeline, and of a message group its partitions and descent.
+/// More of a group: its parts, its timeline, and except for `g1` its partitions and descent.
 public struct BackupManifest: Hashable, Sendable {
     /// The state of one group, and the runs and parts that it needs.
     public struct Group: Hashable, Sendable {
@@ -23,7 +23,7 @@ public struct BackupManifest: Hashable, Sendable {
         public internal(set) var parts: [AttachmentPart] = []
         /// The one that `index` is of.
         var timeline = TimelineID.unnamed
-        /// Empty for the membership group.
+        /// Of accounts for a membership group, else of chats.
         public internal(set) var partitions: PartitionRange = 0..<0
         /// Nil for a group with which the cluster began.
         public internal(set) var descent: Descent?
@@ -96,11 +96,6 @@ public struct BackupManifest: Hashable, Sendable {
         self.groups = groups
     }
 
-    /// The groups of a backup of a cluster that has split none.
-    public static func groups(shardsCount: Int) -> [ReplicaGroupID] {
-        BackupGroups(shardsCount: shardsCount).ids
-    }
-
     /// Whether `Group.stateFile` can have this name.
     public static func isStateFile(_ name: String) -> Bool {
         let parts = name.dropFirst(statePrefix.count).split(separator: "-")
@@ -108,7 +103,12 @@ public struct BackupManifest: Hashable, Sendable {
             && HexDigits.decode(parts[1])?.count == 8
     }
 
-    public var layout: BackupGroups { BackupGroups(valid: groups.dropFirst().map(\.share)) }
+    public var membershipGroups: [Group] { groups.filter { GroupNumbers.storesAccounts($0.id) } }
+    public var messageGroups: [Group] { groups.filter { GroupNumbers.storesMessages($0.id) } }
+
+    public var layout: BackupGroups {
+        BackupGroups(valid: messageGroups.map(\.share), accounts: membershipGroups.map(\.share))
+    }
 
     /// Each once, also if several successors share it.
     public var runs: [Run] {
@@ -179,7 +179,9 @@ public struct BackupManifest: Hashable, Sendable {
         } catch {
             throw .undecodable(Self.file, error)
         }
-        guard BackupGroups(groups.dropFirst().map(\.share))?.ids == groups.map(\.id),
+        let layout = BackupGroups(
+            messageGroups.map(\.share), accounts: membershipGroups.map(\.share))
+        guard layout?.ids == groups.map(\.id),
             (0..<1 << 47).contains(time.milliseconds)
         else { throw .damaged(Self.file, what: "its groups or its time are not valid") }
     }
@@ -188,14 +190,16 @@ public struct BackupManifest: Hashable, Sendable {
         from reader: inout ByteReader, version: UInt8
     ) throws(DecodeFailure) -> [Group] {
         var groups: [Group] = try reader.readList()
-        let shardsCount = groups.count - 1
+        let shardsCount = groups.count { GroupNumbers.storesMessages($0.id) }
         try reader.expect(
             (1...Int(Limits.partitionsCount)).contains(shardsCount), "\(groups.count) groups")
         for index in groups.indices {
             var group = groups[index]
             if version > 1 { group.parts = try reader.readList() }
             if version > 2 { group.timeline = try reader.read() }
-            group.partitions = PartitionMap.balancedShare(of: group.id, shardsCount: shardsCount)
+            group.partitions =
+                group.id == GroupNumbers.membership
+                ? .allPartitions : PartitionMap.balancedShare(of: group.id, shardsCount: shardsCount)
             if version > 3, group.id != GroupNumbers.membership {
                 let (share, descent): (GroupShare, Descent?) = try reader.readFields()
                 (group.partitions, group.descent) = (share.partitions, descent)

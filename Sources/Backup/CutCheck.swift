@@ -4,8 +4,8 @@ import Messages
 import Placement
 import Replication
 
-/// Opens the states of a backup one after the other, and finds the chats on whose members they
-/// disagree in a way that the outbox does not settle.
+/// Opens the states of a backup one after the other, and finds where they disagree in a way that
+/// neither the outboxes nor the queues of notes settle. It keeps only numbers of each state.
 public struct CutCheck: Sendable {
     public struct Mismatch: Hashable, Sendable {
         public let chat: ChatID
@@ -27,15 +27,10 @@ public struct CutCheck: Sendable {
         self.previous = previous
     }
 
-    /// For a cluster that has split no group.
-    public init(shardsCount: Int, continuing previous: BackupManifest? = nil) {
-        self.init(of: BackupGroups(shardsCount: shardsCount), continuing: previous)
-    }
-
     /// Returns the group for the manifest, still without its runs.
     ///
     /// - Parameter state: the bytes of a `CapturedState`.
-    /// - Precondition: the membership group comes first.
+    /// - Precondition: the membership groups come first.
     public mutating func add(
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
@@ -60,14 +55,14 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
     }
 
-    /// Nil for the membership group.
+    /// Nil for a membership group.
     private mutating func messages(
         of group: BackupManifest.Group, in image: StateImage
     ) throws(BackupFailure) -> MessageMachine? {
-        guard group.id != GroupNumbers.membership else {
+        guard GroupNumbers.storesMessages(group.id) else {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             accounts.forEachChat { chat, versions in
-                expected[groups.map.group(of: chat), default: []].append((chat, versions))
+                expected[groups.messages.group(of: chat), default: []].append((chat, versions))
             }
             return nil
         }

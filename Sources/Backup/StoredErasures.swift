@@ -14,7 +14,7 @@ public struct StoredErasures: Sendable {
     /// - Parameter state: the bytes of the group's `stateFile`.
     public init(of group: BackupManifest.Group, state: Bytes) throws(BackupFailure) {
         let image = try group.image(in: state)
-        guard group.id != GroupNumbers.membership else {
+        guard GroupNumbers.storesMessages(group.id) else {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             deletedAccounts = accounts.deletedAccounts(from: 0, limit: .max).found
             return

@@ -19,12 +19,18 @@ struct ListErasures: AdminOperation {
     let input: ErasureQuery
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let (group, isAccounts) = (input.group, input.group == GroupNumbers.membership)
-        guard node.tables.partitions.messageGroups.contains(group) || isAccounts else {
-            return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
+        let (group, groups) = (input.group, node.tables.accounts.shares + node.tables.partitions.shares)
+        guard groups.contains(where: { $0.group == group }) else {
+            guard group == GroupNumbers.membership, input.subject == .messages else {
+                return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
+            }
+            // A list begins with this page, also after the group has ended.
+            var page = ErasurePage([], next: nil)
+            page.groups = groups.map(\.group)
+            return [respond(page)]
         }
         guard node.replicas.isLeader(of: group) else { return [notLeader(node.replicas)] }
-        return [.ask(isAccounts ? .lookUp(.counts) : .groupQuery(.counts, group))]
+        return [.ask(.counts(of: group))]
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
@@ -51,7 +57,7 @@ struct ListErasures: AdminOperation {
 
     /// Nil without a replica.
     private func page(in replicas: ReplicaSet) throws(DecodeFailure) -> ErasurePage? {
-        guard input.group == GroupNumbers.membership else {
+        guard GroupNumbers.storesAccounts(input.group) else {
             guard let replica = replicas.messages.first(where: { $0.machine.group == input.group })
             else { return nil }
             let own = replicas.loggedRules(of: input.group)?.descent?.share.partitions

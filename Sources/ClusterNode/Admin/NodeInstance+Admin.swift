@@ -115,16 +115,13 @@ extension NodeInstance {
         for directive in backup.takeDirectives() {
             switch directive {
             case .confirm(let group, let number):
-                let read: ClusterRequest =
-                    group == GroupNumbers.membership
-                    ? .lookUp(.counts) : .groupQuery(.counts, group)
-                submit(read, for: .backup(number, group), at: moment)
+                submit(.counts(of: group), for: .backup(number, group), at: moment)
             case .began: note(.backup, .begun)
             case .noteCompletion(let connection):
                 let time = agreed(moment).wall
                 carryOutOrder(.noteBackup(at: time, tables: tables, for: connection), at: moment)
             case .respond(let connection, let runs):
-                var status = BackupStatus(cluster: plan.cluster, partitions: tables.partitions)
+                var status = BackupStatus(cluster: plan.cluster, tables: tables)
                 (status.captures, status.runs) = (backup.captures, runs)
                 admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
             case .answer(let answer, let connection): admin.respond(answer, to: connection)

@@ -18,24 +18,30 @@ extension AdminOperations {
 struct ShowUser: AdminOperation {
     static let route = AdminRoutes.userInPath
     let input: UserReference
+    /// Still without its chats.
+    private var status: UserStatus?
+
+    init(input: UserReference) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         [.lookUp(input)]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
-        guard case .found(.account(let account)) = response else { return nil }
-        var chatsCount: UInt64 = 0
-        if case .chatList(let list)? = node.replicas.answer(
-            .chatList(user: account.user, since: LogIndex(.max)), of: GroupNumbers.membership)
-        {
-            chatsCount = list.count
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        guard case .found(let answer) = response else { return nil }
+        if var status {
+            if case .chatList(let list) = answer { status.chats = list.count }
+            return [respond(status)]
         }
-        var status = UserStatus(
+        guard case .account(let account) = answer else { return nil }
+        status = UserStatus(
             user: account.user, name: account.name, displayName: account.displayName,
-            devices: account.devices, chats: chatsCount, home: node.ring.owner(of: account.user))
-        status.isDisabled = account.isDisabled
-        return [respond(status)]
+            devices: account.devices, chats: 0, home: node.ring.owner(of: account.user))
+        status?.isDisabled = account.isDisabled
+        // This node may have no replica of the user's group.
+        return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
     }
 }
 
@@ -125,6 +131,8 @@ struct IssueToken: AdminOperation {
     let input: TokenRequest
     private var user: UserID?
     private var device: DeviceID?
+    /// The group that was asked for its epoch.
+    private var asked: ReplicaGroupID?
 
     init(input: TokenRequest) { self.input = input }
 
@@ -151,15 +159,22 @@ struct IssueToken: AdminOperation {
             let client = ClientDescription(name: input.device, version: "")
             let naming = AccountCommand(user, .describeDevice(device, client))
             self.device = device
-            return [
-                .tell(.record(.account(naming))),
-                .ask(.lookUp(.revocations(after: LogIndex(.max)))),
-            ]
+            let group = node.tables.accounts.accountsGroup(of: user)
+            return [.tell(.record(.account(naming))), askEpoch(of: group)]
+        case (.failed(.groupEnded), let user?) where asked != nil:
+            let successor = node.tables.accounts.accountsGroup(of: user)
+            return successor == asked ? nil : [askEpoch(of: successor)]
         case (.found(let answer), let user?):
             guard let device, let epoch = answer.revocationsPart?.epoch else { return nil }
             return [.audit, .issueToken(user, device, epoch)]
         default: return nil
         }
+    }
+
+    /// Each membership group has its own epoch of tokens.
+    private mutating func askEpoch(of group: ReplicaGroupID) -> AdminDirective {
+        asked = group
+        return .ask(.lookUpIn(.revocations(after: LogIndex(.max)), group))
     }
 }
 

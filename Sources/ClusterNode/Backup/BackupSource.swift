@@ -298,11 +298,19 @@ enum BackupWork: Sendable {
 
 extension BackupStatus {
     /// Until a group is split, the number of the groups says which they are.
-    init(cluster: String, partitions: PartitionMap) {
-        self.init(cluster: cluster, shardsCount: partitions.shardsCount)
-        if partitions.messageGroups.contains(where: GroupNumbers.isSuccessor) {
-            shares = partitions.shares
+    init(cluster: String, tables: ClusterTables) {
+        self.init(cluster: cluster, shardsCount: tables.partitions.shardsCount)
+        func sharesIfSplit(_ map: PartitionMap) -> [GroupShare] {
+            map.shares.contains { GroupNumbers.isSuccessor($0.group) } ? map.shares : []
         }
+        (shares, accounts) = (sharesIfSplit(tables.partitions), sharesIfSplit(tables.accounts))
+    }
+}
+
+extension ClusterRequest {
+    /// A cheap linearizable read of exactly this group.
+    static func counts(of group: ReplicaGroupID) -> ClusterRequest {
+        GroupNumbers.storesAccounts(group) ? .lookUpIn(.counts, group) : .groupQuery(.counts, group)
     }
 }
 

@@ -3,6 +3,7 @@ import Backup
 import Base
 import Configuration
 import HTTPWire
+import Placement
 import SystemIO
 
 /// The requests of one backup to the nodes that take part in it.
@@ -56,6 +57,7 @@ struct BackupSession {
             let sources = try askAll(.captureAccounts).flatMap { node, status in
                 status.captures.map { Source(node: node, capture: $0) }
             }
+            // Only now may any membership group send notes again.
             _ = try askAll(.keep)
             // Two nodes have a group if its leader changed meanwhile.
             let ids = groups?.ids ?? []
@@ -87,7 +89,7 @@ struct BackupSession {
         guard !nodes.isEmpty || !failures.contains(where: \.isSuperseded) else {
             throw .bad("another backup of this cluster has begun, which ends this one")
         }
-        // Waiting for a node that is down must not use up the hold of the outbox.
+        // Waiting for a node that is down must not use up the hold.
         let running = try endpoints.askAll(AdminRoutes.health()).filter(\.isReached).map(\.node)
         nodes = running.isEmpty ? endpoints.nodes : running
         (number, keptAt, failures) = (SystemRandom.seed(), SystemClock.instant(), [])
@@ -122,9 +124,11 @@ struct BackupSession {
                     + " configuration has \"\(cluster)\"")
         }
         guard (1...Int(Limits.partitionsCount)).contains(status.shardsCount),
-            let named = status.shares.isEmpty
-                ? BackupGroups(shardsCount: status.shardsCount) : BackupGroups(status.shares)
-        else { throw .bad("the message groups that \(node) names do not have each partition once") }
+            let named = BackupGroups(
+                status.shares.isEmpty
+                    ? PartitionMap.balanced(shardsCount: status.shardsCount).shares : status.shares,
+                accounts: status.accounts)
+        else { throw .bad("the groups that \(node) names do not have each partition once") }
         groups = groups?.merged(with: named) ?? named
     }
 

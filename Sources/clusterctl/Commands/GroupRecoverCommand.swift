@@ -24,7 +24,8 @@ struct GroupRecoverCommand: Command {
             Refused while the group has a leader, or voters that can elect one. The coordination
             group comes first: see "chatnode --help".
             From format 3 on, no id is given twice, clients read their chats again, and the groups
-            repair their lists of members. In format 2 the command says what is left to you.
+            repair their lists of members. Membership groups tell each other again what they have
+            decided. In format 2 the command says what is left to you.
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
             is null without --accept-loss, and unprotected is a list of sentences.
             """)
@@ -171,7 +172,7 @@ private struct PlannedRecovery {
 
     /// What the recovery leaves to the operator.
     private var unprotected: [String] {
-        let isMembership = group == GroupNumbers.membership
+        let isMembership = GroupNumbers.storesAccounts(group)
         guard let format, format < .third else {
             let advice =
                 "tokens that were revoked in lost entries are valid again:"

@@ -4,6 +4,7 @@ import Base
 import Configuration
 import HTTPWire
 import LogStorage
+import Placement
 import SystemIO
 
 /// All that a cluster has ever deleted or erased, from the states of its groups.
@@ -29,7 +30,7 @@ struct ErasureList {
     init(inBackup path: String) throws(ControlFailure) {
         let (source, manifest) = try BackupFolder.open(path)
         (cluster, time) = (manifest.cluster, manifest.time)
-        groups = manifest.groups.dropFirst().map(\.id)
+        groups = manifest.messageGroups.map(\.id)
         for group in manifest.groups {
             let stored = try source.access {
                 try StoredErasures(of: group, state: try source.folder.read(group.stateFile.text))
@@ -58,8 +59,9 @@ struct ErasureList {
     private mutating func readAllGroups(_ endpoints: AdminEndpoints) throws(ControlFailure) -> Bool
     {
         (deletedAccounts, erasedUsers, messages) = ([], [:], [:])
-        groups = try Self.messageGroups(endpoints)
-        for group in [BackupGroups.membership] + groups {
+        let all = try Self.allGroups(endpoints)
+        groups = all.filter(GroupNumbers.storesMessages)
+        for group in all {
             for subject in ErasureQuery.Subject.allCases {
                 var next: Int? = 0
                 while let position = next {
@@ -76,15 +78,17 @@ struct ErasureList {
         return true
     }
 
-    /// The membership group has no deleted messages, so this page only names the groups.
-    private static func messageGroups(
+    /// Membership groups have no deleted messages, so this page only names the groups.
+    private static let groupsQuery = ErasureQuery(.messages, of: GroupNumbers.membership, from: 0)
+
+    private static func allGroups(
         _ endpoints: AdminEndpoints
     ) throws(ControlFailure) -> [ReplicaGroupID] {
-        let query = ErasureQuery(.messages, of: BackupGroups.membership, from: 0)
-        guard let groups = try ask(query, endpoints)?.groups, !groups.isEmpty else {
-            throw .bad("the leader of \(query.group) names no message groups")
-        }
-        return groups
+        guard let groups = try ask(groupsQuery, endpoints)?.groups,
+            groups.contains(where: GroupNumbers.storesMessages)
+        else { throw .bad("the nodes name no message groups") }
+        let isSplit = groups.contains(where: GroupNumbers.storesAccounts)
+        return isSplit ? groups : [GroupNumbers.membership] + groups
     }
 
     /// A read may be repeated, so every failure leads on to the next node. Nil if the group has
@@ -105,9 +109,9 @@ struct ErasureList {
                     if error.weight >= worst.weight { worst = error }
                 }
             }
-            let isAccounts = query.group == BackupGroups.membership
-            if !isAccounts, try !messageGroups(endpoints).contains(query.group) { return nil }
-            let isEarlier = isAccounts && worst.isNotFound
+            let isFirst = query == groupsQuery
+            if !isFirst, try !allGroups(endpoints).contains(query.group) { return nil }
+            let isEarlier = isFirst && worst.isNotFound
             guard !isEarlier, SystemClock.instant() < deadline else {
                 let hint = worst.isNotFound ? " (earlier versions need a backup and --from)" : ""
                 throw worst.asControlFailure(
