@@ -49,7 +49,7 @@ public enum Erasure: AdminShape, Comparable {
 /// The body of `POST /admin/v1/erasures/list`.
 public struct ErasureQuery: AdminShape, AdminInput {
     public enum Subject: String, CaseIterable, Hashable, Sendable {
-        /// The membership group lists deleted accounts, and a message group erased users.
+        /// A membership group lists deleted accounts, and a message group erased users.
         case users
         case messages
     }

@@ -2,7 +2,7 @@ public import Base
 
 /// All nodes reject the tokens that were issued before.
 public struct TokensVoided: AdminShape {
-    /// Of the command in the log of the membership group.
+    /// Of the command in the log of one of the membership groups.
     public var index: LogIndex
 
     public init(index: LogIndex) { self.index = index }

@@ -4,9 +4,6 @@ import Placement
 /// The groups that a backup has: the membership groups, then the message groups, each kind in the
 /// order of its partitions.
 public struct BackupGroups: Hashable, Sendable {
-    /// The only membership group, until it is split.
-    static let firstAccounts = GroupShare(GroupNumbers.membership, partitions: .allPartitions)
-
     let accounts: PartitionMap
     let messages: PartitionMap
 
@@ -14,15 +11,15 @@ public struct BackupGroups: Hashable, Sendable {
     ///
     /// - Parameter accounts: the membership groups; none if the first one was not split.
     public init?(_ messages: [GroupShare], accounts: [GroupShare] = []) {
-        let accounts = accounts.isEmpty ? [Self.firstAccounts] : accounts
+        let first = PartitionMap.firstAccounts.shares
+        let accounts = accounts.isEmpty ? first : accounts
         func divideAll(_ shares: [GroupShare], _ isOfKind: (ReplicaGroupID) -> Bool) -> Bool {
             shares.divide(GroupShare(GroupNumbers.coordination, partitions: .allPartitions))
                 && shares.allSatisfy { isOfKind($0.group) && !$0.partitions.isEmpty }
         }
         guard divideAll(messages, GroupNumbers.storesMessages),
             divideAll(accounts, GroupNumbers.storesAccounts),
-            accounts == [Self.firstAccounts]
-                || accounts.allSatisfy({ GroupNumbers.isSuccessor($0.group) })
+            accounts == first || accounts.allSatisfy({ GroupNumbers.isSuccessor($0.group) })
         else { return nil }
         self.init(valid: messages, accounts: accounts)
     }

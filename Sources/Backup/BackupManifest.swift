@@ -199,7 +199,8 @@ public struct BackupManifest: Hashable, Sendable {
             if version > 2 { group.timeline = try reader.read() }
             group.partitions =
                 group.id == GroupNumbers.membership
-                ? .allPartitions : PartitionMap.balancedShare(of: group.id, shardsCount: shardsCount)
+                ? .allPartitions
+                : PartitionMap.balancedShare(of: group.id, shardsCount: shardsCount)
             if version > 3, group.id != GroupNumbers.membership {
                 let (share, descent): (GroupShare, Descent?) = try reader.readFields()
                 (group.partitions, group.descent) = (share.partitions, descent)

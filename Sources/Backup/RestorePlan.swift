@@ -28,7 +28,7 @@ public struct RestorePlan: Sendable {
     /// Of all states so far. The ids of replicas follow from it.
     private var statesHash: UInt64 = 0
     private var seeded: [Seeded] = []
-    /// Of the message groups so far.
+    /// Of the groups so far, except `g1`: its assignment names no partitions.
     private var shares: [GroupShare] = []
     /// The newest of all states so far.
     private var rules = MachineRules()
@@ -73,7 +73,7 @@ public struct RestorePlan: Sendable {
         image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
         image.rules.timelines.markRestored(at: group.index)
-        if !group.partitions.isEmpty { shares.append(group.share) }
+        if group.id != GroupNumbers.membership { shares.append(group.share) }
         statesHash = XXH64.hash(group.stateHash, seed: statesHash)
         return seed(group.id, with: image, at: group.index)
     }
@@ -98,11 +98,18 @@ public struct RestorePlan: Sendable {
             assignment.partitions = shares.first { $0.group == group.id }?.partitions
             return (path: RookeryPaths.group(group.id), data: assignment.encoded())
         }
-        return [
-            (RookeryPaths.root, Bytes()),
-            (RookeryPaths.partitions, PartitionMap(epoch: 1, shares: shares).encoded()),
-            (RookeryPaths.groups, Bytes()),
-        ] + assignments
+        let messages = shares.filter { GroupNumbers.storesMessages($0.group) }
+        let accounts = shares.filter { GroupNumbers.storesAccounts($0.group) }
+        var maps: [(path: ZnodePath, data: Bytes)] = [
+            (RookeryPaths.partitions, PartitionMap(epoch: 1, shares: messages).encoded())
+        ]
+        if !accounts.isEmpty {
+            // Without this znode `g1` has all accounts, in the first epoch.
+            let map = PartitionMap(epoch: PartitionMap.firstAccounts.epoch + 1, shares: accounts)
+            maps.append((RookeryPaths.accounts, map.encoded()))
+        }
+        return [(RookeryPaths.root, Bytes())] + maps + [(RookeryPaths.groups, Bytes())]
+            + assignments
     }
 
     private mutating func seed(

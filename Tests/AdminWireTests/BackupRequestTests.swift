@@ -23,6 +23,7 @@ struct BackupRequestTests {
         status.runs.append(.init(name: "history-100-a-9-9-c", bytes: 9, isDamaged: true))
         #expect(try BackupStatus.decode(status.encoded()) == status)
         status.shares = [GroupShare(ReplicaGroupID(2_000), partitions: 512..<1_024)]
+        status.accounts = [GroupShare(ReplicaGroupID(100_000), partitions: 0..<512)]
         #expect(try BackupStatus.decode(status.encoded()) == status)
     }
 

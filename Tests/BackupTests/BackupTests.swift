@@ -27,6 +27,10 @@ private struct Groups {
         decide(.createGroup(CreateGroup(actor: UserID(1), title: "Rooks", members: [])))
     }
 
+    static func layout() throws -> BackupGroups {
+        try #require(BackupGroups([GroupShare(ReplicaGroupID(100), partitions: .allPartitions)]))
+    }
+
     mutating func decide(_ command: MembershipCommand) {
         index += 1
         var effects: [MembershipEffect] = []
@@ -64,7 +68,7 @@ private struct Cut {
             CapturedState(of: accounts, at: index, time: Groups.now, rules: rules).encode(),
             CapturedState(of: messages, at: index, time: Groups.now, rules: rules).encode(),
         ]
-        var check = CutCheck(shardsCount: 1)
+        var check = CutCheck(of: try Groups.layout())
         let groups = [
             try check.add(accounts.group, at: index, state: states[0]),
             try check.add(messages.group, at: index, state: states[1]),
@@ -118,7 +122,7 @@ struct CutCheckTests {
         var changed = state.array
         changed[40] ^= 1
         for bytes in [Bytes(changed), state.slice(0..<state.count - 1), Bytes()] {
-            var check = CutCheck(shardsCount: 1)
+            var check = CutCheck(of: try Groups.layout())
             let failure = #expect(throws: BackupFailure.self) {
                 try check.open(group, state: bytes)
             }
@@ -224,12 +228,12 @@ struct ContinuationTests {
         var rules = MachineRules(version: timelines.isEmpty ? 1 : 2, revision: 3, shardsCount: 1)
         for timeline in timelines { rules.timelines.begin(timeline) }
         let (index, groups) = (LogIndex(index), Groups())
-        var check = CutCheck(shardsCount: 1, continuing: previous)
+        var check = CutCheck(of: try Groups.layout(), continuing: previous)
         let states = [
             CapturedState(of: groups.accounts, at: index, time: Groups.now, rules: rules),
             CapturedState(of: groups.messages, at: index, time: Groups.now, rules: rules),
         ]
-        let listed = try zip(BackupManifest.groups(shardsCount: 1), states).map {
+        let listed = try zip(Groups.layout().ids, states).map {
             try check.add($0, at: index, state: $1.encode())
         }
         let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)

@@ -12,13 +12,19 @@ import Settings
 import Testing
 import ZooKeeperWire
 
-/// A cluster of one message group with one seal, before and after its split at index 60.
+/// A cluster of `g1` and one message group with one seal. Each may be split at index 60.
 private struct Split {
     static let now = WallTime(milliseconds: 1_800_000_000_000)
     static let parent = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)
     static let halves = [
         GroupShare(ReplicaGroupID(2_000), partitions: 0..<512),
         GroupShare(ReplicaGroupID(2_001), partitions: 512..<1_024),
+    ]
+
+    static let firstAccounts = GroupShare(ReplicaGroupID(1), partitions: .allPartitions)
+    static let accountHalves = [
+        GroupShare(ReplicaGroupID(100_000), partitions: 0..<512),
+        GroupShare(ReplicaGroupID(100_001), partitions: 512..<1_024),
     ]
 
     private var messages = MessageMachine(group: parent.group)
@@ -43,13 +49,26 @@ private struct Split {
 
     /// - Parameter runs: one for each share; the parent's run by default.
     mutating func backUp(
-        _ shares: [GroupShare], at index: UInt64, runs: [Run]? = nil,
+        _ shares: [GroupShare], accounts: [GroupShare] = [firstAccounts], at index: UInt64,
+        runs: [Run]? = nil,
         over previous: BackupManifest? = nil
     ) throws -> BackupManifest {
-        let (index, accounts) = (LogIndex(index), MembershipMachine(group: ReplicaGroupID(1)))
-        var check = CutCheck(of: try #require(BackupGroups(shares)), continuing: previous)
-        states = [CapturedState(of: accounts, at: index, time: Self.now, rules: rules).encode()]
-        var groups = [try check.add(accounts.group, at: index, state: states[0])]
+        let (index, machine) = (LogIndex(index), MembershipMachine(group: ReplicaGroupID(1)))
+        let layout = try #require(BackupGroups(shares, accounts: accounts))
+        var check = CutCheck(of: layout, continuing: previous)
+        var groups: [BackupManifest.Group] = []
+        states = []
+        for share in accounts {
+            var rules = rules
+            let ancestor = Ancestor(Self.firstAccounts, lastIndex: LogIndex(60), lastSeal: .none)
+            if share != Self.firstAccounts { rules.descent = Descent(of: share, from: [ancestor]) }
+            let part = try MembershipMachine(
+                group: share.group, restoring: machine.snapshot(of: share.partitions).encode())
+            let state = CapturedState(of: part, at: index, time: Self.now, rules: rules).encode()
+            try previous?.expectContinuation(of: share.group, at: index, lineage: 0)
+            groups.append(try check.add(share.group, at: index, state: state))
+            states.append(state)
+        }
         for (place, share) in shares.enumerated() {
             var rules = rules
             let ancestor = Ancestor(
@@ -108,20 +127,42 @@ struct SplitBackupTests {
         #expect(throws: BackupFailure.self) { try other.backUp(Split.halves, at: 70, over: before) }
     }
 
+    @Test("membership groups continue a backup of g1, and a manifest has their partitions")
+    mutating func accounts() throws {
+        let (messages, halves) = ([Split.parent], Split.accountHalves)
+        let before = try cluster.backUp(messages, at: 50)
+        let after = try cluster.backUp(messages, accounts: halves, at: 70, over: before)
+        #expect(after.layout == BackupGroups(messages, accounts: halves))
+        #expect(after.layout.ids.map(\.rawValue) == [100_000, 100_001, 100])
+        #expect(before.layout.merged(with: after.layout) == after.layout)
+        #expect(throws: BackupFailure.otherHistory(Split.firstAccounts.group)) {
+            try cluster.backUp(messages, at: 90, over: after)
+        }
+        let beyondTheEnd = try cluster.backUp(messages, at: 61)
+        #expect(throws: BackupFailure.otherHistory(halves[0].group)) {
+            try cluster.backUp(messages, accounts: halves, at: 70, over: beyondTheEnd)
+        }
+        let halfOfFirst = GroupShare(Split.firstAccounts.group, partitions: 0..<512)
+        for wrong in [[halves[0]], [halfOfFirst, halves[1]], Split.halves] {
+            #expect(BackupGroups(messages, accounts: wrong) == nil)
+        }
+    }
+
     @Test("groups must have each partition once, and the newer ones of two nodes count")
     func groups() throws {
         let accounts = GroupShare(ReplicaGroupID(1), partitions: .allPartitions)
         for wrong in [[], [Split.halves[0]], Split.halves.reversed(), [accounts]] {
             #expect(BackupGroups(wrong) == nil)
         }
-        let (old, new) = (BackupGroups(shardsCount: 1), try #require(BackupGroups(Split.halves)))
+        let old = try #require(BackupGroups([Split.parent]))
+        let new = try #require(BackupGroups(Split.halves))
         #expect(old.merged(with: new) == new && new.merged(with: old) == new)
         #expect(new.ids.map(\.rawValue) == [1, 2_000, 2_001])
     }
 
     @Test("a restore places the manifest's groups, and writes them into the tree")
     mutating func restore() throws {
-        let manifest = try cluster.backUp(Split.halves, at: 70)
+        let manifest = try cluster.backUp(Split.halves, accounts: Split.accountHalves, at: 70)
         let (nodes, first) = (
             (1...3).map { NodeDescription(id: NodeID($0), clientURL: "") }, NodeID(1)
         )
@@ -144,14 +185,20 @@ struct SplitBackupTests {
         }
         #expect(
             try PartitionMap(decoding: try data(RookeryPaths.partitions)).shares == Split.halves)
+        let accounts = try PartitionMap(decoding: try data(RookeryPaths.accounts))
+        #expect(accounts.shares == Split.accountHalves)
         let names = try tree.children(at: RookeryPaths.groups, for: []).names
-        #expect(names.compactMap(\.text).sorted() == ["0", "1", "2000", "2001"])
-        for (share, node) in zip(Split.halves, [NodeID(2), NodeID(3)]) {
+        #expect(names.compactMap(\.text).sorted() == ["0", "100000", "100001", "2000", "2001"])
+        var used = Set<NodeID>()
+        for share in Split.accountHalves + Split.halves {
             let assignment = try GroupAssignment(
                 decoding: try data(RookeryPaths.group(share.group)))
             #expect(assignment.partitions == share.partitions && assignment.parent == nil)
-            #expect(assignment.voters == [node] && plan.voters(of: share.group) == [node])
+            #expect(
+                assignment.voters.count == 1 && assignment.voters == plan.voters(of: share.group))
+            used.formUnion(assignment.voters)
         }
+        #expect(used.count == nodes.count)
     }
 
     private static func image(of snapshot: SnapshotFile) throws -> StateImage {

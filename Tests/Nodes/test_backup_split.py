@@ -3,6 +3,7 @@
 import json
 import unittest
 
+import nodes
 import uploads
 from test_backup import Cluster
 from test_erasures import delete
@@ -49,3 +50,69 @@ class Split(unittest.TestCase):
         self.assertEqual(ranges, [[0, 511], [512, 1023]])
         applied = self.control(new, "erasures", "apply", erasures, "--accept-loss")
         self.assertIn("8 applied, 0 pending, 8 unchanged", applied)
+
+    def membership_groups(self, cluster):
+        rows = json.loads(self.control(cluster, "groups", "--json"))
+        return sorted(row["partitions"] for row in rows if row["kind"] == "membership")
+
+    def test_accounts_in_several_groups_are_restored_exported_and_erased(self):
+        old = self.enterContext(Cluster(1, shards=1))
+        old.start()
+        names = ["anna", "benedikt", "cleo", "dora", "eli", "finn"]
+        anna, ben, *others = map(old.register, names)
+        folder, erasures = old.folder / "backup", old.folder / "erasures"
+        self.control(old, "backup", folder)
+        for group in ["1", "100000"]:
+            self.control(old, "group", "split", group, "--wait", "20")
+        friends, blocked = [ben, *others[:2]], others[2:]
+        direct = {}
+        for friend in friends:
+            old.do(anna, "POST", "/v1/friends", {"user": friend["user"]})
+            old.do(friend, "POST", f"/v1/friends/{anna['user']}/accept")
+            body = {"kind": "direct", "user": friend["user"]}
+            direct[friend["user"]] = old.do(anna, "POST", "/v1/chats", body)["chat"]
+        for other in blocked:
+            old.do(anna, "PUT", f"/v1/blocks/{other['user']}")
+        chat = old.create(ben, anna, *others)
+        seq = old.post(ben, chat)
+        key = {"token": self.control(old, "key", "create", "shop").strip()}
+        blocks = old.do(anna, "GET", "/v1/blocks")
+        summary = json.loads(self.control(old, "backup", folder, "--json"))
+        self.assertEqual((summary["membership_groups"], summary["shards"]), (3, 1))
+        old.stop()
+
+        new = self.enterContext(Cluster(2, replicas=1))
+        self.control(new, "restore", folder)
+        new.start()
+        self.assertEqual(self.membership_groups(new), [[0, 255], [256, 511], [512, 1023]])
+        sessions = {session["user"]: session for session in map(new.log_in, names)}
+        anna = sessions[anna["user"]]
+
+        def listed_friends():
+            return {row["user"] for row in new.do(anna, "GET", "/v1/friends")["friends"]}
+
+        self.assertEqual(listed_friends(), set(direct))
+        self.assertEqual(new.do(anna, "GET", "/v1/blocks"), blocks)
+        self.assertEqual(new.sync(anna)[0], {chat, *direct.values()})
+        to_anna = {"kind": "direct", "user": anna["user"]}
+        for user, known in direct.items():
+            self.assertEqual(new.do(sessions[user], "POST", "/v1/chats", to_anna)["chat"], known)
+            new.do(sessions[user], "POST", f"/v1/chats/{known}/messages", nodes.message("again"))
+        for other in blocked:
+            refusal = new.call(sessions[other["user"]], "POST", "/v1/chats", to_anna)[1]
+            self.assertEqual(refusal.get("code"), "not_allowed")
+        self.assertEqual(new.do(key, "GET", "/v1/users/me")["name"], "shop")
+        minted = json.loads(self.control(new, "token", "issue", "finn", "--json"))
+        self.assertEqual(new.do(minted, "GET", "/v1/users/me")["name"], "finn")
+
+        end = json.loads(self.control(new, "user", "export", "benedikt").splitlines()[-1])["end"]
+        self.assertEqual(end["chats"], 2)
+        self.control(new, "user", "erase", "benedikt", "--accept-loss")
+        self.assertEqual(listed_friends(), set(direct) - {ben["user"]})
+        self.assertFalse(new.entries(anna, chat)[seq - 1].get("text"))
+        self.assertNotIn(new.register("benedikt")["user"], sessions)
+        listed = json.loads(self.control(new, "erasures", "export", erasures, "--json"))
+        self.assertEqual(listed["erased_users"], 1)
+        self.control(new, "token", "void")
+        for session in sessions.values():
+            self.assertEqual(new.call(session, "GET", "/v1/users/me")[0], 401)

@@ -19,14 +19,15 @@ struct ListErasures: AdminOperation {
     let input: ErasureQuery
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let (group, groups) = (input.group, node.tables.accounts.shares + node.tables.partitions.shares)
-        guard groups.contains(where: { $0.group == group }) else {
+        let group = input.group
+        let groups = node.tables.accounts.membershipGroups + node.tables.partitions.messageGroups
+        guard groups.contains(group) else {
             guard group == GroupNumbers.membership, input.subject == .messages else {
                 return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
             }
             // A list begins with this page, also after the group has ended.
             var page = ErasurePage([], next: nil)
-            page.groups = groups.map(\.group)
+            page.groups = groups
             return [respond(page)]
         }
         guard node.replicas.isLeader(of: group) else { return [notLeader(node.replicas)] }

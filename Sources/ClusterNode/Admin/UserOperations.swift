@@ -19,7 +19,7 @@ struct ShowUser: AdminOperation {
     static let route = AdminRoutes.userInPath
     let input: UserReference
     /// Still without its chats.
-    private var status: UserStatus?
+    private var status: AdminWire.UserStatus?
 
     init(input: UserReference) { self.input = input }
 

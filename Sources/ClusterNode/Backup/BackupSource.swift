@@ -4,8 +4,11 @@ import Gateway
 import HTTPWire
 import HistoryStorage
 import LogStorage
+import Membership
+import Messages
 import Placement
 import Replication
+import Settings
 
 /// This node's part in a backup: the states that it has captured, until an operator has read them.
 ///

@@ -15,14 +15,14 @@ struct BackupSummary {
             let some = mismatches.prefix(10).map { "\($0.chat)" }.joined(separator: " ")
             console.writeError(
                 "membership and message groups disagreed in the cluster itself on the members of"
- + " \(mismatches.count) chats, such as \(some), and do so in the backup")
+                    + " \(mismatches.count) chats, such as \(some), and do so in the backup")
         }
         let time = manifest.time.iso8601
         guard options.printsJSON else {
             let common = [
                 ("cluster", manifest.cluster), ("backup of", time),
                 ("membership groups", "\(manifest.membershipGroups.count)"),
-("message groups", "\(manifest.messageGroups.count)"),
+                ("message groups", "\(manifest.messageGroups.count)"),
                 ("runs", "\(manifest.runs.count)"),
                 ("size", Quantity.bytes(UInt64(clamping: manifest.bytes))),
             ]
@@ -31,7 +31,7 @@ struct BackupSummary {
         var object: JSONObject = [
             "cluster": .text(manifest.cluster), "time": .integer(manifest.time.milliseconds),
             "shards": .integer(Int64(manifest.messageGroups.count)),
-"membership_groups": .integer(Int64(manifest.membershipGroups.count)),
+            "membership_groups": .integer(Int64(manifest.membershipGroups.count)),
             "runs": .integer(Int64(manifest.runs.count)), "bytes": .integer(Int64(manifest.bytes)),
         ]
         for (key, value) in members { object.set(key, to: value) }

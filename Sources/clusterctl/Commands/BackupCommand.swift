@@ -14,8 +14,8 @@ struct BackupCommand: Command {
             one in FOLDER only when it is complete, and copies only the runs that FOLDER lacks. It has
             neither secrets nor the configuration, nor the znodes of ZooKeeper's clients. If a node
             fails meanwhile, the backup goes on with the others. It names each file it cannot get.
-            JSON: {cluster, time, shards, runs, bytes, copied_runs, copied_run_bytes, captures,
-            runs_only_in_folder, recorded}.
+            JSON: {cluster, time, shards, membership_groups, runs, bytes, copied_runs,
+            copied_run_bytes, captures, runs_only_in_folder, recorded}.
             """)
 
     private let path: String

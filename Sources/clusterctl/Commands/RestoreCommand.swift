@@ -20,7 +20,7 @@ struct RestoreCommand: Command {
             directories must be empty. Start the nodes when each has its directory, from any call
             with this backup and configuration. No node is asked.
             --check needs no configuration; with --config it also checks that the backup fits it.
-            JSON: {cluster, time, shards, runs, bytes, directories}.
+            JSON: {cluster, time, shards, membership_groups, runs, bytes, directories}.
             """)
 
     private static let pieceBytes = 1 << 20

@@ -66,6 +66,18 @@ struct BackupSourceTests {
         #expect(scene.source.captures.map(\.group) == [Self.accounts, Self.messages])
     }
 
+    @Test("with several membership groups, the hold outlasts this node's own captures")
+    func holdsNotes() {
+        var scene = Scene()
+        _ = scene.holds(1)
+        scene.capture(ReplicaGroupID(100_000))
+        #expect(scene.lines() == ["confirm g100000", "respond"])
+        #expect(scene.source.isHoldingNotes)
+        scene.source.endHold()
+        #expect(scene.lines() == ["remove c1"])
+        #expect(!scene.source.isHoldingNotes)
+    }
+
     @Test("a backup that falls silent gives up the outbox soon, and its states later")
     func silence() {
         var scene = Scene()
