@@ -2,7 +2,8 @@ import Base
 import Placement
 import Settings
 
-/// Since when the cluster has had its present nodes and groups, and operators' choices of voters.
+/// Since when the cluster has had its present nodes and groups, operators' choices of voters, and
+/// groups that should split.
 ///
 /// The next controller starts anew, and so waits longer.
 struct BalanceWatch: Sendable {
@@ -16,6 +17,7 @@ struct BalanceWatch: Sendable {
     private let settings: ControllerSettings
     private var changedAt: Instant
     private var orders = SortedMap<ReplicaGroupID, Order>()
+    private var ripeSince = SortedMap<ReplicaGroupID, Instant>()
 
     init(settings: ControllerSettings, startedAt: Instant) {
         self.settings = settings
@@ -27,6 +29,11 @@ struct BalanceWatch: Sendable {
             || picture.members.keys != earlier?.members.keys
         {
             changedAt = now
+        }
+        let wasRipe = ripeSince
+        ripeSince = SortedMap()
+        for (id, size) in picture.sizes where size.isRipe && size.callsForSplit(of: id, settings) {
+            ripeSince[id] = wasRipe[id] ?? now
         }
         let known = orders
         orders = SortedMap()
@@ -45,12 +52,20 @@ struct BalanceWatch: Sendable {
         orders[group]?.replicas == replicas
     }
 
+    /// The groups that should split, the longest waiting first. The delay lets their followers say
+    /// that they lack history, and a new leader correct what the last one has written.
+    func ripeGroups(at now: Instant) -> [ReplicaGroupID] {
+        ripeSince.filter { now >= $0.value + settings.balanceDelay }
+            .sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key)
+    }
+
     func expiredOrders(at now: Instant) -> [ReplicaGroupID] {
         orders.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
     }
 
     func nextDeadline(after now: Instant) -> Instant? {
         let ends = orders.values.map { $0.since + settings.orderedVotersInterval }
-        return (ends + [changedAt + settings.balanceDelay]).filter { $0 > now }.min()
+        let delays = (ripeSince.values + [changedAt]).map { $0 + settings.balanceDelay }
+        return (ends + delays).filter { $0 > now }.min()
     }
 }

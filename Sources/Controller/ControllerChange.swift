@@ -1,3 +1,4 @@
+public import Placement
 public import Base
 public import ZooKeeperWire
 
@@ -30,6 +31,10 @@ public struct ControllerChange: Hashable, Sendable {
         case orderExpired(ReplicaGroupID)
         /// Successors have leaders, and get their partitions.
         case partitions(epoch: UInt64, groupsCount: Int)
+        /// The same for membership groups.
+        case accounts(epoch: UInt64, groupsCount: Int)
+        /// The group has outgrown a limit.
+        case split(ReplicaGroupID)
         /// No successor needs this parent any more.
         case retirement(ReplicaGroupID)
     }
@@ -49,4 +54,15 @@ public enum ControllerDirective: Hashable, Sendable {
     /// `changeDidFinish`.
     case commit(ControllerChangeID, ControllerChange)
     case observe(ControllerObservation)
+}
+
+extension SplitPlan {
+    /// Creates the assignments of the successors.
+    public var creations: [MultiOperation] {
+        successors.map { group, assignment in
+            .create(
+                CreateRequest(
+                    path: RookeryPaths.group(group), data: assignment.encoded(), mode: .persistent))
+        }
+    }
 }

@@ -107,13 +107,13 @@ public struct ControllerInstance: Sendable {
 
     private mutating func note(_ change: ControllerChange, at now: Instant) {
         switch change.reason {
-        case .bootstrap, .format, .record, .gone, .partitions, .retirement: break
+        case .bootstrap, .format, .record, .gone, .partitions, .accounts, .retirement: break
         case .ring(let epoch, _, let voluntaryArcsCount, _):
             epochSeen = max(epochSeen, epoch)
             leading?.ringChangedAt = now
             leading?.ringWantedSince = nil
             if voluntaryArcsCount > 0 { leading?.voluntaryMovedAt = now }
-        case .replica, .leader, .voterAdded, .voterRemoved, .move, .orderExpired:
+        case .replica, .leader, .voterAdded, .voterRemoved, .move, .orderExpired, .split:
             leading?.groupChangedAt = now
         }
     }

@@ -100,6 +100,14 @@ extension ControllerChange.Reason: Loggable {
             .info(
                 "controller.proposed_partitions",
                 "partition map \(epoch) has \(count) message groups", .count(count))
+        case .accounts(let epoch, let count):
+            .info(
+                "controller.proposed_accounts",
+                "map \(epoch) of accounts has \(count) membership groups", .count(count))
+        case .split(let group):
+            .info(
+                "controller.proposed_split", "\(group) has outgrown its limit: splitting it",
+                .group(group))
         case .retirement(let group):
             .info(
                 "controller.proposed_retirement",

@@ -95,17 +95,17 @@ extension ControllerPlanner {
         }
     }
 
-    /// Only the groups that the map names, so that a retired group never returns.
+    /// Only the groups that the maps name, so that a retired group never returns.
     private func foundGroups(
         _ picture: DecodedTables, by map: PartitionMap?, in format: ClusterFormat,
         into operations: inout [MultiOperation]
     ) {
         var ranges = SortedMap<ReplicaGroupID, PartitionRange>()
         for share in map?.shares ?? [] { ranges[share.group] = share.partitions }
-        let named = foundation.groups.keys + picture.facts.votersInForce.keys
-        let others = Set(named.filter { !GroupNumbers.storesMessages($0) }).sorted()
-        for id in others + ranges.keys where operations.count < settings.creationsPerChangeMaximum {
-            let range = format >= .third ? ranges[id] : nil
+        for share in Self.servingAccounts(picture) { ranges[share.group] = share.partitions }
+        for id in [GroupNumbers.coordination] + ranges.keys
+        where operations.count < settings.creationsPerChangeMaximum {
+            let range = format >= .third && id != GroupNumbers.membership ? ranges[id] : nil
             var assignment: GroupAssignment?
             if picture.isVacant(RookeryPaths.group(id)) {
                 assignment = firstAssignment(of: id, picture, in: format)
@@ -116,6 +116,15 @@ extension ControllerPlanner {
             guard let assignment else { continue }
             operations.append(picture.writing(assignment.encoded(), to: RookeryPaths.group(id)))
         }
+    }
+
+    /// Without a published map, `g1` serves only until one of its successors has had a leader.
+    private static func servingAccounts(_ picture: DecodedTables) -> [GroupShare] {
+        let hasSplit = picture.facts.votersInForce.keys.contains {
+            GroupNumbers.storesAccounts($0) && GroupNumbers.isSuccessor($0)
+        }
+        return hasSplit && picture.isVacant(RookeryPaths.accounts)
+            ? [] : picture.accounts?.shares ?? []
     }
 
     /// Nil if nobody here knows where the group is. Other nodes than its own would create it empty.
@@ -136,7 +145,8 @@ extension ControllerPlanner {
         let count = Int(picture.facts.rules?.shardsCount ?? 0)
         let isKnown = (1...Int(Limits.partitionsCount)).contains(count)
         let first = isKnown ? PartitionMap.balanced(shardsCount: count) : foundation.partitions
-        guard picture.groups.keys.contains(where: GroupNumbers.isSuccessor) else { return first }
+        let groups = picture.groups.keys.filter(GroupNumbers.storesMessages)
+        guard groups.contains(where: GroupNumbers.isSuccessor) else { return first }
         return Self.map(after: first, picture)
     }
 

@@ -7,22 +7,26 @@ import ZooKeeperWire
 extension ControllerPlanner {
     /// Gives their partitions to successors that have had a leader.
     func publication(_ picture: DecodedTables) -> ControllerChange? {
-        guard let old = picture.partitions, let map = Self.map(after: old, picture) else {
+        if let old = picture.partitions, let map = Self.map(after: old, picture) {
+            return ControllerChange(
+                reason: .partitions(epoch: map.epoch, groupsCount: map.shardsCount),
+                operations: [picture.writing(map.encoded(), to: RookeryPaths.partitions)])
+        }
+        guard let old = picture.accounts, let map = Self.map(after: old, picture) else {
             return nil
         }
         return ControllerChange(
-            reason: .partitions(epoch: map.epoch, groupsCount: map.shardsCount),
-            operations: [picture.writing(map.encoded(), to: RookeryPaths.partitions)])
+            reason: .accounts(epoch: map.epoch, groupsCount: map.shardsCount),
+            operations: [picture.writing(map.encoded(), to: RookeryPaths.accounts)])
     }
 
-    /// Nil if no successor is new, or a parent would keep some of its partitions.
+    /// Nil if no successor of the map's kind is new, or a parent would keep some of its partitions.
     static func map(after old: PartitionMap, _ picture: DecodedTables) -> PartitionMap? {
-        let begun = picture.groups.compactMap { id, assignment -> GroupShare? in
-            guard GroupNumbers.isSuccessor(id), picture.facts.votersInForce[id] != nil else {
-                return nil
-            }
-            return assignment.partitions.map { GroupShare(id, partitions: $0) }
-        }
+        let isAccounts = old.messageGroups.contains(where: GroupNumbers.storesAccounts)
+        let begun = picture.groups.keys.filter { id in
+            GroupNumbers.isSuccessor(id) && GroupNumbers.storesAccounts(id) == isAccounts
+                && picture.facts.votersInForce[id] != nil
+        }.compactMap(picture.share)
         guard !begun.isEmpty, old.epoch < UInt64(Int64.max) else { return nil }
         let (before, shares) = (old.shares, old.succeeded(by: begun).shares)
         let whole = Set(before + begun)
@@ -34,11 +38,11 @@ extension ControllerPlanner {
 
     /// Deletes a group whose partitions have passed on, when no successor waits for it any more.
     func retirement(_ picture: DecodedTables) -> ControllerChange? {
-        guard let map = picture.partitions else { return nil }
-        let serving = Set(map.messageGroups)
-        for (id, assignment) in picture.groups where !serving.contains(id) {
-            guard let range = assignment.partitions,
-                let heirs = map.successors(of: GroupShare(id, partitions: range))?.map(\.group),
+        let serving = Set([picture.partitions, picture.accounts].flatMap { $0?.messageGroups ?? [] })
+        for id in picture.groups.keys where !serving.contains(id) {
+            let map = GroupNumbers.storesAccounts(id) ? picture.accounts : picture.partitions
+            guard let share = picture.share(of: id),
+                let heirs = map?.successors(of: share)?.map(\.group),
                 heirs.allSatisfy({ picture.groups[$0] != nil }),
                 !picture.groups.values.contains(where: { $0.parent == id })
             else { continue }

@@ -15,14 +15,20 @@ struct DecodedTables: Sendable {
     /// Nil when it is not there, is empty, or does not decode.
     private(set) var ring: Ring?
     private(set) var partitions: PartitionMap?
+    /// While its znode is vacant, `g1` has all partitions. Nil if it does not decode.
+    private(set) var accounts: PartitionMap?
     private(set) var format: ClusterFormat?
     private(set) var settings: SettingsTable?
     /// Empty before format 3.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     private(set) var members = SortedMap<NodeID, Member>()
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
+    private(set) var sizes = SortedMap<ReplicaGroupID, GroupSize>()
     private(set) var deltas: [RingEpoch] = []
     private(set) var undecodable = SortedMap<ZnodePath, DecodeFailure>()
+
+    private static let firstAccounts = PartitionMap(
+        epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
 
     /// - Parameter earlier: what it says of znodes that did not change is taken over.
     init(_ facts: ControllerFacts, after earlier: DecodedTables?) {
@@ -34,6 +40,10 @@ struct DecodedTables: Sendable {
         partitions = take(RookeryPaths.partitions, earlier?.partitions, from: earlier) {
             bytes throws(DecodeFailure) in try PartitionMap(decoding: bytes)
         }
+        accounts = take(RookeryPaths.accounts, earlier?.accounts, from: earlier) {
+            bytes throws(DecodeFailure) in try PartitionMap(decoding: bytes)
+        }
+        if isVacant(RookeryPaths.accounts) { accounts = Self.firstAccounts }
         format = take(RookeryPaths.format, earlier?.format, from: earlier) {
             bytes throws(DecodeFailure) in try FormatTable(decoding: bytes).format
         }
@@ -57,6 +67,9 @@ struct DecodedTables: Sendable {
                 groups[id] = take(path, earlier?.groups[id], from: earlier) {
                     bytes throws(DecodeFailure) in try GroupAssignment(decoding: bytes)
                 }
+                sizes[id] = take(RookeryPaths.size(of: id), earlier?.sizes[id], from: earlier) {
+                    bytes throws(DecodeFailure) in try GroupSize(decoding: bytes)
+                }
             } else if let epoch: RingEpoch = RookeryPaths.number(
                 path, below: RookeryPaths.deltas)
             {
@@ -70,6 +83,12 @@ struct DecodedTables: Sendable {
     func isVacant(_ path: ZnodePath) -> Bool { facts.znodes[path]?.data.isEmpty ?? true }
 
     func version(of path: ZnodePath) -> Int32? { facts.znodes[path]?.version }
+
+    /// The partitions of a group with an assignment; nil if that does not say them.
+    func share(of group: ReplicaGroupID) -> GroupShare? {
+        let whole: PartitionRange? = group == GroupNumbers.membership ? .allPartitions : nil
+        return (groups[group]?.partitions ?? whole).map { GroupShare(group, partitions: $0) }
+    }
 
     /// A node without a record is active.
     func state(of node: NodeID) -> NodeRecord.State { roster[node]?.state ?? .active }

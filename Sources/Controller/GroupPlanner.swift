@@ -42,7 +42,8 @@ struct GroupPlanner {
         let free = moving.count < settings.groupsMovingMaximum ? settled.filter(hasQuorum) : []
         if let change = free.firstResult(repair) ?? free.firstResult(addition) { return change }
         if let change = free.firstResult(evacuation) ?? leader() { return change }
-        return free.firstResult(reduction) ?? release() ?? balancingMove()
+        if let change = free.firstResult(reduction) ?? release() { return change }
+        return balance.ripeGroups(at: now).firstResult(split) ?? balancingMove()
     }
 
     // MARK: Voters
@@ -141,6 +142,38 @@ struct GroupPlanner {
             let leader = $0.assignment.preferredLeader
             return change($0, .leader($0.group, leader), given: leader)
         }
+    }
+
+    // MARK: Splits
+
+    /// Plans what `clusterctl group split` would, if nothing speaks against it that would refuse
+    /// that order. The leader vouches for the voters' logs with `GroupSize.isRipe`.
+    private func split(of group: ReplicaGroupID) -> ControllerChange? {
+        guard picture.format ?? .first >= .third, groups.count == picture.groups.count,
+            balance.isCalm(at: now), let assignment = groups[group], assignment.parent == nil,
+            picture.facts.votersInForce[group] == assignment.voters,
+            assignment.voters.allSatisfy(canSplit),
+            let share = picture.share(of: group), share.partitions.count > 1
+        else { return nil }
+        // A recovered tree may lack groups whose numbers are taken.
+        let known = picture.facts.votersInForce.keys
+        guard known.allSatisfy({ groups[$0] != nil }) else { return nil }
+        let plan = SplitPlan(
+            of: share, assignment, leaders: groups.map { ($0.key, $0.value.preferredLeader) },
+            active: assignment.voters.filter(isUsable))
+        let relied =
+            [RookeryPaths.voters(of: group), RookeryPaths.size(of: group)]
+            + assignment.voters.map(RookeryPaths.node)
+        let write = picture.writing(plan.parent.encoded(), to: RookeryPaths.group(group))
+        return ControllerChange(
+            reason: .split(group),
+            operations: relied.compactMap(picture.checking) + [write] + plan.creations)
+    }
+
+    private func canSplit(on node: NodeID) -> Bool {
+        picture.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
+            && picture.version(of: RookeryPaths.lowDisk(of: node)) == nil
+            && picture.version(of: RookeryPaths.lacksHistory(of: node)) == nil
     }
 
     // MARK: Balance

@@ -37,6 +37,16 @@ public enum RookeryPaths {
         groups.child(named: Bytes(id.digits))
     }
 
+    /// The voters in force, as the group's leader has written them.
+    public static func voters(of group: ReplicaGroupID) -> ZnodePath {
+        self.group(group).child(named: "voters")
+    }
+
+    /// A `GroupSize`; missing before format 3, and while the group is small.
+    public static func size(of group: ReplicaGroupID) -> ZnodePath {
+        self.group(group).child(named: "size")
+    }
+
     /// A `GroupRecovery`; missing for a group that never lost its majority for good.
     public static func recovery(of group: ReplicaGroupID) -> ZnodePath {
         self.group(group).child(named: "recovered")
@@ -50,6 +60,11 @@ public enum RookeryPaths {
     /// Exists while the node has little space on its disk.
     public static func lowDisk(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "low-disk")
+    }
+
+    /// Exists while the node lacks runs or attachments of a group that should split.
+    public static func lacksHistory(of node: NodeID) -> ZnodePath {
+        record(of: node).child(named: "lacks-history")
     }
 
     /// The number that the znode right below `parent` is named after; nil for any other path.

@@ -11,7 +11,7 @@ public struct GroupAssignment: Hashable, Sendable {
     public let voters: [NodeID]
     /// One of `voters`.
     public let preferredLeader: NodeID
-    /// Of a message group, from format 3 on. They never change.
+    /// From format 3 on. They never change. `g1` has all, and says so only when it splits.
     public var partitions: PartitionRange?
     /// The group from which this one goes on, until all its voters have begun it.
     public var parent: ReplicaGroupID?

@@ -74,9 +74,7 @@ public struct ReplicaMoves: Sendable {
         among movable: [ReplicaGroupID], from givers: [NodeID], to receivers: [NodeID]
     ) -> Move? {
         let ofMessages = counts(of: GroupNumbers.storesMessages)
-        let ofMembership = counts {
-            $0 != GroupNumbers.coordination && !GroupNumbers.storesMessages($0)
-        }
+        let ofMembership = counts(of: GroupNumbers.storesAccounts)
         var best: (move: Move, gain: (Int, Int))?
         for group in movable {
             guard let assignment = groups[group] else { continue }

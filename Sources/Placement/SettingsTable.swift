@@ -8,7 +8,7 @@ public import Base
 public struct SettingsTable: Hashable, Sendable {
     public var revision: UInt64
     public var limits: MachineLimits
-    /// The voters that the membership group and each message group should have. Nil before format
+    /// The voters that each membership group and message group should have. Nil before format
     /// 3, when the configuration files say it.
     public var replicas: Int?
 

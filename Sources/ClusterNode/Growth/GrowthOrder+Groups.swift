@@ -28,7 +28,11 @@ extension GrowthOrder {
     ) -> [ReplicaGroupID] {
         let heirs = (facts.reports ?? []).flatMap { $0.holdings?.replicas ?? [] }
             .filter { $0.ancestors.contains(group) }.map(\.group)
-        return facts.tables.publishedPartitions?.shares.map(\.group).filter(heirs.contains) ?? []
+        let tables = facts.tables
+        let map =
+            GroupNumbers.storesAccounts(group)
+            ? tables.publishedAccounts : tables.publishedPartitions
+        return map?.shares.map(\.group).filter(heirs.contains) ?? []
     }
 
     private static func splitRunning(_ group: ReplicaGroupID) -> Refusal {
@@ -117,35 +121,31 @@ extension GrowthOrder {
                 ended: [group], begun: heirs, outcome: isRetired ? .unchanged : .begun)
             return Plan(operations: [], answer: answer.encoded(), result: .unchanged)
         }
-        var parent = try assignment(of: group, facts)
+        let parent = try assignment(of: group, facts)
         let partitions = try divisiblePartitions(of: group, facts)
         try requireCalm(group, parent, facts)
-        let successors = successors(of: GroupShare(group, partitions: partitions), parent, tables)
-        parent = parent.led(by: parent.preferredLeader)
-        (parent.partitions, parent.successors) = (partitions, successors.map(\.group))
-        // Two splits at once choose the same numbers, so one of them fails.
-        let creations = successors.map { group, assignment in
-            MultiOperation.create(
-                CreateRequest(
-                    path: RookeryPaths.group(group), data: assignment.encoded(), mode: .persistent))
-        }
+        let split = SplitPlan(
+            of: GroupShare(group, partitions: partitions), parent,
+            leaders: tables.groups.map { ($0.id, $0.preferredLeader) },
+            active: parent.voters.filter { tables.roster[$0]?.state == .active })
+        let answer = GroupSplit(ended: [group], begun: split.parent.successors, outcome: .begun)
         return Plan(
-            operations: tables.checking([ClusterTables.voters(of: group)])
-                + [tables.writing(parent.encoded(), to: path)] + creations,
-            answer: GroupSplit(ended: [group], begun: parent.successors, outcome: .begun).encoded(),
-            result: .begun)
+            operations: tables.checking([RookeryPaths.voters(of: group)])
+                + [tables.writing(split.parent.encoded(), to: path)] + split.creations,
+            answer: answer.encoded(), result: .begun)
     }
 
     private static func divisiblePartitions(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) throws(Refusal) -> PartitionRange {
-        let advice = "choose a message group from \"clusterctl groups\""
         guard group != GroupNumbers.coordination else {
-            throw Refusal("coordination_group", "\(group) holds the one tree: \(advice)")
+            throw Refusal(
+                "coordination_group",
+                "\(group) holds the one tree: choose another group from \"clusterctl groups\"")
         }
         guard let partitions = facts.tables.share(of: group)?.partitions else {
-            throw Refusal(
-                "not_supported", "\(group) holds the accounts and cannot be split: \(advice)")
+            let message = "the controller has not written the partitions of \(group): try again"
+            throw Refusal("not_ready", message, status: 503).forNow
         }
         guard partitions.count > 1 else {
             throw Refusal("one_partition", "\(group) has only one partition: split another group")
@@ -175,26 +175,4 @@ extension GrowthOrder {
             .forNow
     }
 
-    /// The first stays with the parent's leader. The second goes to the voter that leads least.
-    private static func successors(
-        of share: GroupShare, _ parent: GroupAssignment, _ tables: ClusterTables
-    ) -> [(group: ReplicaGroupID, assignment: GroupAssignment)] {
-        let highest = tables.groups.map(\.id).filter(GroupNumbers.storesMessages).max()
-        let first = max(GroupNumbers.successorsFirst, (highest?.rawValue ?? 0) + 1)
-        let others = parent.voters.filter {
-            $0 != parent.preferredLeader && tables.roster[$0]?.state == .active
-        }
-        let loads = others.map { node in (tables.groups.count { $0.preferredLeader == node }, node)
-        }
-        let leaders = [parent.preferredLeader, loads.min(by: <)?.1 ?? parent.preferredLeader]
-        let whole = share.partitions
-        let middle = whole.lowerBound + UInt16(whole.count / 2)
-        return [whole.lowerBound..<middle, middle..<whole.upperBound].enumerated().map {
-            place, half in
-            var assignment = GroupAssignment(
-                epoch: 1, voters: parent.voters, preferredLeader: leaders[place])
-            (assignment.partitions, assignment.parent) = (half, share.group)
-            return (ReplicaGroupID(first + UInt32(place)), assignment)
-        }
     }
-}

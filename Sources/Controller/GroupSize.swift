@@ -1,0 +1,66 @@
+public import Base
+internal import JSON
+public import Settings
+
+/// What the leader of a group writes into `/rookery/groups/<id>/size`, as
+/// `{"state":1048576,"history":0,"ripe":false}`.
+public struct GroupSize: Hashable, Sendable {
+    /// A split of accounts is rarer and may pause for longer, so their groups grow larger.
+    private static let accountsFactor = 8
+    /// Smaller changes are not written, so small groups write nothing.
+    private static let stepBytesMinimum = 1 << 20
+
+    /// Of its last snapshot.
+    public var stateBytes: Int
+    /// Of its runs and attachments.
+    public var historyBytes: Int
+    /// The leader finds that the group should split now: it is over a limit, all voters are in
+    /// step, and it shares no runs.
+    public var isRipe: Bool
+
+    public init(stateBytes: Int = 0, historyBytes: Int = 0, isRipe: Bool = false) {
+        (self.stateBytes, self.historyBytes, self.isRipe) = (stateBytes, historyBytes, isRipe)
+    }
+
+    /// Whether the group is over a limit, and not too large to split without an operator.
+    public func callsForSplit(of group: ReplicaGroupID, _ settings: ControllerSettings) -> Bool {
+        let (state, history) = (Self.stateLimit(of: group, settings), settings.splitHistoryBytes)
+        let isOver = state > 0 && stateBytes > state || history > 0 && historyBytes > history
+        return isOver && !needsOperator(for: group, settings)
+    }
+
+    /// Whether a split would pause for so long that an operator should choose its moment.
+    public func needsOperator(for group: ReplicaGroupID, _ settings: ControllerSettings) -> Bool {
+        let limit = Self.stateLimit(of: group, settings)
+        return limit > 0 && stateBytes > 2 * limit
+    }
+
+    /// Whether it should replace what the tree has: a size has changed by a tenth, or `isRipe` has.
+    public func supersedes(_ written: GroupSize) -> Bool {
+        let pairs = [(stateBytes, written.stateBytes), (historyBytes, written.historyBytes)]
+        return isRipe != written.isRipe
+            || pairs.contains { abs($0 - $1) >= max($1 / 10, Self.stepBytesMinimum) }
+    }
+
+    private static func stateLimit(of group: ReplicaGroupID, _ settings: ControllerSettings) -> Int {
+        settings.splitStateBytes * (GroupNumbers.storesAccounts(group) ? accountsFactor : 1)
+    }
+
+    public func encoded() -> Bytes {
+        var json = JSONWriter(reserving: 64)
+        json.beginObject()
+        json.member("state", Int64(stateBytes))
+        json.member("history", Int64(historyBytes))
+        json.member("ripe", isRipe)
+        json.endObject()
+        return json.take()
+    }
+
+    public init(decoding bytes: Bytes) throws(DecodeFailure) {
+        let object = try JSONValue.parsed(bytes)
+        guard let state = object["state"]?.integer, let history = object["history"]?.integer,
+            let isRipe = object["ripe"]?.bool, state >= 0, history >= 0
+        else { throw .invalid(what: "the size of a group", offset: 0) }
+        self.init(stateBytes: Int(state), historyBytes: Int(history), isRipe: isRipe)
+    }
+}
