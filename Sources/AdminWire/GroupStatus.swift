@@ -48,8 +48,10 @@ public struct GroupStatus: AdminShape {
     public var preferred: NodeID?
     /// Initial voters that must be reachable once before the group can be bootstrapped, ascending.
     public var waitsFor: [NodeID] = []
-    /// Of a message group; nil from nodes of an earlier version.
+    /// Nil for the coordination group, and from nodes of an earlier version.
     public var partitions: PartitionRange?
+    /// Of a membership group; nil from nodes of an earlier version.
+    public var accounts: UInt64?
     /// Successors serve its partitions. It stays until they are in step.
     public var hasEnded = false
 
@@ -89,6 +91,7 @@ public struct GroupStatus: AdminShape {
         json.member("preferred", numbered: preferred)
         json.member("waits_for", ids: waitsFor)
         json.member(partitions: partitions)
+        if let accounts { json.member("accounts", accounts) }
         if hasEnded { json.member("ended", true) }
         if let digest { json.member("digest", digest: digest) }
         json.endObject()
@@ -115,6 +118,7 @@ public struct GroupStatus: AdminShape {
         preferred = try fields.numberedIfAny("preferred")
         waitsFor = try fields.idsIfAny("waits_for")
         partitions = try fields.partitionsIfAny()
+        accounts = fields.value("accounts") == nil ? nil : try fields.number("accounts")
         hasEnded = try fields.flagIfAny("ended")
     }
 }

@@ -91,8 +91,13 @@ public struct GroupSummary: Hashable {
         (left.term, left.commit, left.applied) < (right.term, right.commit, right.applied)
     }
 
-    /// Of a message group, if a replica says them.
+    /// Nil for the coordination group, and if no replica says them.
     public var partitions: PartitionRange? { replicas.compactMap(\.partitions).first }
+
+    /// Of a membership group, in the replica that has applied most.
+    public var accounts: UInt64? {
+        replicas.filter { $0.accounts != nil }.max { $0.applied < $1.applied }?.accounts
+    }
 
     /// Whether successors serve its partitions.
     public var hasEnded: Bool { replicas.contains(where: \.hasEnded) }

@@ -27,9 +27,6 @@ struct DecodedTables: Sendable {
     private(set) var deltas: [RingEpoch] = []
     private(set) var undecodable = SortedMap<ZnodePath, DecodeFailure>()
 
-    private static let firstAccounts = PartitionMap(
-        epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
-
     /// - Parameter earlier: what it says of znodes that did not change is taken over.
     init(_ facts: ControllerFacts, after earlier: DecodedTables?) {
         self.facts = facts
@@ -43,7 +40,7 @@ struct DecodedTables: Sendable {
         accounts = take(RookeryPaths.accounts, earlier?.accounts, from: earlier) {
             bytes throws(DecodeFailure) in try PartitionMap(decoding: bytes)
         }
-        if isVacant(RookeryPaths.accounts) { accounts = Self.firstAccounts }
+        if isVacant(RookeryPaths.accounts) { accounts = .firstAccounts }
         format = take(RookeryPaths.format, earlier?.format, from: earlier) {
             bytes throws(DecodeFailure) in try FormatTable(decoding: bytes).format
         }

@@ -156,8 +156,11 @@ struct GroupPlanner {
             let share = picture.share(of: group), share.partitions.count > 1
         else { return nil }
         // A recovered tree may lack groups whose numbers are taken.
-        let known = picture.facts.votersInForce.keys
-        guard known.allSatisfy({ groups[$0] != nil }) else { return nil }
+        let isAccounts = GroupNumbers.storesAccounts(group)
+        let known = picture.facts.votersInForce.keys + groups.keys
+        guard let newest = known.filter({ GroupNumbers.storesAccounts($0) == isAccounts }).max(),
+            groups[newest] != nil
+        else { return nil }
         let plan = SplitPlan(
             of: share, assignment, leaders: groups.map { ($0.key, $0.value.preferredLeader) },
             active: assignment.voters.filter(isUsable))

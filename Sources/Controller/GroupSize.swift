@@ -1,5 +1,5 @@
 public import Base
-internal import JSON
+internal import Placement
 public import Settings
 
 /// What the leader of a group writes into `/rookery/groups/<id>/size`, as
@@ -57,9 +57,15 @@ public struct GroupSize: Hashable, Sendable {
     }
 
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
-        let object = try JSONValue.parsed(bytes)
-        guard let state = object["state"]?.integer, let history = object["history"]?.integer,
-            let isRipe = object["ripe"]?.bool, state >= 0, history >= 0
+        let object: JSONValue
+        do throws(JSONFailure) {
+            object = try JSONValue.parse(bytes)
+        } catch {
+            throw .invalid(what: "JSON: \(error)", offset: 0)
+        }
+        guard let fields = object.object, let state = fields["state"]?.integer,
+            let history = fields["history"]?.integer, let isRipe = fields["ripe"]?.bool,
+            state >= 0, history >= 0
         else { throw .invalid(what: "the size of a group", offset: 0) }
         self.init(stateBytes: Int(state), historyBytes: Int(history), isRipe: isRipe)
     }

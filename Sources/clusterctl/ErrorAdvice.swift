@@ -117,7 +117,7 @@ enum ErrorAdvice {
         ),
         (
             "not_supported",
-            "A node or the format in force is too old for this, or the group cannot do it.",
+            "A node or the format in force is too old for this.",
             "See `message`, and `clusterctl upgrade`."
         ),
         ("last_node", "No other active node serves clients.", "Add or undrain a node first."),

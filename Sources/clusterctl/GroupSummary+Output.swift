@@ -7,6 +7,7 @@ extension GroupSummary {
         json.member("group", UInt64(group.rawValue))
         json.member("kind", kind.rawValue)
         json.member(partitions: partitions)
+        if let accounts { json.member("accounts", accounts) }
         if hasEnded { json.member("ended", true) }
         json.key("leader")
         if let leader { json.value(UInt64(leader.rawValue)) } else { json.null() }
@@ -42,7 +43,7 @@ extension GroupSummary {
         var table = Table(columns: [
             .init("GROUP"), .init("KIND"), .init("LEADER"), .init("LEASE"), .init("PREFERRED"),
             .init("TERM", .right), .init("COMMIT", .right), .init("APPLIED", .right),
-            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"),
+            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"), .init("ACCOUNTS", .right),
         ])
         for group in summaries {
             table.append([
@@ -52,6 +53,7 @@ extension GroupSummary {
                 group.preferred.map { "\($0)" } ?? Table.nothing, group.term.digits,
                 group.commit.digits, group.applied.digits, group.votersText,
                 list(group.nodes(.learner)), list(group.replicas.map(\.node)), group.partitionsText,
+                group.accounts.map { "\($0)" } ?? Table.nothing,
             ])
         }
         return table

@@ -45,6 +45,7 @@ public struct Diagnosis {
         case .versionsMixed: distinct(code) + mixedCommits
         case .hookParked, .filesDiffer: distinct(code)
         case .changeStuck: stuckChanges
+        case .groupLarge: seen(code).map(large)
         case .nodeDraining:
             seen(code).compactMap { symptom in
                 symptom.node.map { problem(code, "\($0) \(symptom.detail)", on: $0) }
@@ -185,19 +186,34 @@ public struct Diagnosis {
         var found = problem(
             .groupLeaderless, "\(Self.names(ids)) \(ids.count == 1 ? "has" : "have") no leader",
             on: nil, seconds: age(.groupLeaderless, in: ids) ?? lost)
-        found.means =
-            if stopped.contains(where: { $0.kind == .coordination }) {
-                "Without g0, all nodes reject clients."
-            } else if stopped.contains(where: { $0.kind == .membership }) {
-                "Without g1, users cannot log in, connect or change chats."
-            } else {
-                "Users can neither read nor write the chats that are stored there."
-            }
+        found.means = consequence(of: stopped)
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
         if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
+    }
+
+    private func consequence(of stopped: [GroupSummary]) -> String {
+        if stopped.contains(where: { $0.kind == .coordination }) {
+            return "Without g0, all nodes reject clients."
+        }
+        let accounts = stopped.filter { $0.kind == .membership }.map(\.group)
+        guard !accounts.isEmpty else {
+            return "Users can neither read nor write the chats that are stored there."
+        }
+        let isPart = groups.contains { $0.kind == .membership && $0.leader != nil }
+        return "Without \(Self.names(accounts)), "
+            + (isPart
+                ? "the users who are stored there cannot log in or connect, and calls that need"
+                    + " these users, or the chats and names there, fail."
+                : "users cannot log in, connect or change chats.")
+    }
+
+    private func large(_ symptom: Symptom) -> Problem {
+        var found = problem(.groupLarge, symptom.detail, on: nil, seconds: symptom.seconds)
+        found.command = symptom.group.map { "clusterctl group split \($0)" }
+        return found
     }
 
     private var behind: [Problem] {
@@ -338,7 +354,8 @@ extension ProblemCode {
         case .clockOff: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .linkBroken: "clusterctl events --level warn"
-        case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer: nil
+        case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer, .groupLarge:
+            nil
         }
     }
 }

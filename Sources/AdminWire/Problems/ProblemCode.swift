@@ -27,6 +27,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
+    case groupLarge = "group_large"
     case nodeDraining = "node_draining"
     case nodeNotice = "node_notice"
 
@@ -49,7 +50,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer:
             .warning
-        case .nodeDraining, .nodeNotice: .notice
+        case .groupLarge, .nodeDraining, .nodeNotice: .notice
         }
     }
 
@@ -59,7 +60,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
-            .backupOld, .pushFailing, .filesDiffer, .nodeDraining:
+            .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining:
             0
         case .groupLeaderless: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -95,6 +96,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A removal or a split has made no progress for a minute. It is critical while partitions wait."
         case .filesDiffer:
             "The nodes' files name different `hooks` or `accounts.appKeys`."
+        case .groupLarge:
+            "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."
         case .diskFullSoon:
             "A disk is nearly full, or will be in 24 hours at the rate of the last hour."
@@ -137,9 +140,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .replicaBehind: "The group may stall if it loses another voter."
         case .votersMissing: "The group survives fewer failures than planned."
         case .changeStuck:
-            "The node cannot leave, or no other group can split. While partitions wait, nobody serves their chats."
+            "The node cannot leave, or no other group can split. While partitions wait, nobody serves their chats or accounts."
         case .filesDiffer:
             "A leader without a hook holds up its events, and a key works on some nodes only."
+        case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
             "The node gives up its arcs and leaderships. Load balancers send it no clients."
         case .diskFullSoon: "On a full disk the node rejects writes."
@@ -182,7 +186,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeUnreported: "Check that it runs the same version and has the same admin token."
         case .restartBlocked:
             "Repair the file that it names, and check it with `clusterctl config check`."
-        case .nodeNotReady: "Check that g1 has a leader, then read the node's log."
+        case .nodeNotReady: "Check that a membership group has a leader, then read the node's log."
         case .replicaBehind:
             "Wait if the node receives a snapshot. Otherwise check its disk and network."
         case .votersMissing:
@@ -192,6 +196,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Remove the obstacle that it names. The change then goes on by itself. `clusterctl"
                 + " node undrain` ends a removal."
         case .filesDiffer: "Make the files agree, and restart the nodes whose files changed."
+        case .groupLarge: "Split it at a quiet hour with `clusterctl group split`."
         case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."
         case .diskFullSoon: "Free or add space."
         case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."

@@ -1,3 +1,4 @@
+import Membership
 import AdminWire
 import Base
 import Placement
@@ -22,6 +23,9 @@ extension GroupStatus {
             status.lastTerm = raft.lastTerm
             status.partitions = tables.share(of: group.id)?.partitions
             status.hasEnded = replicas.end(of: group.id) != nil
+            if case .counts(let users, _, _)? = replicas.accountCounts(of: group.id) {
+                status.accounts = users
+            }
             let preferred = tables.assignments[group.id]?.preferredLeader ?? group.preferredLeader
             status.describe(raft, preferred: preferred, at: now)
             return status
@@ -79,5 +83,11 @@ extension GroupStatus.Role {
         case .follower: self = .follower
         case .candidate, .preCandidate: self = .candidate
         }
+    }
+}
+
+extension ReplicaSet {
+    fileprivate func accountCounts(of group: ReplicaGroupID) -> MembershipAnswer? {
+        GroupNumbers.storesAccounts(group) ? answer(MembershipQuery.counts, of: group) : nil
     }
 }

@@ -1,3 +1,4 @@
+import Membership
 import AdminWire
 import Base
 import Gateway
@@ -74,6 +75,8 @@ struct MetricsPage {
         case .groupCommit: return byGroup(\.commit.rawValue)
         case .groupApplied: return byGroup(\.applied.rawValue)
         case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
+        case .accounts: return .counts(serving.map { ($0.group.digits, $0.accounts ?? 0) })
+        case .notesWaiting: return .counts(serving.map { notesWaiting(in: $0.group, replicas) })
         case .nodes: return .counts(overview.nodesByState)
         case .groupsChanging: return .counts(overview.changingGroups)
         case .replicasToMove: return .count(overview.replicasToMoveCount)
@@ -90,6 +93,13 @@ struct MetricsPage {
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
         case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
         }
+    }
+
+    /// The replicas of membership groups. An ended one would count what its successors have.
+    private var serving: [GroupStatus] { groups.filter { $0.kind == .membership && !$0.hasEnded } }
+
+    private func notesWaiting(in group: ReplicaGroupID, _ replicas: ReplicaSet) -> (String, Int) {
+        (group.digits, replicas.withMembership(of: group) { $0.notesCount } ?? 0)
     }
 
     /// In the groups that this node leads, for the slowest reader of each.

@@ -26,10 +26,9 @@ extension NodeInstance {
         return isWhole && reachesMembership ? .ready : .starting
     }
 
-    /// Nobody can log in without the membership group. A message group costs its own chats only.
+    /// Nobody can log in without a membership group. Any one group costs only what it stores.
     private var reachesMembership: Bool {
-        guard let group = plan.membershipGroup?.id else { return true }
-        return replicas.reachesLeader(of: group, from: plan.node, router, peers)
+        replicas.reachesLeader(ofAny: tables.accounts, from: plan, router, peers)
     }
 
     public mutating func report(at moment: Moment) -> StatusReport {

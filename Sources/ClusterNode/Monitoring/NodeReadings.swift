@@ -44,6 +44,7 @@ struct NodeReadings: Sendable {
     /// The groups that should serve; nil before format 3, when the configuration file says it.
     let planned: [PlannedGroup]?
     let changes: [RunningChange]
+    let largeGroups: [Symptom]
 
     init(of node: borrowing NodeInstance, at moment: Moment) {
         self.moment = moment
@@ -61,7 +62,7 @@ struct NodeReadings: Sendable {
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
         (nodes, planned) = (node.tables.nodes.map(\.id), node.tables.plannedGroups)
-        changes = RunningChange.all(on: node)
+        (changes, largeGroups) = (RunningChange.all(on: node), Symptom.largeGroups(on: node))
         rosterState = node.tables.roster[node.plan.node]?.state ?? .active
     }
 

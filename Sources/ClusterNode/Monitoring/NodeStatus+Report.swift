@@ -1,3 +1,5 @@
+import Replication
+import Placement
 import AdminWire
 import Base
 import Gateway
@@ -33,5 +35,18 @@ extension NodeStatus.Disk {
         case .low: self = .low
         case .full: self = .full
         }
+    }
+}
+
+extension ReplicaSet {
+    /// Whether some membership group has a leader within reach, or the cluster has no accounts.
+    func reachesLeader(
+        ofAny accounts: PartitionMap, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
+        _ peers: PeerLinks
+    ) -> Bool {
+        plan.membershipGroup == nil
+            || accounts.membershipGroups.contains {
+                reachesLeader(of: $0, from: plan.node, router, peers)
+            }
     }
 }

@@ -35,7 +35,7 @@ struct SymptomFinder {
         var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
         seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
-        seen += backupSymptoms(plan.settings)
+        seen += backupSymptoms(plan.settings) + readings.largeGroups
         for node in readings.nodes where node != plan.node {
             guard let silence = peers.silence(of: node, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node)

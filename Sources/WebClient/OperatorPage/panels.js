@@ -76,7 +76,8 @@ export function groupTable(survey, nodes, isCompact) {
     const [best] = replicas.filter((replica) => replica.group === group)
       .sort((left, right) => leads(right) - leads(left) || right.term - left.term);
     const isLed = leads(best) || survey.unreported.includes(best?.leader);
-    const line = row(isLed ? "" : "critical", [`g${group} `, small(kind)]);
+    const note = best?.accounts === undefined ? kind : `${kind}, ${number(best.accounts)} accounts`;
+    const line = row(isLed ? "" : "critical", [`g${group} `, small(note)]);
     for (const node of nodes) {
       const [look, sign, text] = standing(node, best, isLed);
       const cell = line.appendChild(element("td", look, isCompact ? sign : text));

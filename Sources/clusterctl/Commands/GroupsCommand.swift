@@ -14,8 +14,9 @@ struct GroupsCommand: Command {
             With --digests, exits with 1 if replicas with the same applied index have different
             digests. Every node then reads the whole state of its replicas.
             JSON: a list of {group, kind, leader, term, commit, applied, copies}; leader is null
-            for a group without a leader. A message group also has partitions: [first, last], and
-            ended: true from its split until it is retired.
+            for a group without a leader. Message groups and membership groups also have
+            partitions: [first, last], and ended: true from their split until they are retired. A
+            membership group has accounts, their number.
             """)
 
     private let showsDigests: Bool

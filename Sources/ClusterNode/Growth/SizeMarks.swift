@@ -1,0 +1,94 @@
+import AdminWire
+import Base
+import Controller
+import Coordination
+import CoordinationService
+import HistoryStorage
+import Membership
+import Messages
+import Placement
+import Raft
+import Replication
+import Settings
+import ZooKeeperWire
+
+/// Tells the controller how large the groups are that this node leads, and which should split.
+struct SizeMarks {
+    /// What the tree lacks.
+    private(set) var changes: [GroupDirective] = []
+
+    init(of node: borrowing NodeInstance, tree: CoordinationMachine, at now: Instant) {
+        for group in node.ledGroups where node.tables.maySplit(group) {
+            var size = GroupSize(of: group, in: node.replicas, history: node.history)
+            if size.callsForSplit(of: group, node.plan.settings.controller) {
+                size.isRipe = Self.isCalm(group, node.replicas, node.history, at: now)
+            }
+            let (path, written) = (RookeryPaths.size(of: group), tree.size(of: group))
+            guard size.supersedes(written?.size ?? GroupSize()) else { continue }
+            let data = size.encoded()
+            let write: MultiOperation =
+                written.map { .setData(SetDataRequest(path: path, data: data, version: $0.version)) }
+                ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
+            changes.append(.mark(write, for: group))
+        }
+    }
+
+    /// Shared runs count for both readers, so a successor looks too large until it has trimmed.
+    private static func isCalm(
+        _ group: ReplicaGroupID, _ replicas: ReplicaSet, _ history: HistoryStore, at now: Instant
+    ) -> Bool {
+        guard let raft = replicas.raft(of: group), !raft.configuration.isJoint,
+            history.sharedRunsCount(of: group) == 0
+        else { return false }
+        return raft.configuration.voters.allSatisfy(raft.membersInStep(at: now).contains)
+    }
+}
+
+extension GroupSize {
+    /// Of this node's replica of a message group or membership group.
+    init(of group: ReplicaGroupID, in replicas: ReplicaSet, history: HistoryStore) {
+        let runBytes = history.runs(of: group).reduce(0) { $0 + $1.bytes }
+        let own = replicas.sizes(of: group)
+        self.init(stateBytes: own.snapshotBytes, historyBytes: runBytes + own.attachmentBytes)
+    }
+}
+
+extension ClusterTables {
+    /// Whether the group has partitions to divide, and no split of it is planned.
+    func maySplit(_ group: ReplicaGroupID) -> Bool {
+        guard format >= .third, assignments[group]?.successors.isEmpty == true,
+            version(of: RookeryPaths.group(group)) != nil
+        else { return false }
+        return group != GroupNumbers.coordination && share(of: group)?.partitions.count ?? 0 > 1
+    }
+}
+
+extension CoordinationMachine {
+    /// Nil if the znode is missing. The size is nil if it does not decode.
+    func size(of group: ReplicaGroupID) -> (size: GroupSize?, version: Int32)? {
+        do throws(ZooKeeperError) {
+            let (bytes, stat) = try data(at: RookeryPaths.size(of: group), for: ClusterTables.reader)
+            do throws(DecodeFailure) {
+                return (try GroupSize(decoding: bytes ?? Bytes()), stat.version)
+            } catch {
+                return (nil, stat.version)
+            }
+        } catch {
+            return nil
+        }
+    }
+}
+
+extension Symptom {
+    /// One for each group that this node leads, and that is too large to split by itself.
+    static func largeGroups(on node: borrowing NodeInstance) -> [Symptom] {
+        var seen: [Symptom] = []
+        for group in node.ledGroups where node.tables.maySplit(group) {
+            let size = GroupSize(stateBytes: node.replicas.sizes(of: group).snapshotBytes)
+            guard size.needsOperator(for: group, node.plan.settings.controller) else { continue }
+            let detail = "\(group) has a snapshot of \(size.stateBytes >> 20) MiB"
+            seen.append(Symptom(.groupLarge, group: group, detail: detail))
+        }
+        return seen
+    }
+}
