@@ -271,6 +271,16 @@ package struct ReplicaSet: Sendable {
         }
     }
 
+    /// What decides about a split, besides the runs. The coordination group never splits.
+    func sizes(of group: ReplicaGroupID) -> (snapshotBytes: Int, attachmentBytes: Int) {
+        switch slots[group] {
+        case .membership(let index): membership.read(at: index) { ($0.snapshotBytes, 0) }
+        case .messages(let index):
+            messages.read(at: index) { ($0.snapshotBytes, $0.machine.attachmentBytes) }
+        case .coordination, nil: (0, 0)
+        }
+    }
+
     /// Of the last snapshots of all replicas.
     var snapshotBytes: Int {
         let accounts = membership.indices.reduce(0) { $0 + membership.span[$1].snapshotBytes }

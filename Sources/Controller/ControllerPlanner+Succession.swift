@@ -38,7 +38,8 @@ extension ControllerPlanner {
 
     /// Deletes a group whose partitions have passed on, when no successor waits for it any more.
     func retirement(_ picture: DecodedTables) -> ControllerChange? {
-        let serving = Set([picture.partitions, picture.accounts].flatMap { $0?.messageGroups ?? [] })
+        let serving = Set(
+            [picture.partitions, picture.accounts].flatMap { $0?.messageGroups ?? [] })
         for id in picture.groups.keys where !serving.contains(id) {
             let map = GroupNumbers.storesAccounts(id) ? picture.accounts : picture.partitions
             guard let share = picture.share(of: id),

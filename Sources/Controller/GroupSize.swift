@@ -42,7 +42,8 @@ public struct GroupSize: Hashable, Sendable {
             || pairs.contains { abs($0 - $1) >= max($1 / 10, Self.stepBytesMinimum) }
     }
 
-    private static func stateLimit(of group: ReplicaGroupID, _ settings: ControllerSettings) -> Int {
+    private static func stateLimit(of group: ReplicaGroupID, _ settings: ControllerSettings) -> Int
+    {
         settings.splitStateBytes * (GroupNumbers.storesAccounts(group) ? accountsFactor : 1)
     }
 

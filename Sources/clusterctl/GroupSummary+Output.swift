@@ -43,7 +43,8 @@ extension GroupSummary {
         var table = Table(columns: [
             .init("GROUP"), .init("KIND"), .init("LEADER"), .init("LEASE"), .init("PREFERRED"),
             .init("TERM", .right), .init("COMMIT", .right), .init("APPLIED", .right),
-            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"), .init("ACCOUNTS", .right),
+            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"),
+            .init("ACCOUNTS", .right),
         ])
         for group in summaries {
             table.append([

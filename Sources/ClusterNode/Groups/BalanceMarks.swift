@@ -19,7 +19,9 @@ struct BalanceMarks {
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
         set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
-        let lacks = node.history.shortfalls.contains { tree.size(of: $0.group)?.size?.isRipe == true }
+        let lacks = node.history.shortfalls.contains {
+            tree.size(of: $0.group)?.size?.isRipe == true
+        }
         let history = RookeryPaths.lacksHistory(of: node.plan.node)
         set(history, exists: lacks, for: GroupNumbers.coordination, in: tree)
         for group in node.ledGroups where GroupNumbers.isSuccessor(group) {

@@ -32,7 +32,7 @@ extension NodeInstance {
         for group in ledGroups {
             carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
         }
-        carryOutGroups(BalanceMarks(of: self).changes, at: moment)
+        carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
         storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         for group in groups {
             sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))

@@ -175,4 +175,4 @@ extension GrowthOrder {
             .forNow
     }
 
-    }
+}

@@ -27,7 +27,9 @@ struct SizeMarks {
             guard size.supersedes(written?.size ?? GroupSize()) else { continue }
             let data = size.encoded()
             let write: MultiOperation =
-                written.map { .setData(SetDataRequest(path: path, data: data, version: $0.version)) }
+                written.map {
+                    .setData(SetDataRequest(path: path, data: data, version: $0.version))
+                }
                 ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
             changes.append(.mark(write, for: group))
         }
@@ -67,7 +69,8 @@ extension CoordinationMachine {
     /// Nil if the znode is missing. The size is nil if it does not decode.
     func size(of group: ReplicaGroupID) -> (size: GroupSize?, version: Int32)? {
         do throws(ZooKeeperError) {
-            let (bytes, stat) = try data(at: RookeryPaths.size(of: group), for: ClusterTables.reader)
+            let (bytes, stat) = try data(
+                at: RookeryPaths.size(of: group), for: ClusterTables.reader)
             do throws(DecodeFailure) {
                 return (try GroupSize(decoding: bytes ?? Bytes()), stat.version)
             } catch {

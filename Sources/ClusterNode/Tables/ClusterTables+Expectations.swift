@@ -25,7 +25,9 @@ extension ClusterTables {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
         else { return nil }
-        return groups.filter { $0.kind != .messages || $0.shard != nil }.map { group in
+        let serving = Set(
+            [GroupNumbers.coordination] + (publishedAccounts ?? accounts).membershipGroups)
+        return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
             // A parent's voters never move.
             if assignments[group.id]?.successors.isEmpty != false {

@@ -171,7 +171,8 @@ struct GroupMoveCommand: Command {
 /// `clusterctl group split`
 struct GroupSplitCommand: Command {
     static let description = CommandDescription(
-        path: ["group", "split"], summary: "Splits a message group or a membership group into two while it serves.",
+        path: ["group", "split"],
+        summary: "Splits a message group or a membership group into two while it serves.",
         operands: [.init("GROUP", help: "the group's number, such as 100 or g100")],
         options: [GrowthWait.option(until: "the group is retired")],
         details: """
