@@ -36,9 +36,10 @@ extension Recovery {
         guard plan.seeds.isEmpty, !plan.isOutgrown else { return }
         let unreplicated = plan.groups.filter { $0.initialVoters == [plan.node] }.map(\.id)
         // A successor has as many replicas as the groups that it comes from.
-        let hasSuccessors = unreplicated.contains(where: GroupNumbers.storesMessages)
+        let kinds = unreplicated.map(GroupPlan.Kind.init(of:))
         let isLost = damage.flatMap(\.affected).contains { group in
-            unreplicated.contains(group) || hasSuccessors && GroupNumbers.isSuccessor(group)
+            unreplicated.contains(group)
+                || GroupNumbers.isSuccessor(group) && kinds.contains(GroupPlan.Kind(of: group))
         }
         if isLost { throw .damaged(damage) }
     }

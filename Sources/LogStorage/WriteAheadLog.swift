@@ -57,6 +57,9 @@ public struct WriteAheadLog: Sendable {
     /// With the present incarnation.
     let identity: LogIdentity
     var ledgers: SortedMap<ReplicaGroupID, GroupLedger>
+    /// The oldest segment that a ledger needs, and `.max` if none needs one. Nil until the next
+    /// batch looks for it: few batches change it, and they should not cost more with more groups.
+    private var oldestOfLedgers: UInt64?
     /// Rising; the last one is written to.
     var segments: [Segment]
     /// Of the last segment.
@@ -241,12 +244,16 @@ public struct WriteAheadLog: Sendable {
         var stored: [StoredRecord] = []
         stored.reserveCapacity(records.count)
         for record in records {
+            let before = ledgers[record.group]?.oldestSegment
             let kept = ledgers[record.group, default: GroupLedger()].apply(record, at: place)
+            if ledgers[record.group]?.oldestSegment != before { oldestOfLedgers = nil }
             if let kept { stored.append(kept) }
             if case .replicaRemoved(let group) = record { ledgers[group] = nil }
         }
         if stored.isEmpty { stored.append(.confirmation) }
-        let oldest = oldestNeeded(orElse: segment)
+        let needed = oldestOfLedgers ?? oldestNeeded(orElse: .max)
+        oldestOfLedgers = needed
+        let oldest = min(needed, segment)
         writeFrame(stored, at: fileOffset, oldest: oldest, into: &writer)
         return oldest
     }

@@ -122,9 +122,12 @@ public struct PartitionMap: Hashable, Sendable {
 
     /// The groups that have taken over all partitions of `share`; nil if some have not passed on.
     public func successors(of share: GroupShare) -> [GroupShare]? {
+        guard group(of: PartitionID(share.partitions.lowerBound)) > share.group else { return nil }
         let found = shares(in: share.partitions)
         return found.divide(share) ? found : nil
     }
+
+    public func contains(_ group: ReplicaGroupID) -> Bool { groups.contains(group) }
 
     public var shardsCount: Int { groups.count }
 

@@ -120,7 +120,7 @@ extension ReplicaInstance {
         switch observation {
         case .becameLeader:
             stamped = lastTimeInLog()
-            seals.barrier = raft.lastIndex
+            (seals.barrier, seals.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:
             forgetTransfers()
             refuseHeld(into: &directives)

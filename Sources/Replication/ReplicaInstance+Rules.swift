@@ -45,7 +45,7 @@ extension ReplicaInstance {
         _ wanted: MachineRules, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         guard wanted.supersede(wantedRules) else { return }
-        wantedRules = wanted
+        (wantedRules, hasWantedRules) = (wanted, false)
         proposeRulesIfDue(at: now, into: &directives)
     }
 
@@ -61,7 +61,9 @@ extension ReplicaInstance {
     }
 
     mutating func proposeRulesIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
-        guard isLeader, let next = newerRules, appliedTerm == term, !isBeginningTimeline,
+        guard !hasWantedRules, isLeader else { return }
+        guard let next = newerRules else { return hasWantedRules = true }
+        guard appliedTerm == term, !isBeginningTimeline,
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
         if awaitsTimeline, !isNew, term.era == .first, loggedRules?.format != .third {
@@ -108,7 +110,7 @@ extension ReplicaInstance {
             // After a restart, entries before these rules would follow the file again, which may
             // have changed. A snapshot makes that unnecessary.
             if loggedRules == nil, hasFollowedFile { snapshots.isWanted = true }
-            loggedRules = next.rules
+            (loggedRules, hasWantedRules) = (next.rules, false)
             machine.follow(rules)
             return true
         } catch {

@@ -18,6 +18,8 @@ struct SealState: Sendable {
     /// A leader proposes no command before it has applied this index: a seal or the end may
     /// stand there.
     var barrier = LogIndex.zero
+    /// The end that this leader has proposed. Without history, commands wait only for that.
+    var proposedEnd = LogIndex.zero
     /// The indexes of the last snapshots that were kept after a seal, the oldest first.
     var recentSnapshots: [LogIndex] = []
 }
@@ -40,10 +42,10 @@ extension ReplicaInstance {
         return (members + sender).filter { $0.node != raft.identity.member.node }
     }
 
-    /// Whether commands wait for a seal in flight.
+    /// Whether commands wait for a seal or an end in flight.
     var awaitsSeal: Bool {
         if isPlanted(.commandPassesSeal) { return false }
-        return Machine.keepsHistory && applied < seals.barrier && isLeader
+        return applied < (Machine.keepsHistory ? seals.barrier : seals.proposedEnd) && isLeader
     }
 
     /// Seals belong to format 2, so they wait for the first rules.

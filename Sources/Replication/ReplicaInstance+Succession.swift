@@ -31,7 +31,7 @@ extension ReplicaInstance {
             index: index, term: term)
         guard propose(RulesEntry(next), at: now) else { return }
         // Commands wait behind it, as they do behind a seal.
-        seals.barrier = index
+        (seals.barrier, seals.proposedEnd) = (index, index)
         translate(at: now, into: &directives)
     }
 

@@ -28,6 +28,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public internal(set) var isStopped = false
     /// What the cluster's tables say, as far as this node knows; nil while it writes format 1.
     var wantedRules: MachineRules?
+    /// The log has the wanted rules or newer ones, so a leader need not compare them again.
+    var hasWantedRules = false
     /// The last that this node has proposed as a leader.
     var proposedRules: (term: Term, rules: MachineRules)?
     /// Whether a command was applied under the limits of the configuration file.
@@ -108,7 +110,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var pulse: ReplicaPulse {
         mutating get {
             ReplicaPulse(
-                isLeader: isLeader, leader: leader, isBackedUp: isBackedUp,
+                isLeader: isLeader, leader: leader, isBackedUp: isBackedUp, hasQueued: hasQueued,
                 endIndex: loggedRules?.end?.index,
                 nextDeadline: nextDeadline)
         }
@@ -304,6 +306,8 @@ public struct ReplicaPulse: Sendable {
     public let leader: NodeID?
     /// So many seals wait for the disk that the replica should get no more commands.
     public let isBackedUp: Bool
+    /// Something waits for the end of the turn. A new request does not change the pulse.
+    public let hasQueued: Bool
     /// Nil while the group serves.
     public let endIndex: LogIndex?
     public let nextDeadline: Instant?

@@ -1,10 +1,10 @@
-import Placement
 import AdminWire
 import Base
 import Credentials
 import Gateway
 import Membership
 import Messages
+import Placement
 import Settings
 
 extension AdminOperations {

@@ -56,7 +56,7 @@ extension NodeInstance {
         case .entries:
             let effects = replicas.takeCoordinationEffects()
             coordination?.applied(effects, by: replicas, at: moment)
-            if effects.contains(where: \.changesTables) { tablesDidChange(at: moment) }
+            if let scope = TableScope(of: effects) { tablesDidChange(in: scope, at: moment) }
         case .nothing: break
         case nil: return
         }

@@ -25,7 +25,9 @@ struct BalanceMarks {
         let history = RookeryPaths.lacksHistory(of: node.plan.node)
         set(history, exists: lacks, for: GroupNumbers.coordination, in: tree)
         for group in node.ledGroups where GroupNumbers.isSuccessor(group) {
-            guard node.tables.version(of: RookeryPaths.group(group)) != nil else { continue }
+            guard GroupNumbers.storesMessages(group),
+                node.tables.version(of: RookeryPaths.group(group)) != nil
+            else { continue }
             let shares = node.history.sharedRunsCount(of: group) > 0
             set(RookeryPaths.sharedRuns(of: group), exists: shares, for: group, in: tree)
         }

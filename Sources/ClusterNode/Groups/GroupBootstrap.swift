@@ -23,11 +23,12 @@ enum GroupBootstrap {
     /// Creates the group if the tree assigns it to this node and no node has data of it.
     ///
     /// An unfenced node has read everything that was in the tree when it registered. A successor
-    /// comes from its parent's state, so nobody creates one.
+    /// comes from its parent's state, so nobody creates one, or a parent again.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.coordinationGroup != nil, group.node.isRunning, !group.node.isFenced,
             !GroupNumbers.isSuccessor(group.id) || isPlanted(.successorBootstrappedEmpty),
             group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
+            !group.isOutgrown,
             let assignment = group.assignment, assignment.voters.contains(group.node.id)
         else { return [] }
         guard group.raft != nil else { return [.createReplica(group.id)] }

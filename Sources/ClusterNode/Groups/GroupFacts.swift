@@ -83,12 +83,14 @@ struct GroupFacts: Sendable {
     let isAssigned: Bool
     /// Those in the replica's log.
     let rules: MachineRules?
-    /// The partitions of a message group, as the replica's log has them.
+    /// Its partitions, as the replica's log has them. Nil for the coordination group.
     let share: GroupShare?
     /// Empty unless the tables say that the group shall end.
     let plannedSuccessors: [GroupShare]
     /// Whether its successors no longer need it.
     let isRetired: Bool
+    /// Whether a cluster begins with this group, but this one has its successors by now.
+    let isOutgrown: Bool
 
     init(
         of group: ReplicaGroupID, on node: Node, replicas: ReplicaSet, tables: ClusterTables,
@@ -106,17 +108,20 @@ struct GroupFacts: Sendable {
         writtenVoters = tables.voters[group]
         hasVotersZnode = tables.version(of: ClusterTables.voters(of: group)) != nil
         recovery = tables.recoveries[group]
-        let planned = node.filedGroups.first { $0.id == group }
-        plan = tables.plan(of: group)
-        wantedVotersCount = tables.wantedVotersCount(of: group) ?? (planned ?? plan)?.voters.count
+        let plan = tables.plan(of: group)
+        self.plan = plan
+        wantedVotersCount =
+            tables.wantedVotersCount(of: group)
+            ?? (node.filedGroups.first { $0.id == group } ?? plan)?.voters.count
         isAssigned = tables.version(of: RookeryPaths.group(group)) != nil
         rules = replicas.loggedRules(of: group)
-        let partitions = GroupNumbers.storesMessages(group) ? rules?.partitions(of: group) : nil
+        let partitions = rules?.partitions(of: group)
         share =
             partitions.flatMap { $0.isEmpty ? nil : GroupShare(group, partitions: $0) }
             ?? replicas.firstShare(of: group)
         plannedSuccessors = assignment?.successors.compactMap(tables.share) ?? []
         isRetired = share.flatMap(tables.successors) != nil
+        isOutgrown = tables.hasOutgrown(group)
     }
 
     var preferredLeader: NodeID? { plan?.preferredLeader }
@@ -124,8 +129,9 @@ struct GroupFacts: Sendable {
 }
 
 extension ReplicaSet {
-    /// The partitions of a message group with which the cluster began; nil for other groups.
+    /// The partitions of a group with which the cluster began; nil for other groups.
     fileprivate func firstShare(of group: ReplicaGroupID) -> GroupShare? {
+        if group == GroupNumbers.membership { return GroupShare(group, partitions: .allPartitions) }
         guard GroupNumbers.shard(of: group) != nil,
             let partitions = loggedRules(of: GroupNumbers.coordination)?.partitions(of: group),
             !partitions.isEmpty

@@ -10,7 +10,7 @@ import Settings
 /// Each step follows from the tables and the replica alone, so it goes on after any crash.
 enum GroupSuccession {
     static func check(_ group: GroupFacts) -> [GroupDirective] {
-        guard GroupNumbers.storesMessages(group.id), group.node.coordinationGroup != nil,
+        guard group.id != GroupNumbers.coordination, group.node.coordinationGroup != nil,
             group.node.isRunning, !group.node.isFenced, let raft = group.raft
         else { return [] }
         // A replica without entries cannot know its partitions, and has nothing to lose.

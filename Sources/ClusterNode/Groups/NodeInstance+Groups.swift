@@ -16,8 +16,10 @@ extension NodeInstance {
         followClocks(at: moment)
         let groups = tables.groups.map(\.id)
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
-        for group in groups { sendToPeers(LeaderSearch.check(facts(of: group))) }
-        reconcile(groups, by: GroupBootstrap.check, at: moment)
+        for group in groups where replicas.leader(of: group) == nil {
+            sendToPeers(LeaderSearch.check(facts(of: group)))
+        }
+        reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
         guard !peers.isClockOff(at: moment) else {
             for group in ledGroups where reconciler.leaders.canTransfer(group, at: now) {
                 transferToAnyVoter(group, at: moment)
@@ -34,12 +36,12 @@ extension NodeInstance {
         }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
         storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
-        for group in groups {
+        for group in groups where tables.preferredLeader(of: group) == plan.node {
             sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))
         }
     }
 
-    var ledGroups: [ReplicaGroupID] { replicas.groups.filter { replicas.isLeader(of: $0) } }
+    var ledGroups: [ReplicaGroupID] { replicas.ledGroups }
 
     func facts(of group: ReplicaGroupID) -> GroupFacts {
         let node = GroupFacts.Node(

@@ -58,7 +58,7 @@ package struct VoterReconciler: Sendable {
     /// The controller writes a deleted assignment only if its file knows where the group is.
     private static func lostAssignment(of group: GroupFacts, voters: [NodeID]) -> GroupDirective? {
         guard !group.isAssigned, !group.node.roster.isEmpty, !group.node.isFenced,
-            group.plan != nil, !group.isRetired, group.rules?.end == nil,
+            group.plan != nil, !group.isRetired, !group.isOutgrown, group.rules?.end == nil,
             !GroupNumbers.isSuccessor(group.id), voters.contains(group.node.id)
         else { return nil }
         let assignment = GroupAssignment(epoch: 1, voters: voters, preferredLeader: group.node.id)

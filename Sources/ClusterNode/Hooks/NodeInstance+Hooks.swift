@@ -9,9 +9,7 @@ extension NodeInstance {
     /// A leader comes here with each heartbeat. Format 1 has no positions for hooks.
     mutating func advanceHooks(to moment: Moment) {
         guard !hooks.isEmpty, tables.format >= .rules else { return }
-        let led = ([GroupNumbers.membership] + tables.partitions.messageGroups).filter {
-            stopping == nil && replicas.isLeader(of: $0)
-        }
+        let led = stopping == nil ? replicas.servedGroups : []
         hooks.timeDidAdvance(to: agreed(moment), leading: led)
     }
 

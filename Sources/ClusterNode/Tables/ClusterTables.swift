@@ -64,7 +64,7 @@ struct ClusterTables: Sendable {
         ring: Ring, partitions: PartitionMap, groups: [GroupPlan] = [],
         nodes: [NodeDescription] = []
     ) {
-        (self.groups, self.nodes) = (groups, nodes)
+        (self.groups, self.nodes) = (groups.sorted { $0.id < $1.id }, nodes)
         self.ring = ring
         self.partitions = partitions
     }
@@ -90,7 +90,22 @@ struct ClusterTables: Sendable {
     // MARK: Groups
 
     /// Nil if the cluster has no such group.
-    func plan(of group: ReplicaGroupID) -> GroupPlan? { groups.first { $0.id == group } }
+    func plan(of group: ReplicaGroupID) -> GroupPlan? {
+        let place = groups.indices.lowerBound { groups[$0].id < group }
+        return place < groups.count && groups[place].id == group ? groups[place] : nil
+    }
+
+    /// The assigned groups whose voters no leader has written down, ascending.
+    var unfoundedGroups: [ReplicaGroupID] { assignments.keys.filter { voters[$0] == nil } }
+
+    /// Whether the published map has left out a group with which clusters begin. Files may still
+    /// name it, and so may a tree that was recovered.
+    func hasOutgrown(_ group: ReplicaGroupID) -> Bool {
+        guard group != GroupNumbers.coordination, !GroupNumbers.isSuccessor(group) else {
+            return false
+        }
+        return publishedMap(like: group)?.contains(group) == false
+    }
 
     /// The partitions of a group; nil if the tables do not say them.
     func share(of group: ReplicaGroupID) -> GroupShare? {
@@ -110,8 +125,10 @@ struct ClusterTables: Sendable {
     /// The groups that have the partitions of a retired group; nil unless it is retired. Once a
     /// group is retired it stays so, so tables that lag never say it too early.
     func successors(ofRetired share: GroupShare) -> [GroupShare]? {
-        guard version(of: RookeryPaths.group(share.group)) == nil else { return nil }
-        return publishedMap(like: share.group)?.successors(of: share)
+        guard let successors = publishedMap(like: share.group)?.successors(of: share),
+            version(of: RookeryPaths.group(share.group)) == nil
+        else { return nil }
+        return successors
     }
 
     /// The router has handed the requests of an ended group over to these.
@@ -167,7 +184,7 @@ struct ClusterTables: Sendable {
     // MARK: Reading
 
     /// Reads what is new.
-    mutating func read(_ machine: CoordinationMachine) -> [Change] {
+    mutating func read(_ machine: CoordinationMachine, in scope: TableScope = .all) -> [Change] {
         var changes: [Change] = []
         let epoch = ring.epoch
         read(RookeryPaths.ring, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
@@ -201,7 +218,7 @@ struct ClusterTables: Sendable {
         read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
             tables.lastBackup = try BackupTable(decoding: bytes).completed
         }
-        readGroups(machine, &changes)
+        if scope != .groups([]) { readGroups(in: scope, machine, &changes) }
         return changes
     }
 
@@ -245,9 +262,17 @@ struct ClusterTables: Sendable {
         changes.append(.roster)
     }
 
-    private mutating func readGroups(_ machine: CoordinationMachine, _ changes: inout [Change]) {
-        let stored: [ReplicaGroupID] = Self.numbers(below: RookeryPaths.groups, in: machine)
-        for group in Set(stored + assignments.keys).sorted() {
+    private mutating func readGroups(
+        in scope: TableScope, _ machine: CoordinationMachine, _ changes: inout [Change]
+    ) {
+        let groups: [ReplicaGroupID] =
+            switch scope {
+            case .all:
+                Set(Self.numbers(below: RookeryPaths.groups, in: machine) + assignments.keys)
+                    .sorted()
+            case .groups(let changed): changed
+            }
+        for group in groups {
             read(RookeryPaths.group(group), machine, &changes) {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.assignments[group] = try GroupAssignment(decoding: bytes)
@@ -260,27 +285,37 @@ struct ClusterTables: Sendable {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.recoveries[group] = try GroupRecovery(decoding: bytes)
             }
-            // A successor has the voters of its parent, so it has lost the same majority.
-            if let inherited = assignments[group]?.parent.flatMap({ recoveries[$0] }),
-                inherited.era > recoveries[group]?.era ?? .first
-            {
-                recoveries[group] = inherited
-            }
         }
-        guard let mapped = publishedPartitions?.messageGroups else { return }
-        for group in assignments.keys
-        where GroupNumbers.storesMessages(group) && !stored.contains(group)
-            && !mapped.contains(group)
+        // A successor has the voters of its parent, so it has lost the same majority.
+        for (group, assignment) in assignments {
+            guard let inherited = assignment.parent.flatMap({ recoveries[$0] }),
+                inherited.era > recoveries[group]?.era ?? .first
+            else { continue }
+            recoveries[group] = inherited
+        }
+        listGroups(after: groups)
+    }
+
+    /// Forgets those of the `changed` groups that are retired, and makes `groups` anew.
+    private mutating func listGroups(after changed: [ReplicaGroupID]) {
+        guard let publishedPartitions, let publishedAccounts else { return }
+        // Only used for look-ups.
+        var shards: [ReplicaGroupID: ShardID] = [:]
+        for (place, group) in publishedPartitions.messageGroups.enumerated() {
+            shards[group] = ShardID(UInt16(place))
+        }
+        let others = Set([GroupNumbers.coordination] + publishedAccounts.membershipGroups)
+        func isMapped(_ group: ReplicaGroupID) -> Bool {
+            shards[group] != nil || others.contains(group)
+        }
+        for group in changed where !isMapped(group) && version(of: RookeryPaths.group(group)) == nil
         {
             (assignments[group], voters[group], recoveries[group]) = (nil, nil, nil)
         }
-        let unassigned = groups.filter {
-            assignments[$0.id] == nil && ($0.kind != .messages || mapped.contains($0.id))
-        }
+        let unassigned = groups.filter { assignments[$0.id] == nil && isMapped($0.id) }
         let assigned = assignments.map { id, assignment in
             GroupPlan(
-                id: id, kind: GroupPlan.Kind(of: id),
-                shard: mapped.firstIndex(of: id).map { ShardID(UInt16($0)) },
+                id: id, kind: GroupPlan.Kind(of: id), shard: shards[id],
                 voters: assignment.voters, preferredLeader: assignment.preferredLeader)
         }
         groups = (unassigned + assigned).sorted { $0.id < $1.id }

@@ -62,11 +62,3 @@ extension ControllerFacts {
         }
     }
 }
-
-extension CoordinationEffect {
-    /// Whether the cluster's tables or its registered nodes changed.
-    var changesTables: Bool {
-        guard case .changed(let change) = self else { return false }
-        return change.path == RookeryPaths.root || change.path.isDescendant(of: RookeryPaths.root)
-    }
-}

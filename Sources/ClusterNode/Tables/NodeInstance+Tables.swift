@@ -28,18 +28,17 @@ extension NodeInstance {
     // MARK: Following
 
     /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
-    mutating func tablesDidChange(at moment: Moment) {
+    mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
-        for change in tables.read(machine) { follow(change, at: moment) }
+        for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         readRoster()
-        let groups = tables.groups.map(\.id)
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(tables, at: moment.monotonic)
         gateway.call { [format] gateway, _ in gateway.format = format }
         delivery.follow(tables.recoveries, isServing: !isFenced, at: moment.monotonic)
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
-        reconcile(groups, by: GroupBootstrap.check, at: moment)
-        reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
+        reconcile(scope.select(tables.unfoundedGroups), by: GroupBootstrap.check, at: moment)
+        reconcile(scope.select(replicas.groups), by: GroupSuccession.check, at: moment)
         showTreeToController(at: moment)
     }
 
@@ -100,7 +99,7 @@ extension NodeInstance {
         if isUp { revocations.fenced() } else { readRoster() }
         fenceGateway(at: moment)
         reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
-        reconcile(tables.groups.map(\.id), by: GroupBootstrap.check, at: moment)
+        reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
         if !isUp { observations += tables.reportIgnoredLimits(in: plan.settings) }
     }
 

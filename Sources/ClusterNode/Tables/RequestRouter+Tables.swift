@@ -10,12 +10,20 @@ extension RequestRouter {
         where !replicas.hasReplica(of: group.id) || voters(of: group.id).isEmpty {
             votersChanged(of: group.id, to: tables.voters[group.id] ?? group.voters)
         }
-        guard let published = tables.publishedPartitions else { return }
-        for share in tables.partitions.shares {
+        follow(tables.publishedPartitions, from: tables.partitions, at: now)
+        follow(tables.publishedAccounts, from: tables.accounts, at: now)
+        let routed = tables.partitions.messageGroups + tables.accounts.membershipGroups
+        forgetEnded(except: tables.groups.map(\.id) + routed)
+    }
+
+    private mutating func follow(
+        _ published: PartitionMap?, from routed: PartitionMap, at now: Instant
+    ) {
+        guard let published else { return }
+        for share in routed.shares {
             guard let successors = published.successors(of: share) else { continue }
             groupEnded(share.group, successors: successors, at: now)
         }
-        forgetEnded(except: tables.groups.map(\.id) + tables.partitions.messageGroups)
     }
 }
 

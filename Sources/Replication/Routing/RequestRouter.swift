@@ -31,6 +31,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     private var environment: RoutingEnvironment
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
+    /// Of the routes in which requests wait, so that idle groups cost a turn nothing.
+    private var deadlines: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var lastRequest: UInt64
     /// The newest stream of each node in which this node refused a request.
     private var refusedStreams: [IncomingStream: UInt64] = [:]
@@ -175,6 +177,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             votersChanged(of: successor.group, to: voters(of: group))
         }
         directives.append(.handedOver(group, to: successors))
+        deadlines[group] = nil
         for waiting in routes.update(group, { $0.handOver() }) ?? [] {
             enqueue(waiting, for: group, at: now)
         }
@@ -238,19 +241,10 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         refusedStreams = refusedStreams.filter { $0.key.node != node }
     }
 
-    public var nextDeadline: Instant? {
-        var earliest: Instant?
-        // Through the span: an element taken out of an array is a copy of all that it refers to.
-        let routes = routes.values.span
-        for index in routes.indices {
-            guard let deadline = routes[index].nextDeadline else { continue }
-            earliest = earliest.map { min($0, deadline) } ?? deadline
-        }
-        return earliest
-    }
+    public var nextDeadline: Instant? { deadlines.values.min() }
 
     public mutating func timeDidAdvance(to now: Instant) {
-        for group in routes.keys {
+        for (group, deadline) in deadlines where deadline <= now {
             withRoute(of: group, at: now) { route, environment, directives in
                 route.timeDidAdvance(to: now, environment, into: &directives)
             }
@@ -266,12 +260,13 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         let environment = environment
         var directives: [Directive] = []
         swap(&directives, &self.directives)
-        var isDue = false
+        var (isDue, deadline) = (false, Instant?.none)
         let result = routes.update(group) { route in
-            defer { isDue = route.isDueForHandOver }
+            defer { (isDue, deadline) = (route.isDueForHandOver, route.nextDeadline) }
             return body(&route, environment, &directives)
         }
         swap(&directives, &self.directives)
+        deadlines[group] = deadline
         if isDue { handOver(group, at: now) }
         return result
     }

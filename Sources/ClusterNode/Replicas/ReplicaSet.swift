@@ -1,10 +1,10 @@
-import Placement
 import Base
 import ChatTypes
 import Coordination
 import LogStorage
 import Membership
 import Messages
+import Placement
 import Raft
 import Replication
 import Settings
@@ -13,7 +13,7 @@ import Settings
 ///
 /// Each is changed where it is: a copy of a replica would copy its state at the next change.
 package struct ReplicaSet: Sendable {
-    private enum Slot: Sendable {
+    enum Slot: Sendable {
         case coordination
         case membership(Int)
         case messages(Int)
@@ -28,16 +28,18 @@ package struct ReplicaSet: Sendable {
     private let byAddress = PassedByAddress()
     // Replicas have kilobytes of fields. Arrays keep them on the heap, so the node stays small.
     // Read them through `span`: a subscript of the array may copy one.
-    private var coordination: [ReplicaInstance<CoordinationMachine>] = []
-    private var membership: [ReplicaInstance<MembershipMachine>] = []
+    private(set) var coordination: [ReplicaInstance<CoordinationMachine>] = []
+    private(set) var membership: [ReplicaInstance<MembershipMachine>] = []
     private(set) var messages: [ReplicaInstance<MessageMachine>] = []
     /// What each turn asks. To ask a replica itself, the compiler may copy all of it.
-    private var pulses: SortedMap<ReplicaGroupID, ReplicaPulse> = SortedMap()
-    private var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
+    private(set) var pulses = ReplicaPulses()
+    private(set) var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
     /// Groups that had a replica here, and the last term that it knew when it was removed.
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
     /// What each replica of a membership group had counted at the last `takeErasures`.
     private var erasuresSeen: [(count: Int, installations: Int)] = []
+    /// Erasures that were counted when a replica was removed, and not taken yet.
+    private var hasErased = false
     /// Whether a request has come since the replicas last ended a turn.
     var isAsked = false
     /// Whether a request was refused as too many since then.
@@ -54,6 +56,20 @@ package struct ReplicaSet: Sendable {
     }
 
     var groups: [ReplicaGroupID] { slots.keys }
+
+    /// Ascending.
+    package var ledGroups: [ReplicaGroupID] { pulses.led }
+
+    /// The led membership and message groups that have not ended, ascending.
+    var servedGroups: [ReplicaGroupID] { pulses.served }
+
+    /// Those whose replicas have something to propose or to ask at the end of the turn, ascending.
+    package var queuedGroups: [ReplicaGroupID] { pulses.queued }
+
+    /// The groups that need `timeAdvanced` now, ascending.
+    package mutating func takeDueGroups(at now: Instant) -> [ReplicaGroupID] {
+        pulses.takeDue(at: now)
+    }
 
     /// Those with a replica here, also ended ones, ascending.
     var membershipGroups: [ReplicaGroupID] { membership.indices.map { membership.span[$0].group } }
@@ -87,7 +103,7 @@ package struct ReplicaSet: Sendable {
             case .messages(let index): messages[index].pulse
             case nil: nil
             }
-        pulses[group] = pulse
+        pulses.set(pulse, of: group)
     }
 
     // MARK: Replicas that come and go
@@ -126,6 +142,7 @@ package struct ReplicaSet: Sendable {
         switch slots.removeValue(forKey: group) {
         case .coordination: coordination = []
         case .membership(let index):
+            hasErased = takeErasures()
             membership.remove(at: index)
             erasuresSeen.remove(at: index)
         case .messages(let index): messages.remove(at: index)
@@ -182,193 +199,42 @@ package struct ReplicaSet: Sendable {
         for index in messages.indices { slots[messages[index].group] = .messages(index) }
     }
 
-    // MARK: State
+    // MARK: Effects
 
-    func raft(of group: ReplicaGroupID) -> RaftInstance? {
-        switch slots[group] {
-        case .coordination: coordination.span[0].raft
-        case .membership(let index): membership.span[index].raft
-        case .messages(let index): messages.span[index].raft
-        case nil: nil
+    mutating func takeMessageEffects(
+        of group: ReplicaGroupID
+    ) -> [AppliedEffect<AppliedChange>] {
+        guard case .messages(let index)? = slots[group] else { return [] }
+        return messages[index].takeEffects()
+    }
+
+    mutating func takeMembershipEffects(
+        of group: ReplicaGroupID
+    ) -> [AppliedEffect<MembershipEffect>] {
+        guard case .membership(let index)? = slots[group] else { return [] }
+        return membership[index].takeEffects()
+    }
+
+    /// Whether a replica of a membership group may have erased an account since the last call.
+    /// A received snapshot does not tell which of its erasures are new.
+    mutating func takeErasures() -> Bool {
+        defer { hasErased = false }
+        for index in membership.indices {
+            let now = membership.read(at: index) {
+                ($0.machine.erasuresCount, $0.installationsCount)
+            }
+            guard now != erasuresSeen[index] else { continue }
+            erasuresSeen[index] = now
+            if now.0 > 0 { hasErased = true }
         }
+        return hasErased
     }
 
-    /// Shows `body` the replica's Raft without copying it.
-    func readRaft(of group: ReplicaGroupID, _ body: (RaftInstance) -> Void) {
-        switch slots[group] {
-        case .coordination: coordination.read(at: 0) { body($0.raft) }
-        case .membership(let index): membership.read(at: index) { body($0.raft) }
-        case .messages(let index): messages.read(at: index) { body($0.raft) }
-        case nil: return
-        }
+    mutating func takeCoordinationEffects() -> [CoordinationEffect] {
+        coordination.isEmpty ? [] : coordination[0].takePlainEffects()
     }
 
-    /// The replica's own id, asked for each message of a replica: `raft(of:)` would copy its state.
-    func replicaID(of group: ReplicaGroupID) -> ReplicaID? {
-        switch slots[group] {
-        case .coordination: coordination.span[0].raft.identity.replica
-        case .membership(let index): membership.span[index].raft.identity.replica
-        case .messages(let index): messages.span[index].raft.identity.replica
-        case nil: nil
-        }
-    }
-
-    package func isLeader(of group: ReplicaGroupID) -> Bool { pulses[group]?.isLeader ?? false }
-
-    /// Whether this node leads the group and has applied an entry of its own term. Before that, as
-    /// after a crash, its state may be as old as its last snapshot.
-    func isCaughtUpLeader(of group: ReplicaGroupID) -> Bool {
-        guard isLeader(of: group) else { return false }
-        return switch slots[group] {
-        case .coordination: coordination.read(at: 0) { $0.hasAppliedOwnTerm }
-        case .membership(let index): membership.read(at: index) { $0.hasAppliedOwnTerm }
-        case .messages(let index): messages.read(at: index) { $0.hasAppliedOwnTerm }
-        case nil: false
-        }
-    }
-
-    /// Nil while the replica here has not applied an end, and without a replica.
-    func end(of group: ReplicaGroupID) -> GroupEnd? {
-        pulses[group]?.endIndex == nil ? nil : loggedRules(of: group)?.end
-    }
-
-    func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
-
-    func runSources(of group: ReplicaGroupID) -> [RaftMember] {
-        if case .messages(let index)? = slots[group] {
-            messages.read(at: index) { $0.runSources }
-        } else {
-            []
-        }
-    }
-
-    func leader(of group: ReplicaGroupID) -> NodeID? { pulses[group]?.leader }
-
-    func applied(of group: ReplicaGroupID) -> LogIndex {
-        switch slots[group] {
-        case .coordination: coordination.span[0].applied
-        case .membership(let index): membership.span[index].applied
-        case .messages(let index): messages.span[index].applied
-        case nil: .zero
-        }
-    }
-
-    func lastIndex(of group: ReplicaGroupID) -> LogIndex {
-        switch slots[group] {
-        case .coordination: coordination.span[0].raft.lastIndex
-        case .membership(let index): membership.span[index].raft.lastIndex
-        case .messages(let index): messages.span[index].raft.lastIndex
-        case nil: .zero
-        }
-    }
-
-    func stateBytes(of group: ReplicaGroupID) -> Int {
-        switch slots[group] {
-        case .coordination: coordination.read(at: 0) { $0.stateBytes }
-        case .membership(let index): membership.read(at: index) { $0.stateBytes }
-        case .messages(let index): messages.read(at: index) { $0.stateBytes }
-        case nil: 0
-        }
-    }
-
-    /// What decides about a split, besides the runs. The coordination group never splits.
-    func sizes(of group: ReplicaGroupID) -> (snapshotBytes: Int, attachmentBytes: Int) {
-        switch slots[group] {
-        case .membership(let index): membership.read(at: index) { ($0.snapshotBytes, 0) }
-        case .messages(let index):
-            messages.read(at: index) { ($0.snapshotBytes, $0.machine.attachmentBytes) }
-        case .coordination, nil: (0, 0)
-        }
-    }
-
-    /// Of the last snapshots of all replicas.
-    var snapshotBytes: Int {
-        let accounts = membership.indices.reduce(0) { $0 + membership.span[$1].snapshotBytes }
-        let tree = coordination.readFirst { $0.snapshotBytes } ?? 0
-        return messages.indices.reduce(accounts + tree) { $0 + messages.span[$1].snapshotBytes }
-    }
-
-    /// The rules in a group's log; nil if it has none yet, or if no replica is here.
-    func loggedRules(of group: ReplicaGroupID) -> MachineRules? {
-        switch slots[group] {
-        case .coordination: coordination.span[0].loggedRules
-        case .membership(let index): membership.span[index].loggedRules
-        case .messages(let index): messages.span[index].loggedRules
-        case nil: nil
-        }
-    }
-
-    /// The latest revision of the settings that any log here has followed.
-    var latestRevision: UInt64 {
-        groups.reduce(0) { max($0, loggedRules(of: $1)?.revision ?? 0) }
-    }
-
-    func digest(of group: ReplicaGroupID) -> UInt64 {
-        switch slots[group] {
-        case .coordination: coordination.read(at: 0) { $0.machine.digest }
-        case .membership(let index): membership.read(at: index) { $0.machine.digest }
-        case .messages(let index): messages.read(at: index) { $0.machine.digest }
-        case nil: 0
-        }
-    }
-
-    /// The state of a membership group or of a message group, for a backup.
-    func captured(_ group: ReplicaGroupID) -> CapturedState? {
-        switch slots[group] {
-        case .membership(let index): membership.span[index].captured
-        case .messages(let index): messages.span[index].captured
-        case .coordination, nil: nil
-        }
-    }
-
-    /// Whether a replica has stopped for good, see `ReplicaInstance.isStopped`.
-    var hasStopped: Bool {
-        coordination.readFirst { $0.isStopped } == true
-            || membership.span.indices.contains { membership.span[$0].isStopped }
-            || messages.span.indices.contains { messages.span[$0].isStopped }
-    }
-
-    package func hasReplica(of group: ReplicaGroupID) -> Bool { slots[group] != nil }
-
-    package var nextDeadline: Instant? {
-        var earliest: Instant?
-        for pulse in pulses.values {
-            guard let deadline = pulse.nextDeadline else { continue }
-            earliest = earliest.map { min($0, deadline) } ?? deadline
-        }
-        return earliest
-    }
-
-    /// The answer of this node's state machine, which may lag behind the leader's.
-    func answer(_ query: Bytes, of group: ReplicaGroupID) -> Bytes? {
-        switch slots[group] {
-        case .coordination: coordination.read(at: 0) { $0.machine.answer(query) }
-        case .membership(let index): membership.read(at: index) { $0.machine.answer(query) }
-        case .messages(let index): messages.read(at: index) { $0.machine.answer(query) }
-        case nil: nil
-        }
-    }
-
-    /// Shows `body` the state machine of a message group without copying it.
-    func withMachine<Result>(
-        of group: ReplicaGroupID, _ body: (borrowing MessageMachine) -> Result
-    ) -> Result? {
-        guard case .messages(let index)? = slots[group] else { return nil }
-        return messages.read(at: index) { body($0.machine) }
-    }
-
-    /// The same for a membership group.
-    func withMembership<Result>(
-        of group: ReplicaGroupID, _ body: (borrowing MembershipMachine) -> Result
-    ) -> Result? {
-        guard case .membership(let index)? = slots[group] else { return nil }
-        return membership.read(at: index) { body($0.machine) }
-    }
-
-    /// The chat's next change in the outbox, as this node's replica has it.
-    func nextChange(of chat: ChatID, in group: ReplicaGroupID) -> MembershipChange? {
-        readMembership(of: group) { $0.nextChange(of: chat) }
-    }
+    // MARK: Requests
 
     /// Returns false if the group of a recipient has no replica here. That recipient stays.
     mutating func removeBlockers(
@@ -395,53 +261,11 @@ package struct ReplicaSet: Sendable {
         return isKnown
     }
 
-    /// Whether the replica has something to propose or to ask at the end of the turn.
-    mutating func hasQueued(in group: ReplicaGroupID) -> Bool {
-        switch slots[group] {
-        case .coordination: coordination[0].hasQueued
-        case .membership(let index): membership[index].hasQueued
-        case .messages(let index): messages[index].hasQueued
-        case nil: false
-        }
-    }
-
-    // MARK: Effects
-
-    mutating func takeMessageEffects(
-        of group: ReplicaGroupID
-    ) -> [AppliedEffect<AppliedChange>] {
-        guard case .messages(let index)? = slots[group] else { return [] }
-        return messages[index].takeEffects()
-    }
-
-    mutating func takeMembershipEffects(
-        of group: ReplicaGroupID
-    ) -> [AppliedEffect<MembershipEffect>] {
-        guard case .membership(let index)? = slots[group] else { return [] }
-        return membership[index].takeEffects()
-    }
-
-    /// Whether a replica of a membership group may have erased an account since the last call.
-    /// A received snapshot does not tell which of its erasures are new.
-    mutating func takeErasures() -> Bool {
-        var hasErased = false
-        for index in membership.indices {
-            let now = membership.read(at: index) {
-                ($0.machine.erasuresCount, $0.installationsCount)
-            }
-            guard now != erasuresSeen[index] else { continue }
-            erasuresSeen[index] = now
-            if now.0 > 0 { hasErased = true }
-        }
-        return hasErased
-    }
-
-    // MARK: Requests
-
     package mutating func propose(
         _ command: Bytes, for requester: Requester, in group: ReplicaGroupID
     ) {
         isAsked = true
+        pulses.noteRequest(to: group)
         switch slots[group] {
         case .coordination:
             // Effects tell clients, and the leader itself, that their commands were applied.
@@ -455,6 +279,7 @@ package struct ReplicaSet: Sendable {
 
     mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
         isAsked = true
+        pulses.noteRequest(to: group)
         switch slots[group] {
         case .coordination: coordination[0].ask(query, for: requester)
         case .membership(let index): membership[index].ask(query, for: requester)
@@ -523,37 +348,6 @@ package struct ReplicaSet: Sendable {
     mutating func discardParts(to node: NodeID) { snapshotLimiter.forget(node) }
 
     var nextPartDeadline: Instant? { snapshotLimiter.nextDeadline }
-
-    // MARK: Coordination
-
-    var hasTree: Bool { !coordination.isEmpty }
-
-    /// The coordination tree, as this node's replica has it. Do not keep it, or the replica's next
-    /// change copies it.
-    var tree: CoordinationMachine? { readCoordination { $0.machine } }
-
-    /// Shows `body` the replica of the coordination group without copying it. Nil without one.
-    @inline(__always) func readCoordination<Value>(
-        _ body: (borrowing ReplicaInstance<CoordinationMachine>) -> Value?
-    ) -> Value? {
-        coordination.readFirst(body)
-    }
-
-    func readMembership<Value>(
-        of group: ReplicaGroupID, _ body: (MembershipMachine) -> Value?
-    ) -> Value? {
-        guard case .membership(let index)? = slots[group] else { return nil }
-        return membership.read(at: index) { body($0.machine) }
-    }
-
-    /// What a read of the tree must see, if this node leads and has a lease.
-    func treeLeaseIndex(at now: Instant) -> LogIndex? {
-        readCoordination { $0.leaseReadIndex(at: now) }
-    }
-
-    mutating func takeCoordinationEffects() -> [CoordinationEffect] {
-        coordination.isEmpty ? [] : coordination[0].takePlainEffects()
-    }
 }
 
 extension ReplicaInstance<MembershipMachine> {

@@ -1,0 +1,65 @@
+import Base
+import Placement
+import Replication
+
+/// What each turn asks about the replicas. It is kept up to date when a replica changes, so a turn
+/// visits only the replicas that have work, however many others there are.
+struct ReplicaPulses: Sendable {
+    /// A replica drops what a snapshot transfer has left behind without a deadline for that.
+    private static let sweepInterval: Duration = .seconds(1)
+
+    private var pulses: SortedMap<ReplicaGroupID, ReplicaPulse> = SortedMap()
+    /// In the order of `pulses`.
+    private var deadlines = DeadlineTree([])
+    private var nextSweep = Instant(nanoseconds: 0)
+    /// The groups whose replicas wait for the end of the turn. All three lists are ascending.
+    private(set) var queued: [ReplicaGroupID] = []
+    private(set) var led: [ReplicaGroupID] = []
+    /// The led membership and message groups that have not ended.
+    private(set) var served: [ReplicaGroupID] = []
+
+    subscript(group: ReplicaGroupID) -> ReplicaPulse? { pulses[group] }
+
+    var nextDeadline: Instant? { deadlines.earliest }
+
+    /// - Parameter pulse: nil if the replica is gone.
+    mutating func set(_ pulse: ReplicaPulse?, of group: ReplicaGroupID) {
+        let count = pulses.count
+        pulses[group] = pulse
+        if pulses.count != count {
+            deadlines = DeadlineTree(pulses.values.map(\.nextDeadline))
+        } else if let pulse {
+            deadlines.set(pulse.nextDeadline, at: pulses.lowerBound(of: group))
+        }
+        let isLeader = pulse?.isLeader == true
+        let isServed = isLeader && pulse?.endIndex == nil && group != GroupNumbers.coordination
+        queued.list(group, pulse?.hasQueued == true)
+        led.list(group, isLeader)
+        served.list(group, isServed)
+    }
+
+    mutating func noteRequest(to group: ReplicaGroupID) {
+        if pulses[group] != nil { queued.list(group, true) }
+    }
+
+    /// The groups whose replicas must learn the time, ascending. The coordination group is always
+    /// among them, because the node looks at its lease whenever it has handled an event.
+    mutating func takeDue(at now: Instant) -> [ReplicaGroupID] {
+        guard now < nextSweep else {
+            nextSweep = now + Self.sweepInterval
+            return pulses.keys
+        }
+        var due = deadlines.places(dueAt: now).map { pulses.keys[$0] }
+        if pulses[GroupNumbers.coordination] != nil { due.list(GroupNumbers.coordination, true) }
+        return due
+    }
+}
+
+extension [ReplicaGroupID] {
+    /// Adds the group to an ascending list, or takes it out.
+    fileprivate mutating func list(_ group: ReplicaGroupID, _ isListed: Bool) {
+        let place = indices.lowerBound { self[$0] < group }
+        guard isListed != (place < count && self[place] == group) else { return }
+        if isListed { insert(group, at: place) } else { remove(at: place) }
+    }
+}
