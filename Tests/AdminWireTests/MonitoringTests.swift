@@ -54,6 +54,28 @@ import Testing
         #expect(problems.first?.isPending == (seconds < 60))
     }
 
+    @Test("a large group is a notice with the command that splits it")
+    func large() {
+        var survey = survey()
+        survey.reports[0].health?.symptoms = [Symptom(.groupLarge, group: Self.group)]
+        let problems = Diagnosis.problems(in: survey)
+        #expect(problems.map(\.severity) == ["notice"])
+        #expect(problems.first?.command == "clusterctl group split g100")
+    }
+
+    @Test("one of several membership groups costs only what it stores")
+    func partOfAccounts() {
+        var survey = survey()
+        var halves = [GroupStatus](repeating: survey.reports[0].groups[0], count: 2)
+        for (index, number) in zip(0..., [100_000, 100_001] as [UInt32]) {
+            (halves[index].group, halves[index].kind) = (ReplicaGroupID(number), .membership)
+        }
+        (halves[1].role, halves[1].leader) = (.candidate, nil)
+        survey.reports[0].groups += halves
+        let means = Diagnosis.problems(in: survey).first?.means
+        #expect(means?.hasPrefix("Without g100001, the users who are stored there") == true)
+    }
+
     @Test("a sound cluster has no problems")
     func sound() { #expect(Diagnosis.problems(in: survey()).isEmpty) }
 

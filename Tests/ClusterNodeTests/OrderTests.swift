@@ -47,7 +47,6 @@ struct OrderTests {
         #expect(try give(move(NodeID(1), NodeID(2)), &cluster) == "is_voter")
         #expect(
             try give(AdminRoutes.splitGroup(ReplicaGroupID(0)), &cluster) == "coordination_group")
-        #expect(try give(AdminRoutes.splitGroup(ReplicaGroupID(1)), &cluster) == "not_supported")
         // The group needs all its first voters to begin.
         cluster.pass(.seconds(3))
         cluster.kill(2)
@@ -92,13 +91,54 @@ struct OrderTests {
         #expect(try give(move(to, from), &cluster) == "node_gone")
     }
 
+    @Test("accounts are split twice, and operators see the groups that serve")
+    func splitsAccounts() throws {
+        var cluster = try cluster(3)
+        for name in ["anna", "bert", "carl"] { _ = try cluster.register(name) }
+        for number: UInt32 in [1, 100_001] {
+            #expect(try give(AdminRoutes.splitGroup(ReplicaGroupID(number)), &cluster) == nil)
+            cluster.pass(.seconds(5))
+        }
+        let report = try StatusReport.decode(try cluster.ask(AdminRoutes.status(), at: 0).body)
+        let groups = report.groups.filter { $0.kind == .membership }
+        #expect(report.node.state == .ready)
+        #expect(groups.map(\.group.rawValue) == [100_000, 100_002, 100_003])
+        #expect(groups.map(\.partitions) == [0..<512, 512..<768, 768..<1_024])
+        #expect(groups.compactMap(\.accounts).reduce(0, +) == 3)
+        let again = try cluster.ask(AdminRoutes.splitGroup(GroupNumbers.membership), at: 1)
+        #expect(try GroupSplit.decode(again.body).begun == groups.map(\.group))
+    }
+
+    @Test("a group whose history outgrows the limit splits without an order")
+    func splitsBySize() throws {
+        var cluster = try Cluster(3, shards: 1, replicas: 3) {
+            $0.replica.sealBytes = 2_000
+            $0.controller.splitHistoryBytes = 1
+            $0.controller.balanceDelay = .seconds(1)
+        }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        cluster.pass(.seconds(3))
+        #expect(try roster(&cluster).groups.map(\.group.rawValue) == [0, 1, 100])
+        let texts = (1...4).map { String(repeating: "\($0)", count: 900) }
+        for (number, text) in zip(UInt64(1)..., texts) {
+            _ = try cluster.post(number, text, to: chat, by: anna, at: 0)
+        }
+        let isRetired = cluster.run(atMost: .seconds(20)) {
+            $0.replica(of: Self.group, at: 0) == nil
+        }
+        #expect(isRetired)
+        #expect(try cluster.texts(of: chat, by: anna, at: 1) == texts)
+    }
+
     @Test("a split is repeated without harm, and a successor is split right after it")
     func splitsOnce() throws {
         var cluster = try cluster(3)
         for _ in 0..<2 { #expect(try give(AdminRoutes.splitGroup(Self.group), &cluster) == nil) }
         #expect(try give(AdminRoutes.splitGroup(ReplicaGroupID(2_001)), &cluster) == nil)
         cluster.pass(.seconds(10))
-        let shares = try roster(&cluster).groups.compactMap(\.partitions)
+        let shares = try roster(&cluster).groups.filter { $0.kind == .messages }
+            .compactMap(\.partitions)
         #expect(shares == [0..<512, 512..<768, 768..<1_024])
         let again = try cluster.ask(AdminRoutes.splitGroup(Self.group), at: 1)
         let begun = [2_000, 2_002, 2_003].map { ReplicaGroupID($0) }

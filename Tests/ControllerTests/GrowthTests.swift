@@ -49,6 +49,12 @@ extension World {
         try edit(100) { $0.successors = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)] }
     }
 
+    /// As the group's leader does.
+    fileprivate mutating func report(_ size: GroupSize, of id: UInt32) {
+        tree.put(RookeryPaths.size(of: ReplicaGroupID(id)), size.encoded())
+        tell()
+    }
+
     /// Starts a node in the zone of all others.
     fileprivate mutating func join(_ id: UInt16) {
         for node in tree.registered.map(\.rawValue) + [id] {
@@ -221,6 +227,74 @@ extension World {
         world.follow(seconds: 2)
         #expect(world.tree.partitions == map)
         #expect(world.tree.groups == [0, 1, 101, 2_000, 2_001])
+    }
+
+    @Test("accounts split by size, get a map of their own, and g1 never returns")
+    func accounts() throws {
+        var world = World.running(1...3, shards: 2)
+        let partitions = world.tree.partitions
+        #expect(world.tree.accounts == nil)
+        world.report(GroupSize(stateBytes: 257 << 20, isRipe: true), of: 1)
+        world.follow(seconds: 8)
+        let map = try #require(world.tree.accounts)
+        #expect(map.shares.map(\.group.rawValue) == [100_000, 100_001])
+        #expect(map.shares.map(\.partitions) == [0..<512, 512..<1_024])
+        #expect(world.tree.group(1)?.successors == map.membershipGroups)
+
+        for id: UInt32 in [100_000, 100_001] { try world.edit(id) { $0.parent = nil } }
+        world.follow(seconds: 2)
+        for path in [RookeryPaths.accounts, RookeryPaths.partitions] {
+            world.begin()
+            world.set(path, "")
+            world.follow(seconds: 2)
+        }
+        #expect(world.tree.accounts == map)
+        #expect(world.tree.partitions == partitions)
+        #expect(world.tree.groups == [0, 100, 101, 100_000, 100_001])
+    }
+
+    enum SplitObstacle: CaseIterable {
+        case nothing, lagging, small, large, absentVoter, lowDisk, lackingHistory, otherSplit, move
+    }
+
+    @Test("a split by size waits", arguments: SplitObstacle.allCases)
+    func splitting(despite obstacle: SplitObstacle) throws {
+        var world = World.running(1...3, shards: 2)
+        var size = GroupSize(historyBytes: 65 << 30, isRipe: true)
+        switch obstacle {
+        case .nothing: break
+        case .lagging: size.isRipe = false
+        case .small: size.historyBytes = 64 << 30
+        case .large: size.stateBytes = 65 << 20
+        case .absentVoter: world.stop(3)
+        case .lowDisk: world.tree.put(RookeryPaths.lowDisk(of: NodeID(2)), Bytes())
+        case .lackingHistory: world.tree.put(RookeryPaths.lacksHistory(of: NodeID(2)), Bytes())
+        case .otherSplit: try world.planSplit()
+        case .move: world.tree.reportVoters(of: 101, [NodeID(1), NodeID(2)])
+        }
+        world.report(size, of: 101)
+        world.run(for: .seconds(4))
+        #expect(world.tree.group(101)?.successors == [])
+        world.run(for: .seconds(20))
+        let successors = world.tree.group(101)?.successors.map(\.rawValue)
+        #expect(successors == (obstacle == .nothing ? [2_000, 2_001] : []))
+    }
+
+    @Test("sizes are written after a change of a tenth, and 0 turns a limit off")
+    func sizes() throws {
+        let size = GroupSize(stateBytes: 40 << 20, historyBytes: 100 << 30)
+        #expect(try GroupSize(decoding: size.encoded()) == size)
+        #expect(throws: DecodeFailure.self) { try GroupSize(decoding: "{\"state\":-1}") }
+        #expect(!GroupSize(stateBytes: 1_000).supersedes(GroupSize()))
+        #expect(!GroupSize(stateBytes: 43 << 20, historyBytes: 100 << 30).supersedes(size))
+        #expect(GroupSize(stateBytes: 44 << 20, historyBytes: 100 << 30).supersedes(size))
+        var settings = ControllerSettings()
+        settings.splitHistoryBytes = 0
+        #expect(size.callsForSplit(of: ReplicaGroupID(100), settings))
+        #expect(!size.callsForSplit(of: GroupNumbers.membership, settings))
+        settings.splitStateBytes = 0
+        #expect(!size.callsForSplit(of: ReplicaGroupID(100), settings))
+        #expect(!size.needsOperator(for: ReplicaGroupID(100), settings))
     }
 
     @Test("a leaving voter stays in a parent, and is replaced in its successors")

@@ -120,6 +120,12 @@ struct TreeModel {
         }
     }
 
+    var accounts: PartitionMap? {
+        read(RookeryPaths.accounts) { data throws(DecodeFailure) in
+            try PartitionMap(decoding: data)
+        }
+    }
+
     func group(_ id: UInt32) -> GroupAssignment? {
         read(RookeryPaths.group(ReplicaGroupID(id))) { data throws(DecodeFailure) in
             try GroupAssignment(decoding: data)

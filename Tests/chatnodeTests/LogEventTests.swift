@@ -59,6 +59,8 @@ struct LogEventTests {
         .controllerChanges(.move(group, from: peer, to: peer)),
         .controllerChanges(.orderExpired(group)),
         .controllerChanges(.partitions(epoch: 2, groupsCount: 5)),
+        .controllerChanges(.accounts(epoch: 2, groupsCount: 2)),
+        .controllerChanges(.split(group)),
         .controllerChanges(.retirement(group)),
         .controllerChanges(.bootstrap(znodesCount: 12)),
         .controllerChanges(
@@ -265,6 +267,7 @@ struct LogEventTests {
         controller.detected_lost_quorum error group
         controller.failed_change info reason
         controller.failed_decoding error znode reason
+        controller.proposed_accounts info count
         controller.proposed_bootstrap info count
         controller.proposed_fewer_voters info group peer
         controller.proposed_format info format
@@ -277,6 +280,7 @@ struct LogEventTests {
         controller.proposed_replica info group peer
         controller.proposed_retirement info group
         controller.proposed_ring info epoch count
+        controller.proposed_split info group
         controller.proposed_voter info group peer
         controller.recovered_decoding info znode
         coordination.became_read_only warn

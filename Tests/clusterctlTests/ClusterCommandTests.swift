@@ -15,9 +15,9 @@ struct ClusterCommandTests {
         n2    ready  4002   3m12s  1.3s  15.0MiB        3         840us  http://127.0.0.1:202
         n3    ready  4003   3m12s  1.3s  15.0MiB        3         840us  http://127.0.0.1:203
 
-        GROUP  KIND        LEADER  LEASE  PREFERRED  TERM  COMMIT  APPLIED  VOTERS    LEARNERS  REPLICAS  PARTITIONS
-        g1     membership  n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -
-        g100   messages    n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -
+        GROUP  KIND        LEADER  LEASE  PREFERRED  TERM  COMMIT  APPLIED  VOTERS    LEARNERS  REPLICAS  PARTITIONS  ACCOUNTS
+        g1     membership  n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
+        g100   messages    n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
 
         """
 
