@@ -118,6 +118,14 @@ public struct TokenSigner: Sendable {
             issued: claims.issued, expires: claims.expires, epoch: epoch)
     }
 
+    /// The user that a token names, whoever made it. It only says in which epoch to verify it.
+    public static func uncheckedUser(of text: String) -> UserID? {
+        guard text.utf8.count == textBytes, let bytes = Base64URL.decode(text),
+            bytes.count == tokenBytes
+        else { return nil }
+        return claims(in: bytes.slice(0..<claimsBytes))?.user
+    }
+
     /// 128 bits that nobody without the key can calculate, even from the nonce.
     public func secret(from nonce: TokenNonce) -> TokenNonce {
         // The message is shorter than the claims of a token, so its code signs none.

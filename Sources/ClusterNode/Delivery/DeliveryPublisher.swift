@@ -44,6 +44,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         return earliest
     }
 
+    var hasSubscribers: Bool { !subscribers.isEmpty }
+
     // MARK: On every replica
 
     mutating func record(_ effects: [AppliedEffect<Machine.Effect>]) {

@@ -10,12 +10,14 @@ import Settings
 /// Committed entries on their way to the nodes on which readers have a socket, and changes of
 /// accounts on theirs: a publisher for each group with a replica here, and this node's subscription
 /// to each group.
+///
+/// A turn visits only the groups that have news or a deadline, so idle ones cost it nothing.
 package struct DeliveryStreams: Sendable {
     /// What the streams want from the rest of the node, in array order.
     package enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
         case deliver(Delivery)
-        case deliverAccount(MembershipEvent)
+        case deliverAccount(MembershipEvent, of: ReplicaGroupID)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
         /// The stream begins anew after a recovery of the group.
@@ -23,7 +25,7 @@ package struct DeliveryStreams: Sendable {
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
         /// The stream of a parent has ended. Those of its successors go on from its last index.
-        case succeeded(ReplicaGroupID, by: [ReplicaGroupID])
+        case succeeded(ReplicaGroupID, by: [GroupShare])
         /// These message groups stream from now on, in place of those of the configuration file.
         case groups([ReplicaGroupID])
         /// This node knows no leader of the group, or only a silent one.
@@ -33,15 +35,24 @@ package struct DeliveryStreams: Sendable {
     /// How long a subscription waits for a connection to the leader.
     private static let connectionRetryDelay: Duration = .milliseconds(50)
 
+    /// The router does not report new leaders, so all subscriptions are compared with it. Each one
+    /// lengthens the pause between two comparisons by this much.
+    private static let comparisonPauseNanoseconds: Int64 = 40_000
+
     private let own: NodeID
     private let settings: DeliverySettings
     /// Of message groups.
     private var publishers: SortedMap<ReplicaGroupID, DeliveryPublisher<MessageMachine>> =
         SortedMap()
-    /// The membership group.
-    private let accountsGroup: ReplicaGroupID?
-    private var accounts: DeliveryPublisher<MembershipMachine>?
+    /// Of membership groups.
+    private var accounts: SortedMap<ReplicaGroupID, DeliveryPublisher<MembershipMachine>> =
+        SortedMap()
+    /// Publishers that may have something to send when the turn ends; some of them twice.
+    private var stirred: [ReplicaGroupID] = []
+    private var publisherDeadlines = GroupDeadlines()
     private var subscriptions: SortedMap<ReplicaGroupID, DeliverySubscription> = SortedMap()
+    private var subscriptionDeadlines = GroupDeadlines()
+    private var compareLeadersAt: Instant
     private var directives = DirectiveQueue<Directive>()
 
     package init(
@@ -49,12 +60,12 @@ package struct DeliveryStreams: Sendable {
         settings: DeliverySettings, at now: Instant
     ) {
         self.own = own
-        self.accountsGroup = accountsGroup
         self.settings = settings
-        for group in groups + [accountsGroup].compactMap(\.self) {
-            subscriptions[group] = DeliverySubscription(
-                silenceMaximum: settings.silenceMaximum, at: now)
-        }
+        compareLeadersAt = now
+        var subscription = DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
+        for group in groups { set(subscription, to: group) }
+        subscription.partitions = .allPartitions
+        if let accountsGroup { set(subscription, to: accountsGroup) }
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }
@@ -62,37 +73,37 @@ package struct DeliveryStreams: Sendable {
     package mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     package var nextDeadline: Instant? {
-        var earliest = accounts?.nextDeadline
-        for subscription in subscriptions.values {
-            earliest =
-                earliest.map { min($0, subscription.nextDeadline) }
-                ?? subscription.nextDeadline
-        }
-        for publisher in publishers.values {
-            guard let deadline = publisher.nextDeadline else { continue }
-            earliest = earliest.map { min($0, deadline) } ?? deadline
-        }
-        return earliest
+        Instant.earliest(publisherDeadlines.earliest, subscriptionDeadlines.earliest)
     }
 
     // MARK: Replicas of this node
 
     package mutating func replicaAdded(_ group: ReplicaGroupID, applied: LogIndex) {
-        guard group != accountsGroup else {
-            accounts = DeliveryPublisher(settings: settings, applied: applied)
-            return
+        if GroupNumbers.storesAccounts(group) {
+            accounts[group] = DeliveryPublisher(settings: settings, applied: applied)
+        } else {
+            publishers[group] = DeliveryPublisher(settings: settings, applied: applied)
         }
-        publishers[group] = DeliveryPublisher(settings: settings, applied: applied)
     }
 
     package mutating func replicaRemoved(_ group: ReplicaGroupID) {
-        if group == accountsGroup { accounts = nil }
+        accounts.removeValue(forKey: group)
         publishers.removeValue(forKey: group)
+        publisherDeadlines.set(nil, of: group)
     }
 
     package mutating func leadershipLost(of group: ReplicaGroupID) {
-        if group == accountsGroup { accounts?.unsubscribeAll() }
+        accounts.update(group) { $0.unsubscribeAll() }
         publishers.update(group) { $0.unsubscribeAll() }
+        publisherDeadlines.set(nil, of: group)
+    }
+
+    /// The replica may have applied entries, with effects or without.
+    package mutating func replicaWorked(in group: ReplicaGroupID) {
+        let hasSubscribers =
+            publishers.update(group) { $0.hasSubscribers }
+            ?? accounts.update(group) { $0.hasSubscribers }
+        if hasSubscribers == true, stirred.last != group { stirred.append(group) }
     }
 
     package mutating func applied(
@@ -101,13 +112,15 @@ package struct DeliveryStreams: Sendable {
         publishers.update(group) { $0.record(effects) }
     }
 
-    package mutating func applied(_ effects: [AppliedEffect<MembershipEffect>]) {
-        accounts?.record(effects)
+    package mutating func applied(
+        _ effects: [AppliedEffect<MembershipEffect>], in group: ReplicaGroupID
+    ) {
+        accounts.update(group) { $0.record(effects) }
     }
 
     /// This node never applied the entries that the snapshot replaced, so it cannot stream them.
     package mutating func snapshotInstalled(in group: ReplicaGroupID, applied: LogIndex) {
-        if group == accountsGroup { accounts?.restart(at: applied) }
+        accounts.update(group) { $0.restart(at: applied) }
         publishers.update(group) { $0.restart(at: applied) }
     }
 
@@ -117,42 +130,65 @@ package struct DeliveryStreams: Sendable {
     mutating func endTurn(
         replicas: ReplicaSet, peers: PeerLinks, connected: ConnectedUsers, at now: Instant
     ) {
-        guard !publishers.isEmpty || accounts != nil else { return }
+        publisherDeadlines.takeDue(at: now, into: &stirred)
+        guard !stirred.isEmpty else { return }
         let crowded = peers.nodesWithBacklog(above: settings.backlogBytesMaximum)
         let turn = StreamTurn(own: own, connected: connected, crowded: crowded, now: now)
-        for group in publishers.keys where replicas.isLeader(of: group) {
-            let end = replicas.end(of: group)
-            if let end { publishers.update(group) { $0.end(at: end.index) } }
-            let applied = end?.index ?? replicas.applied(of: group)
-            let batches = replicas.withMachine(of: group) { machine in
-                publishers.update(group) { $0.stream(turn, applied: applied, from: machine) }
+        stirred.sort()
+        var keptCount = 0
+        var previous: ReplicaGroupID?
+        for place in stirred.indices {
+            let group = stirred[place]
+            guard group != previous, replicas.isLeader(of: group) else { continue }
+            previous = group
+            if GroupNumbers.storesAccounts(group) {
+                streamAccounts(of: group, replicas, turn)
+            } else {
+                streamMessages(of: group, replicas, turn)
             }
-            for (node, batch) in (batches ?? nil) ?? [] {
-                switch batch {
-                case .here(let batch): receive(batch, of: group, from: node, at: now)
-                case .elsewhere(let body): send(body, of: group, to: node)
-                }
-                if let end { tell(end, to: node, at: now) }
-            }
+            stirred[keptCount] = group
+            keptCount += 1
         }
-        if let accountsGroup, replicas.isLeader(of: accountsGroup) {
-            streamAccounts(accountsGroup, replicas, turn)
-        }
+        // A crowded node gets its part in the first turn in which it has room.
+        stirred.removeLast(stirred.count - (crowded.isEmpty ? 0 : keptCount))
     }
 
-    private mutating func streamAccounts(
-        _ group: ReplicaGroupID, _ replicas: ReplicaSet, _ turn: StreamTurn
+    private mutating func streamMessages(
+        of group: ReplicaGroupID, _ replicas: ReplicaSet, _ turn: StreamTurn
     ) {
-        let applied = replicas.applied(of: group)
-        let batches = replicas.withMembership(of: group) { machine in
-            accounts?.stream(turn, applied: applied, from: machine)
+        let end = replicas.end(of: group)
+        if let end { publishers.update(group) { $0.end(at: end.index) } }
+        let applied = end?.index ?? replicas.applied(of: group)
+        let batches = replicas.withMachine(of: group) { machine in
+            publishers.update(group) { $0.stream(turn, applied: applied, from: machine) }
         }
         for (node, batch) in (batches ?? nil) ?? [] {
             switch batch {
-            case .here(let batch): receive(batch, from: node, at: turn.now)
+            case .here(let batch): receive(batch, of: group, from: node, at: turn.now)
             case .elsewhere(let body): send(body, of: group, to: node)
             }
+            if let end { tell(end, to: node, at: turn.now) }
         }
+        publisherDeadlines.set(publishers.update(group) { $0.nextDeadline } ?? nil, of: group)
+    }
+
+    private mutating func streamAccounts(
+        of group: ReplicaGroupID, _ replicas: ReplicaSet, _ turn: StreamTurn
+    ) {
+        let end = replicas.end(of: group)
+        if let end { accounts.update(group) { $0.end(at: end.index) } }
+        let applied = end?.index ?? replicas.applied(of: group)
+        let batches = replicas.withMembership(of: group) { machine in
+            accounts.update(group) { $0.stream(turn, applied: applied, from: machine) }
+        }
+        for (node, batch) in (batches ?? nil) ?? [] {
+            switch batch {
+            case .here(let batch): receive(batch, of: group, from: node, at: turn.now)
+            case .elsewhere(let body): send(body, of: group, to: node)
+            }
+            if let end { tell(end, to: node, at: turn.now) }
+        }
+        publisherDeadlines.set(accounts.update(group) { $0.nextDeadline } ?? nil, of: group)
     }
 
     private mutating func send(_ body: Bytes, of group: ReplicaGroupID, to node: NodeID) {
@@ -167,18 +203,18 @@ package struct DeliveryStreams: Sendable {
 
     // MARK: Groups that come and go
 
-    /// Subscribes to the groups of the cluster in place of those of the configuration file.
+    /// Subscribes to the message groups of the cluster in place of those of the configuration file.
     mutating func follow(_ map: PartitionMap, at now: Instant) {
         for group in subscriptions.keys
-        where group != accountsGroup && !map.messageGroups.contains(group) {
-            subscriptions[group] = nil
+        where GroupNumbers.storesMessages(group) && !map.messageGroups.contains(group) {
+            set(nil, to: group)
         }
         for share in map.shares {
             var subscription =
                 subscriptions[share.group]
                 ?? DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
             subscription.partitions = share.partitions
-            subscriptions[share.group] = subscription
+            set(subscription, to: share.group)
         }
         directives.append(.groups(map.messageGroups))
     }
@@ -205,20 +241,21 @@ package struct DeliveryStreams: Sendable {
 
     /// Only for a planted fault.
     mutating func skip(to end: GroupEnd, at now: Instant) {
-        subscriptions.update(end.parent.group) { $0.skip(to: end.index) }
+        updateSubscription(end.parent.group) { $0.skip(to: end.index) }
         pass(end.parent.group, to: end.successors, at: now)
     }
 
     private mutating func pass(
         _ parent: ReplicaGroupID, to successors: [GroupShare], at now: Instant
     ) {
-        guard var subscription = subscriptions.removeValue(forKey: parent) else { return }
+        guard var subscription = subscriptions[parent] else { return }
+        set(nil, to: parent)
         subscription.stop(retryAt: now)
         for successor in successors {
             subscription.partitions = successor.partitions
-            subscriptions[successor.group] = subscription
+            set(subscription, to: successor.group)
         }
-        directives.append(.succeeded(parent, by: successors.map(\.group)))
+        directives.append(.succeeded(parent, by: successors))
     }
 
     // MARK: Peers
@@ -233,10 +270,28 @@ package struct DeliveryStreams: Sendable {
         let present =
             replicas.isCaughtUpLeader(of: group)
             ? replicas.applied(of: group) : replicas.lastIndex(of: group)
-        if group == accountsGroup {
-            accounts?.subscribe(node, request, present: present, at: now)
-        }
+        accounts.update(group) { $0.subscribe(node, request, present: present, at: now) }
         publishers.update(group) { $0.subscribe(node, request, present: present, at: now) }
+        publisherDeadlines.set(now, of: group)
+    }
+
+    /// Takes a section of a stream, or of a subscription to one.
+    package mutating func receive(
+        _ section: PeerSection, from node: NodeID, replicas: ReplicaSet, at now: Instant
+    ) throws(DecodeFailure) {
+        let (group, body) = (section.group, section.body)
+        if section.kind == .subscribe {
+            let request = try DeliverySubscribe(decoding: body)
+            receive(request, to: group, from: node, replicas: replicas, at: now)
+        } else if section.kind == .streamEnd {
+            receive(try GroupEnd(decoding: body), from: node, at: now)
+        } else if GroupNumbers.storesAccounts(group) {
+            let batch = try DeliveryBatch<MembershipEvent>(decoding: body)
+            receive(batch, of: group, from: node, at: now)
+        } else {
+            let batch = try DeliveryBatch<DeliveryEvent>(decoding: body)
+            receive(batch, of: group, from: node, at: now)
+        }
     }
 
     package mutating func receive(
@@ -250,21 +305,20 @@ package struct DeliveryStreams: Sendable {
         directives.append(.advanced(group, through: batch.through))
     }
 
-    /// A part of the stream of the membership group.
+    /// A part of the stream of a membership group.
     package mutating func receive(
-        _ batch: DeliveryBatch<MembershipEvent>, from node: NodeID, at now: Instant
+        _ batch: DeliveryBatch<MembershipEvent>, of group: ReplicaGroupID, from node: NodeID,
+        at now: Instant
     ) {
-        guard let accountsGroup, accept(batch, of: accountsGroup, from: node, at: now) else {
-            return
-        }
-        for event in batch.events { directives.append(.deliverAccount(event)) }
-        directives.append(.advanced(accountsGroup, through: batch.through))
+        guard accept(batch, of: group, from: node, at: now) else { return }
+        for event in batch.events { directives.append(.deliverAccount(event, of: group)) }
+        directives.append(.advanced(group, through: batch.through))
     }
 
     private mutating func accept<Event>(
         _ batch: DeliveryBatch<Event>, of group: ReplicaGroupID, from node: NodeID, at now: Instant
     ) -> Bool {
-        switch subscriptions.update(group, { $0.receive(batch, from: node, at: now) }) {
+        switch updateSubscription(group, { $0.receive(batch, from: node, at: now) }) {
         case nil, .stray: return false
         case .restarts(let index): directives.append(.interrupted(group, after: index))
         case .recovered: directives.append(.recovered(group))
@@ -274,21 +328,35 @@ package struct DeliveryStreams: Sendable {
     }
 
     package mutating func peerLost(_ node: NodeID, at now: Instant) {
-        accounts?.unsubscribe(node)
+        for group in accounts.keys { accounts.update(group) { $0.unsubscribe(node) } }
         for group in publishers.keys { publishers.update(group) { $0.unsubscribe(node) } }
         for group in subscriptions.keys where subscriptions[group]?.source == node {
-            subscriptions.update(group) { $0.stop(retryAt: now) }
+            updateSubscription(group) { $0.stop(retryAt: now) }
         }
     }
 
     // MARK: Subscriptions
+
+    private mutating func set(_ subscription: DeliverySubscription?, to group: ReplicaGroupID) {
+        subscriptions[group] = subscription
+        subscriptionDeadlines.set(subscription?.nextDeadline, of: group)
+    }
+
+    @discardableResult private mutating func updateSubscription<Result>(
+        _ group: ReplicaGroupID, _ change: (inout DeliverySubscription) -> Result
+    ) -> Result? {
+        guard let (result, deadline) = subscriptions.update(group, { (change(&$0), $0.nextDeadline) })
+        else { return nil }
+        subscriptionDeadlines.set(deadline, of: group)
+        return result
+    }
 
     /// Subscribes anew to each group that was recovered since the last call.
     package mutating func follow(
         _ recoveries: SortedMap<ReplicaGroupID, GroupRecovery>, isServing: Bool, at now: Instant
     ) {
         for (group, recovery) in recoveries {
-            subscriptions.update(group) { $0.follow(recovery.era, isServing: isServing, at: now) }
+            updateSubscription(group) { $0.follow(recovery.era, isServing: isServing, at: now) }
         }
     }
 
@@ -302,19 +370,28 @@ package struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, router: RequestRouter<Purpose>,
         peers: PeerLinks, at now: Instant
     ) {
-        for group in subscriptions.keys {
+        var due: [ReplicaGroupID] = []
+        subscriptionDeadlines.takeDue(at: now, into: &due)
+        if compareLeadersAt <= now {
+            let pause = Self.comparisonPauseNanoseconds * Int64(subscriptions.count)
+            compareLeadersAt = Instant(nanoseconds: now.nanoseconds + pause)
+            for (group, subscription) in subscriptions where now < subscription.nextDeadline {
+                guard let source = subscription.source else { continue }
+                if source != router.leader(of: group) { due.append(group) }
+            }
+        }
+        due.sort()
+        for group in due {
             guard let subscription = subscriptions[group] else { continue }
             let leader = router.leader(of: group)
-            let isElsewhere = subscription.source != nil && subscription.source != leader
-            guard subscription.nextDeadline <= now || isElsewhere else { continue }
             if leader == nil || leader == subscription.source {
                 directives.append(.findLeader(group))
             }
             guard let leader, leader == own || peers.isOpen(leader, .bulk) else {
-                subscriptions.update(group) { $0.stop(retryAt: now + Self.connectionRetryDelay) }
+                updateSubscription(group) { $0.stop(retryAt: now + Self.connectionRetryDelay) }
                 continue
             }
-            let asked = subscriptions.update(group) { $0.ask(leader, at: now) }
+            let asked = updateSubscription(group) { $0.ask(leader, at: now) }
             guard let request = asked else { continue }
             if leader == own {
                 receive(request, to: group, from: own, replicas: replicas, at: now)

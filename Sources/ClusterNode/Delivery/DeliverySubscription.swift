@@ -1,7 +1,7 @@
 import Base
 import Settings
 
-/// This node's subscription to one message group, wherever that group's leader is.
+/// This node's subscription to one group, wherever that group's leader is.
 ///
 ///     idle ──leader known──▶ asked(leader) ──first batch──▶ active(leader)
 ///       ▲                       │silence, link lost, other leader │
@@ -28,7 +28,7 @@ struct DeliverySubscription: Sendable {
     private(set) var state: State
     /// The last log index received; nil before the first batch ever.
     private(set) var cursor: LogIndex?
-    /// Of a message group, once this node has read the tables.
+    /// Nil for a message group until this node has read the tables.
     var partitions: PartitionRange?
     /// The number of the stream that it asked for last.
     private var stream: UInt32 = 0

@@ -21,31 +21,29 @@ extension NodeInstance {
             case .send(let section, let node): peers.send(section, to: node, over: .bulk)
             case .deliver(let delivery):
                 gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
-            case .deliverAccount(.updated(let user, let update)):
+            case .deliverAccount(.updated(let user, let update), _):
                 gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
-            case .deliverAccount(.revoked(let revocation)):
-                revocations.arrived(revocation, at: moment.monotonic)
-            case .deliverAccount(.tokensVoided): revocations.tokensVoided()
-            case .deliverAccount(.audienceChanged(let user, let watchers)):
+            case .deliverAccount(.revoked(let revocation), let group):
+                revocations.arrived(revocation, in: group, at: moment.monotonic)
+            case .deliverAccount(.tokensVoided, let group): revocations.tokensVoided(in: group)
+            case .deliverAccount(.audienceChanged(let user, let watchers), _):
                 gateway.call { gateway, _ in gateway.audienceChanged(of: user, watchers) }
             case .recovered(let group):
-                if group == plan.membershipGroup?.id { revocations.groupRecovered() }
+                revocations.groupRecovered(group)
                 gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
             case .interrupted(let group, let index):
-                if group == plan.membershipGroup?.id {
-                    revocations.streamInterrupted()
-                    revocationsTimeDidAdvance(at: moment)
-                }
-                gateway.call {
-                    $0.deliveryInterrupted(group, since: index, at: moment, into: &$1)
-                }
+                revocations.streamInterrupted(of: group)
+                revocationsTimeDidAdvance(at: moment)
+                gateway.call { $0.deliveryInterrupted(group, since: index, at: moment, into: &$1) }
             case .advanced(let group, let index):
-                if group == plan.membershipGroup?.id {
-                    revocations.advanced(through: index, at: moment.monotonic)
-                }
+                revocations.advanced(group, through: index, at: moment.monotonic)
                 gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
-            case .succeeded(let parent, let successors):
-                gateway.call { $0.groupSucceeded(parent, by: successors, at: moment, into: &$1) }
+            case .succeeded(let parent, let shares) where GroupNumbers.storesAccounts(parent):
+                revocations.succeeded(parent, by: shares, at: moment.monotonic)
+                gateway.call { $0.accountsSucceeded(parent, by: shares, at: moment, into: &$1) }
+            case .succeeded(let parent, let shares):
+                let groups = shares.map(\.group)
+                gateway.call { $0.groupSucceeded(parent, by: groups, at: moment, into: &$1) }
             case .groups(let groups):
                 gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
             case .findLeader(let group): sendToPeers(LeaderSearch.ask(facts(of: group)))
@@ -56,48 +54,45 @@ extension NodeInstance {
 
     // MARK: Revocations
 
-    /// Whether the node is registered and knows which tokens were revoked. Others reject clients.
+    /// Whether the node is registered and has read a list of revoked tokens. Others reject clients.
     public var acceptsClients: Bool {
-        if isPlanted(.revocationsReadTooLate) { return !isFenced }
-        return !isFenced && (revocations.mayServe || plan.membershipGroup == nil)
+        !isFenced && (revocations.mayServe || isPlanted(.revocationsReadTooLate))
     }
 
     mutating func fenceGateway(at moment: Moment) {
-        let isFenced = !acceptsClients
+        let (isFenced, unread) = (!acceptsClients, revocations.unread)
         gateway.call { $0.setFenced(isFenced, at: moment, into: &$1) }
+        gateway.call { $0.awaitRevocations(of: unread, at: moment, into: &$1) }
     }
 
     mutating func revocationsTimeDidAdvance(at moment: Moment) {
-        guard isReady, !isFenced, plan.membershipGroup != nil else { return }
-        revocations.readIfDue(at: moment.monotonic)
+        if isReady, !isFenced { revocations.readIfDue(at: moment.monotonic) }
     }
 
     mutating func carryOutRevocations(at moment: Moment) {
-        guard let membership = plan.membershipGroup?.id else { return }
         let taken = revocations.takeDirectives()
         for directive in taken {
             switch directive {
-            case .read(let index):
-                submit(.lookUp(.revocations(after: index)), for: .revocations, at: moment)
-            case .revoke(let list):
-                gateway.call { $0.revoke(list, at: moment, into: &$1) }
-            case .confirm(let epoch):
-                gateway.call { $0.revocationsRead(in: epoch, at: moment, into: &$1) }
+            case .read(let group, let index):
+                let request = ClusterRequest.lookUpIn(.revocations(after: index), group)
+                submit(request, for: .revocations(group), at: moment)
+            case .revoke(let list): gateway.call { $0.revoke(list, at: moment, into: &$1) }
+            case .confirm(let epoch, let range):
+                gateway.call { $0.revocationsRead(of: range, in: epoch, at: moment, into: &$1) }
             case .serve: fenceGateway(at: moment)
-            case .acknowledge(let index): acknowledge(index, to: router.leader(of: membership))
+            case .acknowledge(let index, let group): acknowledge(index, to: group)
             case .askTreeIndex(let requester): askTreeIndex(for: requester, at: moment)
-            case .reply(let result, let requester):
-                router.reply(result, to: requester, in: membership, at: moment.monotonic)
+            case .reply(let result, let requester, let group):
+                router.reply(result, to: requester, in: group, at: moment.monotonic)
             }
         }
         revocations.reuse(taken)
     }
 
-    private mutating func acknowledge(_ index: LogIndex, to leader: NodeID?) {
-        guard let leader, let membership = plan.membershipGroup?.id else { return }
-        guard leader != plan.node else { return revocations.acknowledged(index, by: leader) }
-        let section = PeerSection(
-            kind: .revocationsKnown, group: membership, body: index.encoded())
+    private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID) {
+        guard let leader = router.leader(of: group) else { return }
+        if leader == plan.node { return revocations.acknowledged(index, of: group, by: leader) }
+        let section = PeerSection(kind: .revocationsKnown, group: group, body: index.encoded())
         peers.send(section, to: leader, over: .bulk)
     }
 
@@ -118,6 +113,6 @@ extension NodeInstance {
             registered: isAlone
                 ? tables.nodes.map(\.id) : registeredNodes ?? tables.nodes.map(\.id),
             applied: isAlone ? .zero : replicas.applied(of: GroupNumbers.coordination),
-            at: moment.monotonic)
+            at: moment.monotonic, hasEnded: { [replicas] in replicas.end(of: $0) != nil })
     }
 }

@@ -1,80 +1,77 @@
 import Base
 import Membership
 import Replication
+import Settings
 
 /// Makes sure that no node accepts a token once the call that revoked it is answered.
 ///
-/// Every node gets the revocations in the stream of the membership group, and acknowledges them to
-/// its leader. The leader answers the call when all registered nodes have done so:
+/// Every node gets the revocations in the stream of each membership group, and acknowledges them to
+/// that group's leader. The leader answers the call when all registered nodes have done so:
 ///
 ///     committed ──read who is registered──▶ waiting ──all of them acknowledged──▶ answered
 ///
-/// - A node registers first and reads the list afterwards, and serves nobody in between. The leader
-///   commits first and reads the registrations afterwards. One of the two sees the other.
+/// - A node registers first and reads a group's list afterwards, and serves none of its users in
+///   between. The leader commits first and reads the registrations afterwards. One of the two sees
+///   the other.
 /// - A node that is cut off rejects clients before its registration ends, so nobody waits for it
 ///   for longer than its session lasts.
+/// - A node acknowledges to a successor only after the parent's stream has ended there.
 package struct RevocationGuard: Sendable {
     package enum Directive: Sendable {
-        /// Ask the membership group for the revocations after this index, and report to `read`.
-        case read(after: LogIndex)
+        /// Ask the group for the revocations after this index, and report to `read`.
+        case read(ReplicaGroupID, after: LogIndex)
         case revoke([Revocation])
-        /// The list is complete, after a recovery or in a new epoch of tokens.
-        case confirm(TokenEpoch)
-        /// This node may serve clients now.
+        /// The list of these partitions is complete, after a recovery or in a new epoch of tokens.
+        case confirm(TokenEpoch, PartitionRange)
+        /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
-        /// Tell the leader of the membership group.
-        case acknowledge(LogIndex)
+        /// Tell the leader of the group.
+        case acknowledge(LogIndex, ReplicaGroupID)
         /// Find the log index of the coordination tree to read, and report to `mustApply`.
         case askTreeIndex(Requester)
-        case reply(RequestResult, to: Requester)
+        case reply(RequestResult, to: Requester, in: ReplicaGroupID)
     }
 
     /// A call whose revocation is committed.
     private struct Call: Sendable {
         let requester: Requester
+        let group: ReplicaGroupID
         let index: LogIndex
         let result: RequestResult
-        let since: Instant
+        var deadline: Instant
         /// The tree must be applied up to here to say who is registered; nil as long as the
         /// leader has not named it.
         var treeIndex: LogIndex?
     }
 
-    private static let retryDelay: Duration = .milliseconds(250)
     private static let settleInterval: Duration = .milliseconds(100)
-    private static let acknowledgementInterval: Duration = .seconds(1)
     /// After this time the caller is told that nobody knows. A repetition waits again.
     private static let callTimeout: Duration = .seconds(20)
+    /// The same once the group has ended. The caller's node sends nothing to the successors before
+    /// it has the answer, and a node that has gone on to them no longer acknowledges here.
+    private static let endedCallTimeout: Duration = .milliseconds(300)
 
     private var directives = DirectiveQueue<Directive>()
 
     // On every node.
 
-    /// Everything up to here is known.
-    private var known = LogIndex.zero
-    /// Whether the list has been read since the fence came down last.
-    private(set) package var mayServe = false
-    private var mustRead = true
-    private var isReading = false
-    /// The read under way began before the group was recovered.
-    private var isReadStale = false
-    /// As the gateway was told; nil after a recovery.
-    private var epoch: TokenEpoch? = .first
-    private var retryAt: Instant
-    /// How far the stream has come since it was interrupted last.
-    private var streamed = LogIndex.zero
-    private var acknowledgeAt: Instant
+    private var lists: SortedMap<ReplicaGroupID, RevocationList> = SortedMap()
+    private var reads = GroupDeadlines()
+    /// Whether the node has read a list since the fence came down last, or needs none.
+    private(set) package var mayServe: Bool
 
-    // On the leader of the membership group.
+    // On the leaders of membership groups.
 
     private var calls: [Call] = []
     private var settledAt: Instant
-    private var acknowledged: SortedMap<NodeID, LogIndex> = SortedMap()
+    private var acknowledged: SortedMap<ReplicaGroupID, SortedMap<NodeID, LogIndex>> = SortedMap()
 
-    package init(at now: Instant) {
-        retryAt = now
-        acknowledgeAt = now
+    /// - Parameter first: the membership group with which the cluster began.
+    package init(first: ReplicaGroupID?, at now: Instant) {
         settledAt = now
+        mayServe = first == nil
+        guard let first else { return }
+        add(RevocationList(of: GroupShare(first, partitions: .allPartitions), at: now))
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }
@@ -83,86 +80,103 @@ package struct RevocationGuard: Sendable {
 
     // MARK: What this node knows
 
-    /// The node cannot confirm its registration. Before it serves again, it must read the list.
+    /// The membership groups whose streams this node follows.
+    var groups: [ReplicaGroupID] { lists.keys }
+
+    /// The partitions of the users whom this node must not serve yet.
+    package var unread: [PartitionRange] {
+        if isPlanted(.revocationsReadTooLate) { return [] }
+        if isPlanted(.tokenAcceptedBeforeList), mayServe { return [] }
+        return lists.values.filter { !$0.isRead }.map(\.share.partitions)
+    }
+
+    private mutating func add(_ list: RevocationList) {
+        lists[list.share.group] = list
+        reads.set(list.readAt, of: list.share.group)
+    }
+
+    /// Ignores a group that has passed its list on.
+    private mutating func update(
+        _ group: ReplicaGroupID,
+        _ change: (inout RevocationList, inout RevocationList.Directives) -> Void
+    ) {
+        guard var list = lists[group] else { return }
+        let before = list.readAt
+        change(&list, &directives)
+        lists[group] = list
+        if list.isRead { mayServe = true }
+        if list.readAt != before { reads.set(list.readAt, of: group) }
+    }
+
+    /// The node cannot confirm its registration. Before it serves again, it must read the lists.
     package mutating func fenced() {
-        mayServe = false
-        mustRead = true
+        mayServe = lists.isEmpty
+        for group in lists.keys { update(group) { list, _ in list.fenced() } }
     }
 
-    /// Reads the list if that is due. The node is not fenced now.
+    /// Reads the lists that are due. The node is not fenced now.
     package mutating func readIfDue(at now: Instant) {
-        guard mustRead, !isReading, retryAt <= now else { return }
-        mustRead = false
-        isReading = true
-        directives.append(.read(after: known))
+        var due: [ReplicaGroupID] = []
+        reads.takeDue(at: now, into: &due)
+        for group in due { update(group) { $0.beginRead(into: &$1) } }
     }
 
-    /// A part of the list has arrived; nil if it has not.
-    package mutating func read(_ answer: MembershipAnswer?, at now: Instant) {
-        let isStale = isReadStale
-        (isReading, isReadStale) = (false, false)
-        guard !isStale else { return readIfDue(at: now) }
-        guard let (through, list, epoch) = answer?.revocationsPart else {
-            mustRead = true
-            retryAt = now + Self.retryDelay
-            return
-        }
-        if !list.isEmpty { directives.append(.revoke(list)) }
-        // A group that was recovered may have begun again further down.
-        let isBehind = through < known
-        known = isBehind ? .zero : through
-        guard let epoch, !isBehind else {
-            mustRead = true
-            return readIfDue(at: now)
-        }
-        if epoch != self.epoch { directives.append(.confirm(epoch)) }
-        self.epoch = epoch
-        guard !mustRead else { return readIfDue(at: now) }
-        known = max(known, streamed)
-        directives.append(.acknowledge(known))
-        if !mayServe {
-            mayServe = true
-            directives.append(.serve)
-        }
+    /// A part of a list has arrived; nil if it has not.
+    package mutating func read(
+        _ answer: MembershipAnswer?, of group: ReplicaGroupID, at now: Instant
+    ) {
+        update(group) { $0.read(answer, at: now, into: &$1) }
     }
 
     /// The stream has started again: something may be missing before its first part.
-    package mutating func streamInterrupted() {
-        mustRead = true
-        streamed = .zero
+    package mutating func streamInterrupted(of group: ReplicaGroupID) {
+        update(group) { list, _ in list.streamInterrupted() }
     }
 
-    /// The membership group was recovered: what this node knows is of a lost history.
-    package mutating func groupRecovered() {
-        streamInterrupted()
-        (known, epoch, isReadStale) = (.zero, nil, isReading)
+    /// The group was recovered: what this node knows of it is of a lost history.
+    package mutating func groupRecovered(_ group: ReplicaGroupID) {
+        update(group) { list, _ in list.groupRecovered() }
     }
 
-    /// The next read brings the new epoch. Nothing is acknowledged before.
-    package mutating func tokensVoided() { mustRead = true }
+    /// The next read brings the new epoch. A node that serves acknowledges nothing before.
+    package mutating func tokensVoided(in group: ReplicaGroupID) {
+        update(group) { list, _ in list.tokensVoided() }
+    }
 
-    package mutating func arrived(_ revocation: Revocation, at now: Instant) {
+    package mutating func arrived(
+        _ revocation: Revocation, in group: ReplicaGroupID, at now: Instant
+    ) {
         directives.append(.revoke([revocation]))
-        acknowledgeAt = now
+        update(group) { list, _ in list.revocationArrived(at: now) }
     }
 
-    /// The stream has come to `index`.
-    package mutating func advanced(through index: LogIndex, at now: Instant) {
-        streamed = index
-        guard !mustRead, !isReading else { return }
-        known = max(known, index)
-        guard acknowledgeAt <= now else { return }
-        acknowledgeAt = now + Self.acknowledgementInterval
-        directives.append(.acknowledge(known))
+    /// The group's stream has come to `index`.
+    package mutating func advanced(
+        _ group: ReplicaGroupID, through index: LogIndex, at now: Instant
+    ) {
+        update(group) { $0.advanced(through: index, at: now, into: &$1) }
+    }
+
+    /// The parent's stream has ended, and those of its successors go on from there.
+    package mutating func succeeded(
+        _ parent: ReplicaGroupID, by successors: [GroupShare], at now: Instant
+    ) {
+        guard let list = lists.removeValue(forKey: parent) else { return }
+        reads.set(nil, of: parent)
+        for successor in successors { add(list.continued(by: successor, at: now)) }
     }
 
     // MARK: Calls on the leader
 
     /// A caller waits until all nodes know of the revocation at `index`.
     package mutating func await(
-        _ index: LogIndex, _ result: RequestResult, for requester: Requester, at now: Instant
+        _ index: LogIndex, _ result: RequestResult, for requester: Requester,
+        in group: ReplicaGroupID, at now: Instant
     ) {
-        calls.append(Call(requester: requester, index: index, result: result, since: now))
+        calls.append(
+            Call(
+                requester: requester, group: group, index: index, result: result,
+                deadline: now + Self.callTimeout))
         directives.append(.askTreeIndex(requester))
     }
 
@@ -173,13 +187,15 @@ package struct RevocationGuard: Sendable {
         if let index {
             calls[place].treeIndex = index
         } else {
-            calls.remove(at: place)
-            directives.append(.reply(.unknown, to: requester))
+            directives.append(.reply(.unknown, to: requester, in: calls.remove(at: place).group))
         }
     }
 
-    package mutating func acknowledged(_ index: LogIndex, by node: NodeID) {
-        acknowledged[node] = max(acknowledged[node] ?? .zero, index)
+    package mutating func acknowledged(
+        _ index: LogIndex, of group: ReplicaGroupID, by node: NodeID
+    ) {
+        let highest = max(acknowledged[group]?[node] ?? .zero, index)
+        acknowledged[group, default: SortedMap()][node] = highest
     }
 
     package var hasCalls: Bool { !calls.isEmpty }
@@ -187,44 +203,37 @@ package struct RevocationGuard: Sendable {
     /// Answers the calls of which all registered nodes know.
     ///
     /// - Parameter applied: how far this node has applied the coordination tree.
-    package mutating func settle(registered: [NodeID], applied: LogIndex, at now: Instant) {
+    package mutating func settle(
+        registered: [NodeID], applied: LogIndex, at now: Instant,
+        hasEnded: (ReplicaGroupID) -> Bool
+    ) {
         settledAt = now
+        for place in calls.indices where hasEnded(calls[place].group) {
+            calls[place].deadline = min(calls[place].deadline, now + Self.endedCallTimeout)
+        }
         calls.removeAll { call in
-            if let treeIndex = call.treeIndex, treeIndex <= applied,
-                registered.allSatisfy({ acknowledged[$0] ?? .zero >= call.index })
-            {
-                directives.append(.reply(call.result, to: call.requester))
-                return true
-            }
-            guard now - call.since >= Self.callTimeout else { return false }
-            directives.append(.reply(.unknown, to: call.requester))
+            let known = acknowledged[call.group]
+            let isKnown =
+                call.treeIndex.map { $0 <= applied } == true
+                && registered.allSatisfy { known?[$0] ?? .zero >= call.index }
+            guard isKnown || call.deadline <= now else { return false }
+            directives.append(
+                .reply(isKnown ? call.result : .unknown, to: call.requester, in: call.group))
             return true
         }
     }
 
-    package mutating func leadershipEnded() {
-        for call in calls { directives.append(.reply(.unknown, to: call.requester)) }
-        calls = []
-        acknowledged = SortedMap()
+    package mutating func leadershipEnded(of group: ReplicaGroupID) {
+        for call in calls where call.group == group {
+            directives.append(.reply(.unknown, to: call.requester, in: group))
+        }
+        calls.removeAll { $0.group == group }
+        acknowledged[group] = nil
     }
 
     // MARK: Time
 
     package var nextDeadline: Instant? {
-        let readAt = mustRead && !isReading ? retryAt : nil
-        guard !calls.isEmpty else { return readAt }
-        let settleAt = settledAt + Self.settleInterval
-        return min(readAt ?? settleAt, settleAt)
-    }
-}
-
-extension MembershipAnswer {
-    /// A part of the list of revocations. Only the last one has an epoch.
-    var revocationsPart: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
-        if case .lastRevocations(let through, let epoch, let list) = self {
-            return (through, list, epoch)
-        }
-        guard case .revocations(let through, let isDone, let list) = self else { return nil }
-        return (through, list, isDone ? .first : nil)
+        Instant.earliest(reads.earliest, calls.isEmpty ? nil : settledAt + Self.settleInterval)
     }
 }

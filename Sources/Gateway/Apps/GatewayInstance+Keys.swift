@@ -79,6 +79,8 @@ extension GatewayInstance {
         request.serverKey = key
         if let user = call.user {
             try Self.checkRights(of: key, for: call.type.endpoint, subject)
+            // Only the user's list would end a remembered call when the account is disabled.
+            guard logIns.revoked.hasList(of: user) else { throw .listUnread }
             request.identity = Identity(user: user, device: Identity.nobody.device)
         } else {
             request.identity = Identity(key)

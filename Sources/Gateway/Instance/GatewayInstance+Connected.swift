@@ -94,7 +94,7 @@ extension GatewayInstance {
         let change = other?.change ?? announce(user, isHere: true)
         sessions.add(ClientSession(id, of: identity, change: change), as: connection)
         announceSockets(of: user)
-        if gaps.hasAllStreams && change <= connected.knownThrough
+        if gaps.hasStreams(for: user) && change <= connected.knownThrough
             || isPlanted(.welcomedBeforeAcknowledged)
         {
             beginReceiving(connection)
@@ -135,10 +135,17 @@ extension GatewayInstance {
         let known = connected.knownThrough
         gaps.endUncertain(through: known)
         askForMissed()
-        guard gaps.hasAllStreams, !sessions.waiting.isEmpty else { return }
-        let ready = sessions.waiting.prefix { (sessions[$0]?.change ?? 0) <= known }
-        sessions.waiting.removeFirst(ready.count)
-        for connection in ready where sessions[connection]?.isReceiving == false {
+        guard gaps.hasMessageStreams, !sessions.waiting.isEmpty else { return }
+        let due = Array(sessions.waiting.prefix { (sessions[$0]?.change ?? 0) <= known })
+        // Only its own users wait for the stream of a membership group.
+        let held = due.filter { connection in
+            sessions[connection].map { !$0.isReceiving && !gaps.hasStreams(for: $0.user) } ?? false
+        }
+        sessions.waiting.replaceSubrange(..<due.count, with: held)
+        for connection in due {
+            guard sessions[connection]?.isReceiving == false, let user = sessions[connection]?.user,
+                gaps.hasStreams(for: user)
+            else { continue }
             beginReceiving(connection)
             reschedule(connection)
         }

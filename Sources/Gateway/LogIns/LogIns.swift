@@ -93,8 +93,11 @@ struct LogIns: Sendable {
         _ logIn: NewLogIn, home: HomeNodeAnswer, _ settings: GatewaySettings, at now: WallTime,
         random: inout SeededRandom
     ) -> OperationResult {
+        var identity = logIn.identity
+        identity.epoch = identity.epoch ?? revoked.epoch(of: identity.user)
+        guard identity.epoch != nil else { return .refused(.listUnread) }
         let (access, refresh) = issueTokens(
-            to: logIn.identity, logIn: random.next(), serial: 0, settings, at: now, random: &random)
+            to: identity, logIn: random.next(), serial: 0, settings, at: now, random: &random)
         let answer = SessionAnswer(
             token: access.text, refresh: logIn.wantsCookie ? nil : refresh,
             user: logIn.identity.user, device: logIn.identity.device, expires: access.expires,
@@ -121,7 +124,7 @@ struct LogIns: Sendable {
         to identity: Identity, logIn: UInt64, serial: UInt32, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> (access: (text: Bytes, expires: WallTime), refresh: Bytes) {
-        let epoch = identity.epoch ?? revoked.epoch
+        let epoch = identity.epoch ?? revoked.epoch(of: identity.user) ?? .first
         let access = AccessToken(
             user: identity.user, device: identity.device, generation: identity.generation,
             issued: now, expires: now.advanced(by: settings.tokenLifetime),
@@ -153,8 +156,9 @@ struct LogIns: Sendable {
         guard token.count == TokenSigner.textBytes, let text = token.text else {
             return .failure(.tokenRequired)
         }
+        guard let epoch = epoch(for: text) else { return .failure(.listUnread) }
         do throws(TokenFailure) {
-            let token = try tokens.verify(text, in: revoked.epoch, at: now)
+            let token = try tokens.verify(text, in: epoch, at: now)
             return accepts(Identity(token)) ? .success(token) : .failure(.tokenRevoked)
         } catch {
             switch error {
@@ -169,11 +173,19 @@ struct LogIns: Sendable {
         guard token.count == TokenSigner.textBytes, let text = token.text else {
             return .failure(.tokenRequired)
         }
+        guard let epoch = epoch(for: text) else { return .failure(.listUnread) }
         do throws(TokenFailure) {
-            return .success(try tokens.verifyRefresh(text, in: revoked.epoch, at: now))
+            return .success(try tokens.verifyRefresh(text, in: epoch, at: now))
         } catch {
             return .failure(ErrorReport(.unauthenticated, "the refresh token is not valid: log in"))
         }
+    }
+
+    /// The epoch in which to check a token; nil until the list of its user's group is read.
+    private func epoch(for token: String) -> TokenEpoch? {
+        if let epoch = revoked.commonEpoch { return epoch }
+        // A token that names no user is malformed in every epoch.
+        return TokenSigner.uncheckedUser(of: token).map(revoked.epoch(of:)) ?? .first
     }
 
     // MARK: - Revocations
@@ -191,7 +203,9 @@ struct LogIns: Sendable {
     // MARK: - Server keys
 
     /// Whether the key was valid at its last use. That is enough to be allowed a large body.
-    func knows(_ key: ServerKeyToken) -> Bool { knownKeys[key.hash].map(accepts) ?? false }
+    func knows(_ key: ServerKeyToken) -> Bool {
+        knownKeys[key.hash].map { revoked.hasList(of: $0.user) && accepts($0) } ?? false
+    }
 
     /// Reads what the membership group says of the key with this hash.
     mutating func validKey(
@@ -204,6 +218,7 @@ struct LogIns: Sendable {
         guard case .found(.app(.key(let key, let subject))) = answer else {
             throw ErrorReport(answer)
         }
+        guard revoked.hasList(of: key.bot) else { throw .listUnread }
         // A revocation that has overtaken the answer would not close a session that begins now.
         guard accepts(Identity(key)) else { throw .tokenRevoked }
         if knownKeys.count >= Self.knownKeysMaximum { knownKeys = SortedMap() }
@@ -222,6 +237,8 @@ struct NewLogIn: Sendable {
 extension ErrorReport {
     static let tokenRequired = ErrorReport(.unauthenticated, "valid token required")
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
+    static let listUnread = ErrorReport(
+        .notReady, "the server has not reached this account's group yet", afterMilliseconds: 500)
 }
 
 extension WallTime {

@@ -1,7 +1,7 @@
 import Base
 import Membership
 
-/// The revocations that the membership group has told this node of, one for each user at most.
+/// The revocations that the membership groups have told this node of, one for each user at most.
 struct RevokedTokens: Sendable {
     private var byUser = HashTable<UserID, Revocation>()
     /// When each one arrived, in that order.
@@ -9,8 +9,12 @@ struct RevokedTokens: Sendable {
     private var front = 0
     /// How many have arrived. Whoever remembers that a token was valid also remembers this.
     private(set) var count: UInt64 = 0
-    /// Tokens of all others are void.
-    private(set) var epoch = TokenEpoch.first
+    /// Of each partition of accounts. Tokens of all other epochs are void.
+    private var epochs = [TokenEpoch](repeating: .first, count: PartitionRange.allPartitions.count)
+    /// The partitions whose list this node has still to read. Their users get no access.
+    private var unread: [PartitionRange] = []
+    /// The epoch of all users, if they have the same one and all lists are read.
+    private(set) var commonEpoch: TokenEpoch? = .first
 
     /// Longer than any token is valid.
     private static let lifetime: Duration = .seconds(26 * 3_600)
@@ -25,20 +29,46 @@ struct RevokedTokens: Sendable {
         return true
     }
 
-    /// The membership group was recovered, so its indexes begin again further down. The
+    /// The group with these partitions was recovered, so its indexes begin again further down. The
     /// revocations hold until `confirm`, unless the group tells others.
-    mutating func doubt() {
-        for user in byUser.sortedKeys() { byUser[user]?.index = .zero }
-    }
-
-    /// The whole list was read: drops what the group has lost.
-    mutating func confirm(in epoch: TokenEpoch) {
-        self.epoch = epoch
-        count += 1
-        for user in byUser.sortedKeys() where byUser[user]?.index == .zero {
-            byUser.removeValue(forKey: user)
+    mutating func doubt(_ partitions: PartitionRange) {
+        for user in byUser.sortedKeys() where partitions.contains(.inAccounts(user)) {
+            byUser[user]?.index = .zero
         }
     }
+
+    /// The whole list of these partitions was read: drops what their group has lost.
+    mutating func confirm(_ partitions: PartitionRange, in epoch: TokenEpoch) {
+        for partition in partitions { epochs[Int(partition)] = epoch }
+        count += 1
+        for user in byUser.sortedKeys()
+        where byUser[user]?.index == .zero && partitions.contains(.inAccounts(user)) {
+            byUser.removeValue(forKey: user)
+        }
+        findCommonEpoch()
+    }
+
+    /// Returns whether some users lose their access by this.
+    mutating func setUnread(_ ranges: [PartitionRange]) -> Bool {
+        let isMore = !ranges.allSatisfy { range in unread.contains { $0.covers(range) } }
+        if isMore { count += 1 }
+        unread = ranges
+        findCommonEpoch()
+        return isMore
+    }
+
+    private mutating func findCommonEpoch() {
+        commonEpoch = unread.isEmpty && epochs.allSatisfy { $0 == epochs[0] } ? epochs[0] : nil
+    }
+
+    /// Nil as long as the list of the user's group is not read.
+    func epoch(of user: UserID) -> TokenEpoch? {
+        if let commonEpoch { return commonEpoch }
+        let partition = PartitionID.inAccounts(user)
+        return unread.contains { $0.contains(partition) } ? nil : epochs[Int(partition.rawValue)]
+    }
+
+    func hasList(of user: UserID) -> Bool { epoch(of: user) != nil }
 
     func accepts(_ identity: Identity) -> Bool {
         guard !byUser.isEmpty, let revocation = byUser[identity.user] else { return true }

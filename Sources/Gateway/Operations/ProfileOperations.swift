@@ -106,6 +106,8 @@ struct SearchDirectory: Operation {
     private let viewer: Viewer
     private let showsExternal: Bool
     private var found: [UserProfile] = []
+    /// Only used for look-ups.
+    private var seen: Set<UserID> = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.requireThirdFormat(for: Self.endpoint)
@@ -125,8 +127,9 @@ struct SearchDirectory: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard case .found(.directory(let profiles, let next)) = answer else { return nil }
         let maximum = MembershipMachine.directoryMatchesMaximum
-        found += profiles.prefix(maximum - found.count).map {
-            UserProfile($0, withExternal: showsExternal)
+        // A split between two queries makes the search read some accounts again.
+        for profile in profiles where found.count < maximum && seen.insert(profile.user).inserted {
+            found.append(UserProfile(profile, withExternal: showsExternal))
         }
         if let next, found.count < maximum { return search(from: next) }
         return .end(.body(status: 200, UsersAnswer(users: found).encoded()))

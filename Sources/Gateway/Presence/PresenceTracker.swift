@@ -71,6 +71,13 @@ struct PresenceTracker: Sendable {
         }
     }
 
+    /// Everybody's right to see the users in these partitions of accounts may have changed.
+    mutating func checkWatches(for partitions: PartitionRange, in sessions: SessionTable) {
+        for connection in sessions.users.flatMap(sessions.connections(of:)) {
+            watches.checkAgain(connection, forUsersIn: partitions)
+        }
+    }
+
     /// The next session that is due. Call `step` for it, or `postpone` if its socket is full.
     mutating func takeDueWatch(at now: Instant) -> ConnectionID? { watches.popDue(at: now) }
 

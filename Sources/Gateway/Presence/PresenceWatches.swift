@@ -66,6 +66,13 @@ struct PresenceWatches: Sendable {
         schedule(connection)
     }
 
+    mutating func checkAgain(_ connection: ConnectionID, forUsersIn partitions: PartitionRange) {
+        let wanted = watches[connection]?.wanted ?? []
+        if wanted.contains(where: { partitions.contains(.inAccounts($0)) }) {
+            checkAgain(connection)
+        }
+    }
+
     /// - Parameter visible: nil if the membership group did not answer.
     mutating func checked(_ connection: ConnectionID, visible: [Presence]?, at now: Instant) {
         guard var watch = watches[connection] else { return }

@@ -10,19 +10,30 @@ extension GatewayInstance {
         _ group: ReplicaGroupID, through index: LogIndex, at now: Moment,
         into directives: inout [GatewayDirective]
     ) {
-        guard gaps.streamed(group, through: index), gaps.hasAllStreams else { return }
+        guard gaps.streamed(group, through: index), gaps.hasMessageStreams else { return }
         begin(at: now, &directives)
         continueKnown()
         end(&directives)
     }
 
-    /// The stream of `parent` has ended. The streams of its successors go on from its last index.
+    /// The stream of a message group has ended. Those of its successors go on from its last index.
     public mutating func groupSucceeded(
         _ parent: ReplicaGroupID, by successors: [ReplicaGroupID], at now: Moment,
         into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
         gaps.succeeded(parent, by: successors)
+        askForMissed()
+        end(&directives)
+    }
+
+    /// The same for a membership group, whose users are divided among the successors.
+    public mutating func accountsSucceeded(
+        _ parent: ReplicaGroupID, by successors: [GroupShare], at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        gaps.accountsSucceeded(parent, by: successors)
         askForMissed()
         end(&directives)
     }
@@ -46,11 +57,15 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         gaps.interrupted(group, since: index, for: sessions)
+        // Users of other groups may have missed that one of this group hides from them.
+        if gaps.areAccountsSplit, let partitions = gaps.accountPartitions(of: group) {
+            presence.checkWatches(for: partitions, in: sessions)
+        }
         askForMissed()
         end(&directives)
     }
 
-    /// The membership group has changed something for a user.
+    /// The user's membership group has changed something for the user.
     public mutating func delivered(
         _ update: UserUpdate, to user: UserID, at now: Moment,
         into directives: inout [GatewayDirective]

@@ -5,30 +5,56 @@ import Settings
 // Ends the sessions that belong to a lost history, or to tokens that were voided.
 extension GatewayInstance {
     /// A group goes on after a recovery. Clients may have stored what it has lost, so no session
-    /// goes on or is resumed: each client connects again, and its `sync` gets `reset`.
+    /// goes on or is resumed: each client connects again, and its `sync` gets `reset`. A membership
+    /// group ends only the sessions of its own users.
     public mutating func groupRecovered(
         _ group: ReplicaGroupID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        if gaps.isMembershipGroup(group) { logIns.revoked.doubt() }
-        for connection in allSessions { endSession(on: connection, .restart, after: nil) }
+        let partitions = gaps.accountPartitions(of: group)
+        if let partitions { logIns.revoked.doubt(partitions) }
+        for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
+            endSession(on: connection, .restart, after: nil)
+        }
+        if let partitions { presence.checkWatches(for: partitions, in: sessions) }
         end(&directives)
     }
 
-    /// The node has read all revocations. From now on only tokens of `epoch` give access.
+    /// The node has read all revocations of these partitions of accounts. From now on only tokens
+    /// of `epoch` give their users access.
     public mutating func revocationsRead(
-        in epoch: TokenEpoch, at now: Moment, into directives: inout [GatewayDirective]
+        of partitions: PartitionRange, in epoch: TokenEpoch, at now: Moment,
+        into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        logIns.revoked.confirm(in: epoch)
-        for connection in allSessions where !isPlanted(.voidedSocketsStayOpen) {
+        logIns.revoked.confirm(partitions, in: epoch)
+        for connection in sessionsOfUsers(in: partitions) where !isPlanted(.voidedSocketsStayOpen) {
             guard let own = sessions[connection]?.identity.epoch, own != epoch else { continue }
             endSession(on: connection, .authenticationFailed, after: .tokenRevoked)
         }
         end(&directives)
     }
 
-    private var allSessions: [ConnectionID] { sessions.users.flatMap(sessions.connections(of:)) }
+    /// The node has yet to read the revocations of exactly these partitions of accounts. Their
+    /// users lose their sockets, and their tokens and keys get `not_ready`.
+    public mutating func awaitRevocations(
+        of unread: [PartitionRange], at now: Moment, into directives: inout [GatewayDirective]
+    ) {
+        guard logIns.revoked.setUnread(unread) else { return }
+        begin(at: now, &directives)
+        for user in sessions.users where !logIns.revoked.hasList(of: user) {
+            // A suspended session stays, because it takes a valid token to resume it.
+            for connection in sessions.connections(of: user) where sockets.contains(connection) {
+                closeSocket(connection, .restart)
+            }
+        }
+        end(&directives)
+    }
+
+    private func sessionsOfUsers(in partitions: PartitionRange) -> [ConnectionID] {
+        sessions.users.filter { partitions.contains(.inAccounts($0)) }
+            .flatMap(sessions.connections(of:))
+    }
 
     private mutating func endSession(
         on connection: ConnectionID, _ code: ClientCloseCode, after report: ErrorReport?

@@ -2,7 +2,7 @@ import Base
 import Membership
 import Messages
 
-/// Users whose sessions may have missed something of a message group, from some log index on.
+/// Users whose sessions may have missed something of a group, from some log index on.
 ///
 /// The group is asked for the chats that have changed, a few users at a time, until it answers.
 /// Until then, the first entry of each chat needs a `gap` before it.
@@ -66,12 +66,15 @@ struct MissedUpdates: Sendable {
 
     /// The successors of a group that has ended are asked in its place, from the same index. An
     /// answer of the parent that is still on its way tells nothing.
-    mutating func pass(_ parent: ReplicaGroupID, to successors: [ReplicaGroupID]) {
+    mutating func pass(
+        _ parent: ReplicaGroupID, to successors: [ReplicaGroupID],
+        where concerns: (ReplicaGroupID, UserID) -> Bool
+    ) {
         guard let debts = groups.removeValue(forKey: parent) else { return }
         for user in debts.byUser.sortedKeys() {
             guard var debt = debts.byUser[user] else { continue }
             (debt.isAsked, debt.isRenewed) = (false, false)
-            for group in successors {
+            for group in successors where concerns(group, user) {
                 let isNew = groups[group]?.byUser[user] == nil
                 add(user, of: group, since: debt.since)
                 if isNew { _ = update(user, of: group) { $0 = debt } }

@@ -44,22 +44,42 @@ struct StreamGaps: Sendable {
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
 
-    init(_ groups: StreamingGroups) { self.groups = groups }
+    /// Whether each message group has begun to stream.
+    private(set) var hasMessageStreams = false
 
-    /// Whether each group has begun to stream.
-    var hasAllStreams: Bool { groups.areAll(among: streams) }
+    init(_ groups: StreamingGroups) {
+        self.groups = groups
+        countStreams()
+    }
+
+    private mutating func countStreams() {
+        hasMessageStreams = groups.areAllMessageGroups(among: streams)
+    }
+
+    /// Whether each group that streams for the user has begun to.
+    func hasStreams(for user: UserID) -> Bool {
+        hasMessageStreams && groups.accountsGroup(of: user).map { streams[$0] != nil } ?? true
+    }
 
     /// Whether no user can have missed anything, which is the usual case.
     var isEmpty: Bool { missed.isEmpty && uncertain.isEmpty }
 
     var nextDeadline: Instant? { missed.nextDeadline }
 
-    func isMembershipGroup(_ group: ReplicaGroupID) -> Bool { group == groups.accounts }
+    func isMembershipGroup(_ group: ReplicaGroupID) -> Bool { groups.storesAccounts(group) }
+
+    var areAccountsSplit: Bool { groups.areAccountsSplit }
+
+    /// Nil unless it is a membership group that streams.
+    func accountPartitions(of group: ReplicaGroupID) -> PartitionRange? {
+        groups.accountPartitions(of: group)
+    }
 
     /// Returns true if the group's stream begins with this.
     mutating func streamed(_ group: ReplicaGroupID, through index: LogIndex) -> Bool {
         guard streams.update(group, { $0 = index }) == nil else { return false }
         streams[group] = index
+        countStreams()
         return true
     }
 
@@ -73,6 +93,12 @@ struct StreamGaps: Sendable {
         replace(parent, by: successors)
     }
 
+    /// Each user of a membership group goes on with the one successor that has the account.
+    mutating func accountsSucceeded(_ parent: ReplicaGroupID, by successors: [GroupShare]) {
+        groups.divide(parent, among: successors)
+        succeeded(parent, by: successors.map(\.group))
+    }
+
     /// Only these message groups stream from now on. If one is gone and its successors were not
     /// named, they are among the groups that have not begun.
     mutating func follow(_ messageGroups: [ReplicaGroupID]) {
@@ -82,17 +108,21 @@ struct StreamGaps: Sendable {
         {
             replace(group, by: fresh.isEmpty ? messageGroups : fresh)
         }
+        countStreams()
     }
 
     private mutating func replace(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
         streams[parent] = nil
         groups.replace(parent, by: successors)
-        missed.pass(parent, to: successors)
+        missed.pass(parent, to: successors, where: groups.concerns)
+        countStreams()
     }
 
     /// Lists and uncertain users may name a group that has ended since.
     private mutating func addMissed(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
-        for serving in groups.serving(for: group) { missed.add(user, of: serving, since: since) }
+        for serving in groups.serving(for: group) where groups.concerns(serving, user) {
+            missed.add(user, of: serving, since: since)
+        }
     }
 
     // MARK: - Causes
@@ -119,7 +149,7 @@ struct StreamGaps: Sendable {
     /// The user's home node is gone. Nothing is missing, but programs written for the first release
     /// fetch what is new when a `gap` arrives after that: they get one for each recent chat.
     mutating func homeLost(of user: UserID) {
-        for (group, index) in streams {
+        for (group, index) in streams where groups.concerns(group, user) {
             let recent = LogIndex(index.rawValue - min(index.rawValue, Self.recentEntriesCount))
             missed.add(user, of: group, since: recent)
         }
@@ -170,7 +200,7 @@ struct StreamGaps: Sendable {
     }
 
     mutating func note(_ update: UserUpdate, of user: UserID) {
-        guard let accounts = groups.accounts, !missed.isEmpty else { return }
+        guard !missed.isEmpty, let accounts = groups.accountsGroup(of: user) else { return }
         missed.noteUpdate(update.subject, of: user, in: accounts)
     }
 
@@ -210,9 +240,9 @@ struct StreamGaps: Sendable {
             let unknown = missed.answered(user, of: group, list.updates)
             return .push(unknown.map { .change(UserChange($0)) })
         case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
-        case .failed(.groupEnded) where groups.messageGroups?.contains(group) == false:
+        case .failed(.groupEnded) where !isOwn && groups.messageGroups?.contains(group) == false:
             // It has never streamed here, so any group may be its successor.
-            missed.pass(group, to: groups.messageGroups ?? [])
+            missed.pass(group, to: groups.messageGroups ?? [], where: groups.concerns)
         case .page, .list, .found, .failed, .membership, .message, .treeIndex:
             missed.fail(user, of: group, at: now)
         }

@@ -1,28 +1,64 @@
 public import Base
+import Placement
+import Settings
 
 /// The groups whose changes stream to every node, and what has become of those that have ended.
 public struct StreamingGroups: Sendable {
-    /// The membership group, if there is one.
-    let accounts: ReplicaGroupID?
+    /// The first membership group, if there is one.
+    private let firstAccounts: ReplicaGroupID?
+    /// The membership groups that stream; nil while the first one has all accounts.
+    private var accounts: PartitionMap?
     /// Nil until the node has named them.
     private(set) var messageGroups: [ReplicaGroupID]?
     /// Counts only while `messageGroups` is nil.
     private let expectedCount: Int
-    /// Of each group that has ended, the groups that stream in its place. Fewer groups can end than
-    /// there are partitions.
+    /// Of each group that has ended, the groups that stream in its place. Fewer groups of each kind
+    /// can end than there are partitions.
     private var successors: SortedMap<ReplicaGroupID, [ReplicaGroupID]> = SortedMap()
 
     /// - Parameter messageGroupsCount: how many the node expects before it has read the tables.
     public init(messageGroupsCount: Int, accounts: ReplicaGroupID? = nil) {
-        expectedCount = messageGroupsCount + (accounts == nil ? 0 : 1)
-        self.accounts = accounts
+        expectedCount = messageGroupsCount
+        firstAccounts = accounts
     }
 
-    func areAll(among streams: SortedMap<ReplicaGroupID, LogIndex>) -> Bool {
-        guard let messageGroups else { return streams.count >= expectedCount }
+    func areAllMessageGroups(among streams: SortedMap<ReplicaGroupID, LogIndex>) -> Bool {
+        guard let messageGroups else {
+            return streams.keys.count { !storesAccounts($0) } >= expectedCount
+        }
         return messageGroups.allSatisfy { streams[$0] != nil }
-            && accounts.map { streams[$0] != nil } ?? true
     }
+
+    // MARK: - Membership groups
+
+    var areAccountsSplit: Bool { accounts != nil }
+
+    func storesAccounts(_ group: ReplicaGroupID) -> Bool {
+        group == firstAccounts || group.rawValue >= GroupNumbers.membershipSuccessorsFirst
+    }
+
+    /// The group whose stream has the user's updates.
+    func accountsGroup(of user: UserID) -> ReplicaGroupID? {
+        accounts?.group(of: PartitionID.inAccounts(user)) ?? firstAccounts
+    }
+
+    /// Nil unless it is a membership group that streams.
+    func accountPartitions(of group: ReplicaGroupID) -> PartitionRange? {
+        guard let accounts else { return group == firstAccounts ? .allPartitions : nil }
+        return accounts.shares.first { $0.group == group }?.partitions
+    }
+
+    /// Whether the group streams anything for the user.
+    func concerns(_ group: ReplicaGroupID, _ user: UserID) -> Bool {
+        !storesAccounts(group) || group == accountsGroup(of: user)
+    }
+
+    mutating func divide(_ parent: ReplicaGroupID, among shares: [GroupShare]) {
+        let whole = [GroupShare(parent, partitions: .allPartitions)]
+        accounts = (accounts ?? PartitionMap(epoch: 1, shares: whole)).succeeded(by: shares)
+    }
+
+    // MARK: - Groups that end
 
     /// The group itself, unless it has ended.
     func serving(for group: ReplicaGroupID) -> [ReplicaGroupID] { successors[group] ?? [group] }
