@@ -29,6 +29,8 @@ package struct ChatRequests: Sendable {
         let wanted: ListRequest
         /// Decides which chats are muted.
         let time: WallTime
+        /// The group under which cursors have the position in the user's membership group.
+        let accountsGroup: ReplicaGroupID?
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0
@@ -60,6 +62,9 @@ package struct ChatRequests: Sendable {
     /// The answer to one query holds the last entry of each of its chats, and must fit one frame.
     private static let queryChatsMaximum = 32
 
+    /// The first membership group. A user's position stands under it in all cursors, whichever
+    /// group has the account now: a successor continues the indexes, and a missing position would
+    /// mean "tell no changes".
     private let accountsGroup: ReplicaGroupID?
     private var marks: MarkCollector
     private var pending: SortedMap<RequestID, PendingList> = SortedMap()
@@ -112,11 +117,15 @@ package struct ChatRequests: Sendable {
     ///
     /// - Parameter format: the one in force. Programs of format 1 list all chats of a user and
     ///   know no pages.
+    /// - Parameter accounts: only for a planted fault.
     package mutating func askList(
-        _ wanted: ListRequest, in format: ClusterFormat, for request: RequestID,
-        at time: WallTime = WallTime(milliseconds: 0)
+        _ wanted: ListRequest, in format: ClusterFormat, among accounts: PartitionMap? = nil,
+        for request: RequestID, at time: WallTime = WallTime(milliseconds: 0)
     ) {
-        pending[request] = PendingList(wanted: wanted, time: time)
+        let accountsGroup =
+            isPlanted(.updatesUnderSuccessor)
+            ? accounts?.accountsGroup(of: wanted.user) ?? accountsGroup : accountsGroup
+        pending[request] = PendingList(wanted: wanted, time: time, accountsGroup: accountsGroup)
         // Nothing is told of the time before a list that begins anew.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
         let query: MembershipQuery =
@@ -224,7 +233,7 @@ package struct ChatRequests: Sendable {
 
     private mutating func finish(_ request: RequestID) {
         guard let list = pending.removeValue(forKey: request) else { return }
-        directives.append(.answer(request, .list(list.page(accountsGroup))))
+        directives.append(.answer(request, .list(list.page())))
         deadlines.removeFirst(
             deadlines.firstIndex { pending[$0.request] != nil } ?? deadlines.count)
     }
@@ -288,7 +297,7 @@ extension ChatRequests.PendingList {
     }
 
     /// The message groups of the cursor that the map does not have.
-    private func endedGroups(_ accountsGroup: ReplicaGroupID?) -> [ReplicaGroupID] {
+    private func endedGroups() -> [ReplicaGroupID] {
         guard let serving = partitions?.messageGroups else { return [] }
         return wanted.since.map(\.group).filter { $0 != accountsGroup && !serving.contains($0) }
     }
@@ -342,7 +351,7 @@ extension ChatRequests.PendingList {
     }
 
     /// The newest chats of all answers, as far as none can be missing between them.
-    fileprivate func page(_ accountsGroup: ReplicaGroupID?) -> ListedChats {
+    fileprivate func page() -> ListedChats {
         var page = ListedChats(
             user: wanted.user, stream: stream,
             positions: positions.values.filter { unanswered[$0.group] == nil },
@@ -350,7 +359,7 @@ extension ChatRequests.PendingList {
         page.missing = unanswered.keys.map {
             HeadsPosition(group: $0, index: wanted.since($0))
         }
-        page.ended = endedGroups(accountsGroup)
+        page.ended = endedGroups()
         let end = end
         // Places are sorted, not rows, which are costly to move.
         let rows = heads.indices.map { (place: heads[$0].place, index: $0) }.filter { place, _ in

@@ -25,7 +25,7 @@ enum RequestPurpose: Sendable {
     /// A membership change that is applied and leaves the outbox.
     case removeRecord(ChatID, version: UInt64)
     /// The list of revoked tokens.
-    case revocations
+    case revocations(ReplicaGroupID)
     /// A batch of the `AuditQueue`.
     case audit
     /// How far the coordination tree must be applied to say which nodes are registered.

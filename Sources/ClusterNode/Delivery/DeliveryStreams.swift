@@ -345,7 +345,8 @@ package struct DeliveryStreams: Sendable {
     @discardableResult private mutating func updateSubscription<Result>(
         _ group: ReplicaGroupID, _ change: (inout DeliverySubscription) -> Result
     ) -> Result? {
-        guard let (result, deadline) = subscriptions.update(group, { (change(&$0), $0.nextDeadline) })
+        guard
+            let (result, deadline) = subscriptions.update(group, { (change(&$0), $0.nextDeadline) })
         else { return nil }
         subscriptionDeadlines.set(deadline, of: group)
         return result

@@ -43,7 +43,8 @@ extension NodeInstance {
                     router.reply(result, to: requester, in: membership, at: moment.monotonic)
                     continue
                 }
-                revocations.await(index, result, for: requester, at: moment.monotonic)
+                revocations.await(
+                    index, result, for: requester, in: membership, at: moment.monotonic)
             case .reportRefusal(let chat, let version, let reply):
                 observations.append(.outboxStuck(chat, version: version, what: reply))
             }
