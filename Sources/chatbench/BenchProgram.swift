@@ -37,6 +37,7 @@ enum BenchProgram {
                     : "peer=\(settings.peer) case=failover failover_ms=\(figure)")
             return true
         case .members(let settings): return try run(MembersRun.measure, settings, invocation)
+        case .logIns(let settings): return try run(LogInsRun.measure, settings, invocation)
         case .accounts(let settings): return try run(AccountsRun.measure, settings, invocation)
         case .lists(let settings): return try run(ReadingRuns.measureLists, settings, invocation)
         case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)

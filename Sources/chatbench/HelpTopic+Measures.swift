@@ -30,6 +30,18 @@ extension HelpTopic {
 
         """
 
+    static let logInsText = """
+        usage: chatbench [--config FILE] [--json] log-ins [OPTIONS]
+
+        Users register, then log in again and again, each on one device. The calls go to all nodes.
+        The rate depends on accounts.passwordHashCost in the cluster's configuration.
+
+          --connections N      users, each with one log-in at a time (64)
+          --seconds S          length of the measured window (10)
+          --warm-up S          time before it (2)
+
+        """
+
     static let accountsText = """
         usage: chatbench [--config FILE] [--json] accounts [OPTIONS]
 

@@ -5,6 +5,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case latency
     case deliver
     case members
+    case logIns
     case accounts
     case lists
     case search
@@ -22,6 +23,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .latency: "latency"
         case .deliver: "deliver"
         case .members: "members"
+        case .logIns: "log-ins"
         case .accounts: "accounts"
         case .lists: "lists"
         case .search: "search"
@@ -37,7 +39,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     /// Of the commands that take only a few.
     var options: [String]? {
         switch self {
-        case .members: ["--connections", "--seconds", "--warm-up"]
+        case .members, .logIns: ["--connections", "--seconds", "--warm-up"]
         case .accounts: ["--connections", "--count", "--memberships"]
         case .lists: ["--chats", "--connections", "--seconds", "--warm-up"]
         case .search: ["--chats", "--count", "--seconds"]
@@ -55,6 +57,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .latency: Self.latencyText
         case .deliver: Self.deliverText
         case .members: Self.membersText
+        case .logIns: Self.logInsText
         case .accounts: Self.accountsText
         case .lists: Self.listsText
         case .search: Self.searchText
@@ -77,6 +80,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           latency    one connection with one message at a time: how long each takes
           deliver    group chats with many connected members: deliveries and their cost
           members    add and remove members of group chats: changes a second
+          log-ins    log in with passwords: log-ins a second
           accounts   create many accounts: the servers' memory for each
           lists      one user's chat list, again and again: lists a second
           search     look for a word that no message has: how long that takes

@@ -9,6 +9,7 @@ public struct Invocation: Hashable, Sendable {
         case latency(LoadSettings)
         case deliver(LoadSettings)
         case members(LoadSettings)
+        case logIns(LoadSettings)
         case accounts(LoadSettings)
         case lists(LoadSettings)
         case search(LoadSettings)
@@ -70,6 +71,7 @@ public struct Invocation: Hashable, Sendable {
             settings.connections = settings.chats
             command = .deliver(settings)
         case .members: command = .members(settings)
+        case .logIns: command = .logIns(settings)
         case .accounts: command = .accounts(settings)
         case .lists: command = .lists(settings)
         case .search: command = .search(settings)

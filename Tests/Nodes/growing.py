@@ -10,6 +10,8 @@ import nodes
 import test_backup
 from monitored import attempts
 
+NO_SPLITS_BY_SIZE = {"splitStateBytes": 0, "splitHistoryBytes": 0}
+
 
 class Cluster(test_backup.Cluster):
     """Methods count nodes from 0, as their base class does."""

@@ -129,7 +129,8 @@ def main():
     # The hook comes after the filling, so that it need not read all those texts. Merges keep up
     # with the filling only without their limit.
     history = {"mergeBytesPerSecondMaximum": 1 << 40}
-    with growing.Cluster(3, shards=1, history=history) as cluster, cluster.showing_its_log():
+    sections = {"shards": 1, "history": history, "controller": growing.NO_SPLITS_BY_SIZE}
+    with growing.Cluster(3, **sections) as cluster, cluster.showing_its_log():
         began = time.monotonic()
         cluster.start()
         writers, uploads = fill(cluster, options, noise)

@@ -215,6 +215,18 @@ struct ComparisonTests {
         #expect(ComparisonReport(Self.table(text)).shortfalls == [])
     }
 
+    @Test(
+        "beside another checkout asks only for a rate with more groups or without messages",
+        arguments: [("members64_split4", 50), ("1x1_shards256", 80), ("logins64", 95)])
+    func ownTargets(caseName: String, least: Int) {
+        for rate in [least, least - 1] {
+            var table = FigureTable()
+            table.add("peer=rookery case=\(caseName) ops_s=\(rate)")
+            table.add("peer=rookery-other case=\(caseName) ops_s=100")
+            #expect(ComparisonReport(table).shortfalls.count == least - rate)
+        }
+    }
+
     @Test("beside another checkout takes no ratios where it is unknown which runs are pairs")
     func noPairs() {
         let text = Self.pairs + "\npeer=rookery case=1x1 ops_s=900 srv_cpu_s_100k=2.00"

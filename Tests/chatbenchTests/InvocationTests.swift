@@ -49,6 +49,7 @@ struct InvocationTests {
         var settings = LoadSettings()
         settings.connections = 9
         #expect(try Invocation(["members", "--connections", "9"]).command == .members(settings))
+        #expect(try Invocation(["log-ins", "--connections", "9"]).command == .logIns(settings))
         settings.accounts = 5
         let accounts = try Invocation(["accounts", "--connections", "9", "--count", "5"])
         #expect(accounts.command == .accounts(settings))

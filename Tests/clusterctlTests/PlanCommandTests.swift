@@ -22,7 +22,28 @@ struct PlanCommandTests {
         #expect(plan["text_bytes_per_day"] == 2_000_000_000_000)
         #expect(plan["text_bytes"] == 3_650_000_000_000_000)
         #expect(plan["fits"] == false)
-        #expect(plan["obstacles"]?.array?.count == 2)
+        #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 100 nodes.")
+    }
+
+    @Test(
+        "groups double with their size, up to one for each partition",
+        arguments: [
+            ("--users 10", 6, 1),
+            // Snapshots of 1.4 GiB in groups of 256 MiB; 1.6 TiB of history in groups of 64 GiB.
+            ("--users 1M", 32, 8),
+            ("--users 10B --messages 0", 1_024, 1_024),
+        ])
+    func groups(line: String, shards: Int64, membershipGroups: Int64) throws {
+        let plan = try plan(line)
+        #expect(plan["shards"]?.integer == shards)
+        #expect(plan["membership_groups"]?.integer == membershipGroups)
+    }
+
+    @Test("accounts need not fit on one machine, but each partition must")
+    func partitions() throws {
+        #expect(try plan("--users 100M --messages 0 --chats 1 --online 1")["fits"] == true)
+        #expect(run("--users 1B --memory 2").contains("of accounts and members, and cannot be"))
+        #expect(run("--users 1B --disk 32").contains("of history, and cannot be split"))
     }
 
     @Test(
@@ -73,7 +94,7 @@ struct PlanCommandTests {
     func manual() throws {
         let root = Folder(#filePath).parent.parent.parent
         let page = try #require(try root.read("Sources/Manual/sizing.md").text)
-        #expect(page.contains(run("--users 500M --messages 40 --years 5")))
+        #expect(page.contains(run("--users 1B --messages 100 --years 5")))
         let costs = try PlanCosts(from: try #require(try plan("")["costs"]))
         for cost in PlanCosts.Cost.allCases {
             let value = Int(exactly: costs[cost])?.groupedDigits ?? "\(costs[cost])"

@@ -129,6 +129,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case joinNodes
     /// `clusterctl group split`, until the cluster has a number of message groups.
     case splitGroups
+    /// The same for membership groups.
+    case splitAccounts
     /// `clusterctl node remove`.
     case dismissNodes
     /// Nodes restart with the programs under test, one after the other.

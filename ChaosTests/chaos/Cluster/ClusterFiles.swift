@@ -36,6 +36,9 @@ struct ClusterFiles {
     let nodes: [Node]
     /// Maps chats to message groups. A split changes it.
     var partitions: PartitionMap
+    /// Maps accounts to membership groups. A split changes it.
+    var accounts = PartitionMap(
+        epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
     /// Replicas of each group.
     let replicasCount: Int
     var adminToken: String
@@ -45,8 +48,8 @@ struct ClusterFiles {
     /// The file of `clusterctl`.
     var configuration: String { folder.path(of: "cluster.json5") }
     var secrets: Folder { Folder(folder.path(of: "secrets")) }
-    /// The membership group and the message groups.
-    var groups: [ReplicaGroupID] { [GroupNumbers.membership] + partitions.messageGroups }
+    /// The membership groups and the message groups.
+    var groups: [ReplicaGroupID] { accounts.shares.map(\.group) + partitions.messageGroups }
 
     private static let host = "127.0.0.1"
 

@@ -20,10 +20,11 @@ final class Recovery {
     /// - Returns: false if the cluster does not allow such a loss.
     func perform(_ community: inout Community) throws(ChaosFailure) -> Bool {
         let messageGroup = fault.random.choice(of: run.files.partitions.messageGroups)
-        let drawn = fault.random.choice(of: [GroupNumbers.membership, messageGroup])
+        let membershipGroup = fault.random.choice(of: run.files.accounts.shares).group
+        let drawn = fault.random.choice(of: [membershipGroup, messageGroup])
         let group = fault.step.on?.group ?? drawn
         fault.step.value = fault.step.value ?? 0
-        if group != GroupNumbers.membership { try community.addChat(in: group) }
+        if GroupNumbers.storesMessages(group) { try community.addChat(in: group) }
         let kept = run.now
         let voters = try votersInStep()
         fault.step.on = fault.step.on ?? .follower(of: group)

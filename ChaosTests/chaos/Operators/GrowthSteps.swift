@@ -3,7 +3,7 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator lets nodes join from seeds, splits message groups, or removes nodes. Each step ends
+/// An operator lets nodes join from seeds, splits groups, or removes nodes. Each step ends
 /// when the cluster has done its part. The node in `to` is killed once while that work goes on.
 ///
 /// Source: growth.md in the manual.
@@ -16,6 +16,9 @@ final class GrowthSteps: RunPart {
             .splitGroups, .operators, on: .nobody, keys: [.to, .value],
             "splits until there are `value` message groups; `to` is killed meanwhile"),
         Nemesis(
+            .splitAccounts, .operators, on: .nobody, keys: [.to, .value],
+            "splits until there are `value` membership groups; `to` is killed meanwhile"),
+        Nemesis(
             .dismissNodes, .operators, on: .nobody, keys: [.on, .to],
             "`node remove`, until the nodes have ended; `to` is killed meanwhile"),
     ]
@@ -27,6 +30,9 @@ final class GrowthSteps: RunPart {
         let messageGroupsCount: Int
         let isWaiting: Bool
     }
+
+    /// The run's map of one kind of group.
+    private typealias MapPath = WritableKeyPath<ClusterFiles, PartitionMap>
 
     private static let groupsMaximum: Int64 = 64
     /// Source: deployment.md — the node cannot start, or was removed.
@@ -61,6 +67,8 @@ final class GrowthSteps: RunPart {
             {
                 found.append(
                     step.mistake("needs a \"value\" above \"shards\", up to \(groupsMaximum)"))
+            } else if step.kind == .splitAccounts, !(2...groupsMaximum).contains(step.value ?? 0) {
+                found.append(step.mistake("needs a \"value\" from 2 to \(groupsMaximum)"))
             }
         }
         return found
@@ -89,7 +97,9 @@ final class GrowthSteps: RunPart {
         if fault.kind == .joinNodes {
             fault.tookEffect = try join(fault.nodes, acting)
         } else if fault.kind == .splitGroups {
-            fault.tookEffect = try split(into: Int(fault.step.value ?? 0), acting)
+            fault.tookEffect = try split(\.partitions, into: Int(fault.step.value ?? 0), acting)
+        } else if fault.kind == .splitAccounts {
+            fault.tookEffect = try split(\.accounts, into: Int(fault.step.value ?? 0), acting)
         } else {
             fault.tookEffect = try dismiss(fault.nodes, acting)
         }
@@ -149,7 +159,7 @@ final class GrowthSteps: RunPart {
                 Row(
                     node: row["node"]?.integer ?? 0, isGone: row["state"]?.string == "gone",
                     messageGroupsCount: (row["replicas"]?.array ?? []).count {
-                        $0.integer ?? 0 > GroupNumbers.membership.rawValue
+                        Self.group($0).map(GroupNumbers.storesMessages) ?? false
                     }, isWaiting: row["waits_for"]?.array?.isEmpty == false)
             }
             return !rows.isEmpty && isDone(rows)
@@ -165,10 +175,12 @@ final class GrowthSteps: RunPart {
     // MARK: Groups
 
     /// Splits the widest group, again and again. The kill comes during the split in the middle.
-    private func split(into count: Int, _ acting: Operator) throws(ChaosFailure) -> Bool {
-        let middle = (run.files.partitions.shardsCount + count) / 2
-        while run.files.partitions.shardsCount < count {
-            let map = run.files.partitions
+    private func split(_ path: MapPath, into count: Int, _ acting: Operator)
+        throws(ChaosFailure) -> Bool
+    {
+        let middle = (run.files[keyPath: path].shardsCount + count) / 2
+        while run.files[keyPath: path].shardsCount < count {
+            let map = run.files[keyPath: path]
             guard let parent = map.shares.max(by: { $0.partitions.count < $1.partitions.count })
             else { unreachable("a map has no groups") }
             let words = ["group", "split", "\(parent.group)", "--json"]
@@ -176,21 +188,26 @@ final class GrowthSteps: RunPart {
                 guard try acting.insist(words) != nil else { return false }
                 try killVictims(of: acting.step)
             }
-            guard try acting.insist(words + ["--wait", "40"]) != nil, try follow(parent, acting)
+            guard try acting.insist(words + ["--wait", "40"]) != nil,
+                try follow(parent, in: path, acting)
             else { return false }
         }
         return true
     }
 
     /// Puts the successors of `parent` into the run's map.
-    private func follow(_ parent: GroupShare, _ acting: Operator) throws(ChaosFailure) -> Bool {
+    private func follow(_ parent: GroupShare, in path: MapPath, _ acting: Operator)
+        throws(ChaosFailure) -> Bool
+    {
         try run.turns.holds(within: Operator.timeout) { () throws(ChaosFailure) in
             let rows = try Self.list(in: try run.clusterctl(["groups", "--json"]))
             let successors = rows.compactMap(Self.share).filter {
                 $0.group != parent.group && parent.partitions.covers($0.partitions)
+                    && GroupNumbers.storesMessages($0.group)
+                        == GroupNumbers.storesMessages(parent.group)
             }.sorted { $0.partitions.lowerBound < $1.partitions.lowerBound }
             guard successors.divide(parent) else { return false }
-            run.files.partitions = run.files.partitions.succeeded(by: successors)
+            run.files[keyPath: path] = run.files[keyPath: path].succeeded(by: successors)
             return true
         } || acting.step.refuse("clusterctl groups shows no successors of \(parent.group)")
     }
@@ -199,10 +216,13 @@ final class GrowthSteps: RunPart {
         let ends = (row["partitions"]?.array ?? []).compactMap {
             $0.integer.flatMap(UInt16.init(exactly:))
         }
-        guard row["kind"]?.string == "messages", ends.count == 2, ends[0] <= ends[1],
-            let number = row["group"]?.integer.flatMap(UInt32.init(exactly:))
+        guard ends.count == 2, ends[0] <= ends[1], let group = row["group"].flatMap(Self.group)
         else { return nil }
-        return GroupShare(ReplicaGroupID(number), partitions: ends[0]..<ends[1] + 1)
+        return GroupShare(group, partitions: ends[0]..<ends[1] + 1)
+    }
+
+    private static func group(_ number: JSONValue) -> ReplicaGroupID? {
+        number.integer.flatMap(UInt32.init(exactly:)).map { ReplicaGroupID($0) }
     }
 
     // MARK: All steps

@@ -10,13 +10,25 @@ struct PairReport {
     }
 
     private static let targets = [
-        RatioTarget(
-            figure: "ops_s", name: "rate", range: 0.95...Double.infinity,
-            rangeText: "at least 0.95"),
+        rate(atLeast: 0.95),
         RatioTarget(
             figure: "srv_cpu_s_100k", name: "servers' CPU per message", range: 0...1.05,
             rangeText: "at most 1.05"),
     ]
+
+    private static func rate(atLeast least: Double) -> RatioTarget {
+        RatioTarget(
+            figure: "ops_s", name: "rate", range: least...Double.infinity,
+            rangeText: "at least \(least)")
+    }
+
+    /// The only target of a case in which this checkout has more groups, or which sends no message.
+    private static func ownTarget(of caseName: String) -> RatioTarget? {
+        let words = caseName.split(separator: "_")
+        if words.contains(where: { $0.hasPrefix("split") }) { return rate(atLeast: 0.5) }
+        if words.contains(where: { $0.hasPrefix("shards") }) { return rate(atLeast: 0.8) }
+        return ["members", "logins"].contains(where: caseName.hasPrefix) ? targets.first : nil
+    }
 
     private let table: FigureTable
     private let caseNames: [String]
@@ -38,7 +50,7 @@ struct PairReport {
     /// A sentence for each case and target that is missed, or was not measured.
     var shortfalls: [String] {
         caseNames.flatMap { caseName in
-            Self.targets.compactMap { target in
+            (Self.ownTarget(of: caseName).map { [$0] } ?? Self.targets).compactMap { target in
                 let name = "\(caseName): \(target.figure) beside the other checkout"
                 guard let median = median(target, caseName) else { return "\(name): not measured" }
                 guard !target.range.contains(median) else { return nil }
@@ -51,7 +63,9 @@ struct PairReport {
         let names = Self.targets.map { "\($0.name), this / other (\($0.rangeText))" }
         let rows = caseNames.map { caseName in
             let pairsCount = table.pairRatios(of: "ops_s", caseName).count
-            return [caseName, "\(pairsCount)"] + Self.targets.map { cell($0, caseName) }
+            let own = Self.ownTarget(of: caseName).map { " (only \($0.name), \($0.rangeText))" }
+            return [caseName + (own ?? ""), "\(pairsCount)"]
+                + Self.targets.map { cell($0, caseName) }
         }
         let head = [["case", "pairs"] + names, ["---"] + [String](repeating: "---:", count: 3)]
         return (head + rows).map { "| \($0.joined(separator: " | ")) |" }

@@ -52,11 +52,13 @@ struct PlanCommand: Command {
     private var needs: String {
         let reasons = CapacityPlan.Limit.allCases.map { "\($0) \(count(plan.nodes(for: $0)))" }
         let (cores, memory) = (plan.load[.machineCores], plan.load[.machineGibibytes])
+        let groups = plan.membershipGroups == 1 ? "group" : "groups"
         return Table.facts([
             ("nodes", "\(count(plan.nodes)) (for \(reasons.joined(separator: ", ")))"),
             ("limit", plan.limit.rawValue),
             ("machines", "\(count(plan.machines)) with \(count(cores)) cores, \(count(memory))GiB"),
             ("shards", count(plan.messageGroups)),
+            ("accounts", "\(count(plan.membershipGroups)) membership \(groups)"),
             ("memory", shared(plan.memoryBytes)),
             ("disks", shared(plan.diskBytes)),
             ("growth", "\(size(plan.diskBytesPerYear)) of history a year"),
@@ -79,7 +81,7 @@ struct PlanCommand: Command {
             ("peak_messages_per_second", plan.messagesPerSecond),
             ("text_bytes_per_day", plan.textBytesPerDay), ("text_bytes", plan.textBytes),
             ("nodes", plan.nodes), ("machines", plan.machines), ("shards", plan.messageGroups),
-            ("memory_bytes", plan.memoryBytes),
+            ("membership_groups", plan.membershipGroups), ("memory_bytes", plan.memoryBytes),
             ("disk_bytes", plan.diskBytes), ("disk_bytes_per_year", plan.diskBytesPerYear),
             ("peak_network_bytes_per_second", plan.networkBytesPerSecond),
             ("peak_cores", plan.busyCores),

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Configuration
+import Settings
 
 /// What a workload needs at given costs. Figures are for the whole cluster, rates for the peak.
 struct CapacityPlan {
@@ -17,6 +18,10 @@ struct CapacityPlan {
     private static let memoryBytesPerNode = Double(512 << 20)
     /// An allowance for the log, and for the largest merge.
     private static let diskBytesPerNode = Double(9 << 30)
+
+    /// A membership group splits at so many times `controller.splitStateBytes`.
+    private static let membershipSplitFactor = 8.0
+    private static let partitions = Double(Limits.partitionsCount)
 
     let load: Workload
     let costs: PlanCosts
@@ -48,6 +53,9 @@ struct CapacityPlan {
         load[.users] * (costs[.accountMemory] + load[.chatsPerUser] * costs[.chatMemory])
     }
 
+    /// Of one replica.
+    private var historyBytes: Double { diskBytesPerYear * load[.years] / load[.replicas] }
+
     private var stateBytes: Double {
         membershipBytes * load[.replicas]
             + connections * (costs[.connectionMemory] + Self.socketBytes)
@@ -55,7 +63,7 @@ struct CapacityPlan {
 
     /// A new snapshot is written beside the old one.
     private var storedBytes: Double {
-        diskBytesPerYear * load[.years] + 2 * membershipBytes * load[.replicas]
+        (historyBytes + 2 * membershipBytes) * load[.replicas]
     }
 
     private var nodeCores: Double {
@@ -78,7 +86,7 @@ struct CapacityPlan {
             switch limit {
             case .replicas: load[.replicas]
             case .memory: stateBytes / usableBytes
-            case .disks: storedBytes / (machineDiskBytes - Self.diskBytesPerNode)
+            case .disks: storedBytes / usableDiskBytes
             case .processors: busyCores * Self.reserveFactor
             case .connections: connections / Double(NewCluster.connectionsMaximum)
             }
@@ -94,8 +102,34 @@ struct CapacityPlan {
         return max(load[.replicas], filled, nodes / nodesPerMachine).rounded(.up)
     }
 
-    /// Two for each node: all get the same share, and the cluster can grow.
-    var messageGroups: Double { min(2 * nodes, Double(Limits.partitionsCount)) }
+    // MARK: Groups
+
+    /// At least two for each node: all get the same share, and the cluster can grow.
+    var messageGroups: Double {
+        let limits = ControllerSettings()
+        let snapshots = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
+        let bySize = max(
+            snapshots / Double(limits.splitStateBytes),
+            historyBytes / Double(limits.splitHistoryBytes))
+        return min(max(2 * nodes, Self.groups(atLeast: bySize)), Self.partitions)
+    }
+
+    var membershipGroups: Double {
+        let user =
+            PlanCosts.Snapshot.account
+            + load[.chatsPerUser] * PlanCosts.Snapshot.chatInMembershipGroup
+        let limit = Double(ControllerSettings().splitStateBytes) * Self.membershipSplitFactor
+        return Self.groups(atLeast: load[.users] * user / limit)
+    }
+
+    /// Groups grow alike and split in the middle, so their number doubles.
+    private static func groups(atLeast least: Double) -> Double {
+        var count = 1.0
+        while count < min(least, partitions) { count *= 2 }
+        return count
+    }
+
+    // MARK: Limits
 
     /// Why today's product cannot serve the workload.
     var obstacles: [String] {
@@ -103,17 +137,22 @@ struct CapacityPlan {
         if nodes > Double(ClusterConfiguration.nodesMaximum) {
             found.append("A cluster has at most \(ClusterConfiguration.nodesMaximum) nodes.")
         }
-        if membershipBytes > usableBytes {
+        let needs = [
+            ("accounts and members", membershipBytes / Self.partitions, usableBytes),
+            ("history", historyBytes / Self.partitions, usableDiskBytes),
+        ]
+        for (content, bytes, room) in needs where bytes > room {
             found.append(
-                "One group holds all accounts and members, up to"
-                    + " \(Quantity.bytes(estimated: membershipBytes)). A machine can hold"
-                    + " \(Quantity.bytes(estimated: usableBytes)).")
+                "One partition has \(Quantity.bytes(estimated: bytes)) of \(content), and cannot"
+                    + " be split. A machine can hold \(Quantity.bytes(estimated: room)).")
         }
         return found
     }
 
     private var machineBytes: Double { load[.machineGibibytes] * Double(1 << 30) }
     private var machineDiskBytes: Double { load[.machineDiskGibibytes] * Double(1 << 30) }
+
+    private var usableDiskBytes: Double { machineDiskBytes - Self.diskBytesPerNode }
 
     private var usableBytes: Double {
         (machineBytes - Self.memoryBytesPerNode) / Self.reserveFactor

@@ -126,7 +126,7 @@ struct Nemesis: Sendable {
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
             .overload, .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
             .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
-            .joinNodes, .splitGroups, .dismissNodes:
+            .joinNodes, .splitGroups, .splitAccounts, .dismissNodes:
             unreachable("the simulator refuses plans with \(kind)")
         }
     }

@@ -1,0 +1,264 @@
+"""Measures many accounts in several membership groups. Run it on a quiet machine.
+
+split:  splits 200,000 accounts under load; prints the longest call and the longest send.
+memory: restarts a million accounts in one group on 3 nodes, then in 8 groups on 6; prints the
+        times of the starts, and the memory of each node.
+costs:  prints the costs that `clusterctl plan` calculates with.
+
+In `split` and `memory`, each account is in five group chats of ten.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import itertools
+import json
+import pathlib
+import random
+import subprocess
+import threading
+import time
+
+import growing
+import nodes
+from monitored import attempts
+from steady_load import Hook, Load
+
+MIB = 1 << 20
+MEMBERSHIPS = 5
+CALLERS = 4
+# The limits of cluster-configs/bench.json5.
+GATEWAY = {
+    "connectionsMaximum": 19_000,
+    "messagesPerSecond": 0,
+    "messagesBurst": 1_000_000,
+    "outstandingMaximum": 100_000,
+    "waitingMaximum": 100_000,
+    "passwordJobsMaximum": 100_000,
+    "admissionsPerSecondMaximum": 0,
+    "goawayPerSecondMaximum": 0,
+}
+
+
+class Cluster(growing.Cluster):
+    def __init__(self, **sections):
+        usual = {"shards": 4, "gateway": GATEWAY, "history": {}, "chats": {"membersMaximum": 1000}}
+        super().__init__(3, controller=growing.NO_SPLITS_BY_SIZE, **usual | sections)
+
+    def bench(self, *words):
+        command = self.command("chatbench", "--json", *map(str, words))
+        return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
+
+    def fill(self, count, memberships=MEMBERSHIPS):
+        """Makes the data of the case `accounts1000000x5`. Returns the figures of chatbench."""
+        began = time.monotonic()
+        figures = self.bench(
+            "accounts", "--connections", 256, "--count", count, "--memberships", memberships
+        )
+        print(
+            f"filled in {time.monotonic() - began:.0f} s:"
+            f" {count:,} accounts, {count * memberships:,} memberships",
+            flush=True,
+        )
+        return figures
+
+    def shut_down(self):
+        for process in self.running.values():
+            process.terminate()
+        for node in list(self.running):
+            assert self.running.pop(node).wait(300) == 0, f"n{node + 1} did not stop cleanly"
+
+    def groups(self, kind):
+        return [row for row in self.order("groups") if row["kind"] == kind]
+
+    def log_entries(self):
+        return sum(row["commit"] for row in self.groups("membership") + self.groups("messages"))
+
+    def start_again(self, user):
+        """Returns the seconds until all nodes are ready and the account can be read."""
+        began = time.monotonic()
+        self.launch()
+        self.order("status", "--wait", 300)
+        for _ in attempts(f"the account {user}"):
+            if self.run("clusterctl", "user", "--id", str(user)).returncode == 0:
+                return time.monotonic() - began
+
+    def resident_bytes(self):
+        """Of each node, after followers have had time to apply their logs."""
+        time.sleep(3)
+        sizes = []
+        for _, process in sorted(self.running.items()):
+            words = pathlib.Path(f"/proc/{process.pid}/status").read_text().split()
+            sizes.append(int(words[words.index("VmRSS:") + 1]) * 1024)
+        return sizes
+
+    def snapshot_bytes(self):
+        """Of n1's membership group, and of its message groups. A stop writes the snapshots."""
+        self.shut_down()
+        sizes = [sum(self.on_disk(0, f"snapshot-{group}-")) for group in (1, 100, 101, 102, 103)]
+        self.start()
+        return sizes[0], sum(sizes[1:])
+
+
+class Calls:
+    """Users who log in, read a profile and change members, with all repeats in a call's time."""
+
+    def __init__(self, cluster):
+        self.cluster, self.waits, self.is_over = cluster, [], threading.Event()
+        self.users = [cluster.register(f"caller{number}") for number in range(CALLERS)]
+        self.chats = [cluster.create(user) for user in self.users]
+
+    def call(self, *request):
+        began = time.monotonic()
+        for _ in attempts(f"success of {request[1:3]}"):
+            status, answer = self.cluster.call(*request)
+            if status != 504:
+                break
+        assert status < 300, (request[1:3], answer)
+        self.waits.append((began, time.monotonic()))
+        time.sleep(0.05)
+
+    def work(self, number):
+        user, chat = self.users[number], self.chats[number]
+        log_in = {"name": f"caller{number}", "password": nodes.PASSWORD}
+        while not self.is_over.is_set():
+            other = random.choice([one for one in self.users if one is not user])["user"]
+            self.call(None, "POST", "/v1/sessions", log_in | {"device": user["device"]})
+            self.call(user, "PUT", f"/v1/chats/{chat}/members/{other}")
+            self.call(user, "GET", f"/v1/users/{other}")
+            self.call(user, "DELETE", f"/v1/chats/{chat}/members/{other}")
+
+    @contextlib.contextmanager
+    def running(self):
+        with concurrent.futures.ThreadPoolExecutor(CALLERS) as threads:
+            tasks = [threads.submit(self.work, number) for number in range(CALLERS)]
+            try:
+                yield
+            finally:
+                self.is_over.set()
+        for task in tasks:
+            task.result()
+
+    def report(self, name, began, ended):
+        waits = [end - start for start, end in self.waits if end > began and start < ended]
+        print(f"calls {name}: {len(waits)}, longest {1000 * max(waits):.0f} ms")
+
+
+def split(options):
+    hook = Hook()
+    with Cluster() as cluster, cluster.showing_its_log():
+        cluster.start()
+        cluster.fill(options.accounts or 200_000)
+        # The hook comes after the filling, so that it need not read all those chats.
+        cluster.shut_down()
+        cluster.settings["hooks"] = hook.settings
+        cluster.save()
+        cluster.run("clusterctl", "secrets", "create").check_returncode()
+        cluster.start()
+        calls = Calls(cluster)
+        with Load(cluster, hook, options.clients) as load, calls.running():
+            began = time.monotonic()
+            with load.phase("before the split"):
+                time.sleep(5)
+            middle = time.monotonic()
+            with load.phase("split, and 5 s after it"):
+                cluster.split(1)
+                time.sleep(5)
+        calls.report("before the split", began, middle)
+        calls.report("from the split on", middle, time.monotonic())
+        print("wanted: no call over 3000 ms, no send over 1000 ms")
+
+
+def grow(cluster):
+    """From one membership group on 3 nodes to 8 on 6. Small groups move faster, so splits lead."""
+    began, groups = time.monotonic(), [1]
+    while len(groups) < 8:
+        groups += cluster.split(groups.pop(0), seconds=600)
+    print(f"split into 8 groups in {time.monotonic() - began:.0f} s", flush=True)
+    began = time.monotonic()
+    for _ in range(3):
+        cluster.join()
+    for _ in attempts("six nodes with equal shares", 1200):
+        time.sleep(1)
+        rows = cluster.control("node", "list") or []
+        # Each has the tree, 4 of the 24 replicas of accounts, and 2 of the 12 of messages.
+        shares = [(len(row["replicas"]), len({*row["replicas"]} & {*groups})) for row in rows]
+        if shares == [(7, 4)] * 6 and not any(row["waits_for"] for row in rows):
+            break
+    print(f"spread over 6 nodes in {time.monotonic() - began:.0f} s", flush=True)
+
+
+def memory(options):
+    def report(name):
+        sizes = cluster.resident_bytes()
+        print(f"{name}: MiB of each node:", *(size // MIB for size in sizes), flush=True)
+        return sizes
+
+    count = options.accounts or 1_000_000
+    with Cluster() as cluster, cluster.showing_its_log():
+        cluster.start()
+        figures = cluster.fill(count)
+        print(f"account_memory_bytes {figures['account_bytes']:.0f}")
+        print(f"memory of a membership: {figures['membership_bytes']:.0f} bytes")
+        entries = cluster.log_entries()
+        cluster.stop()
+        crash = cluster.start_again(count)
+        grown = cluster.log_entries() - entries
+        cluster.shut_down()
+        stop = cluster.start_again(count)
+        print(
+            f"start after SIGKILL {crash:.1f} s, after a stop {stop:.1f} s: {crash / stop:.2f}"
+            f" times (wanted: 1.5); the logs grew by {grown} entries (wanted: under 1000)"
+        )
+        one = report("1 group on 3 nodes")
+        grow(cluster)
+        cluster.shut_down()
+        print(f"start of 6 nodes after a stop: {cluster.start_again(count):.1f} s")
+        eight = report("8 groups on 6 nodes")
+        print(f"largest after / smallest before: {max(eight) / min(one):.2f} (wanted: 0.7)")
+
+
+def costs(options):
+    # Early seals keep the entries out of the snapshots.
+    with Cluster(history={"sealBytes": 8192}) as cluster, cluster.showing_its_log():
+        cluster.start()
+        users = [cluster.register(f"user{number}") for number in range(48)]
+        pairs = list(itertools.combinations(users, 2))
+
+        def talk(pair):
+            body = {"kind": "direct", "user": pair[1]["user"]}
+            cluster.post(pair[0], cluster.do(pair[0], "POST", "/v1/chats", body)["chat"], size=100)
+
+        empty = cluster.snapshot_bytes()
+        with concurrent.futures.ThreadPoolExecutor(8) as threads:
+            list(threads.map(talk, pairs))
+        with_chats = cluster.snapshot_bytes()
+        count = options.accounts or 10_000
+        cluster.fill(count, memberships=0)
+        with_accounts = cluster.snapshot_bytes()
+        print(f"snapshot of an account: {(with_accounts[0] - with_chats[0]) / count:.0f} bytes")
+        for place, kind in enumerate(["membership", "message"]):
+            size = (with_chats[place] - empty[place]) / len(pairs)
+            print(f"snapshot of a direct chat in its {kind} group: {size:.0f} bytes", flush=True)
+    with Cluster() as cluster, cluster.showing_its_log():
+        cluster.start()
+        for name, value in cluster.bench("plan-costs", "--seconds", 5).items():
+            print(name, value)
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    runs = {run.__name__: run for run in (split, memory, costs)}
+    parser.add_argument("run", choices=runs)
+    parser.add_argument("--accounts", type=int, help="another number of accounts")
+    parser.add_argument("--clients", type=int, default=200, help="of split; five sends a second")
+    options = parser.parse_args()
+    if (options.accounts is not None and options.accounts < 10) or options.clients < 2:
+        parser.error("the least sizes are 10 accounts and 2 clients")
+    runs[options.run](options)
+
+
+if __name__ == "__main__":
+    main()
