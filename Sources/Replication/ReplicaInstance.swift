@@ -83,7 +83,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         machine.follow(rules)
     }
 
-    public var nextDeadline: Instant? {
+    // Inlined, or `pulse` copies the whole replica for the call.
+    @inline(__always) public var nextDeadline: Instant? {
         guard !isStopped else { return nil }
         guard let deadline = snapshots.nextDeadline else { return raft.nextDeadline }
         return raft.nextDeadline.map { min($0, deadline) } ?? deadline

@@ -33,6 +33,8 @@ struct Ledger: ReplicatedMachine {
 
     var snapshot: any MachineSnapshot { LedgerSnapshot(lines: lines) }
 
+    func snapshot(of partitions: PartitionRange) -> any MachineSnapshot { snapshot }
+
     init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         lines = try reader.readList { reader throws(DecodeFailure) in

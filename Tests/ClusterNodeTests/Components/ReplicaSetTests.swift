@@ -75,6 +75,24 @@ struct ReplicaSetTests {
         #expect(scene.results == [.done(MessageReply.refused(.notFound).encoded())])
     }
 
+    @Test("a turn visits a replica only if it has requests or is due, and once a second")
+    func visitsOnlyBusy() throws {
+        var scene = try Scene()
+        scene.elect()
+        #expect(scene.replicas.ledGroups == [Self.group])
+        let deadline = try #require(scene.replicas.nextDeadline)
+        let due = [scene.now, scene.now, deadline].map { scene.replicas.takeDueGroups(at: $0) }
+        #expect(due == [[Self.group], [], [Self.group]])
+        #expect(scene.replicas.queuedGroups.isEmpty)
+        scene.replicas.propose(
+            MessageCommand.mark([]).encoded(), for: Self.requester, in: Self.group)
+        #expect(scene.replicas.queuedGroups == [Self.group])
+        scene.propose()
+        #expect(scene.replicas.queuedGroups.isEmpty)
+        _ = scene.replicas.remove(Self.group)
+        #expect(scene.replicas.ledGroups.isEmpty && scene.replicas.nextDeadline == nil)
+    }
+
     @Test("when a replica is removed, the requests that wait for it are in doubt")
     func removes() throws {
         var scene = try Scene()
