@@ -23,10 +23,14 @@ extension NodeInstance {
                 carryOutReplicas(at: moment, into: &directives)
             } else if peers.hasDirectives {
                 carryOutPeers(at: moment, into: &directives)
+            } else if accountRequests.hasDirectives {
+                carryOutAccountRequests(at: moment)
             } else if router.hasDirectives {
                 carryOutRouter(at: moment)
-            } else if outbox.hasDirectives {
-                carryOutOutbox(at: moment)
+            } else if outboxes.hasDirectives {
+                carryOutOutboxes(at: moment)
+            } else if notes.hasWork, !backup.isHoldingNotes {
+                sendNotes(at: moment)
             } else if revocations.hasDirectives {
                 carryOutRevocations(at: moment)
             } else if chatRequests.hasDirectives {
@@ -81,8 +85,8 @@ extension NodeInstance {
         let wanted = sweeps.timeDidAdvance(
             to: agreed(moment), replicas, tables.partitions, plan.settings.history)
         carryOut(wanted, at: moment)
-        if let next = chatReconciler.start(replicas, tables) {
-            submit(next, for: .reconciliation, at: moment)
+        for (group, next) in chatReconciler.start(replicas, tables) {
+            submit(next, for: .reconciliation(group), at: moment)
         }
     }
 

@@ -141,24 +141,22 @@ extension NodeInstance {
         _ request: RequestID, of sender: UserID, with posted: Posted, at moment: Moment
     ) {
         var posted = posted
-        let isKnown = replicas.removeBlockers(
-            of: sender, from: &posted.recipients, in: tables.accounts)
+        let open = replicas.check(&posted.recipients, of: sender, tables.accounts)
         guard
-            isKnown || tables.format < .rules
-                || gateway.read({ gateway in
-                    posted.recipients.allSatisfy(gateway.connected.isConnected)
-                })
+            open.isEmpty || tables.format < .rules
+                || gateway.read({ open.allSatisfy($0.connected.isConnected) })
         else {
             return blockChecks.hold(
-                BlockChecks.Held(
-                    request: request, sender: sender, posted: posted, since: moment.monotonic))
+                posted, of: sender, for: request, unchecked: open, tables.accounts,
+                at: moment.monotonic)
         }
         answer(request, with: .message(.posted(posted)), at: moment)
     }
 
     mutating func askForBlocks(at moment: Moment) {
-        guard let query = blockChecks.takeQuery() else { return }
-        submit(.lookUp(query.query(in: tables.format)), for: .blocks, at: moment)
+        for (group, query) in blockChecks.takeQueries() {
+            submit(.lookUp(query.query(in: tables.format)), for: .blocks(group), at: moment)
+        }
     }
 
     mutating func release(_ answers: [BlockChecks.Held], at moment: Moment) {

@@ -12,8 +12,12 @@ enum RequestPurpose: Sendable {
     case hook(RequestID)
     /// A part of one of the `MergedQueries`.
     case part(of: RequestID)
-    /// The query of `BlockChecks`.
-    case blocks
+    /// A step of one of the `AccountRequests`.
+    case step(AccountStepID)
+    /// A batch or a removal of the `NoteDispatcher`.
+    case notes(RequestID)
+    /// The query of `BlockChecks` about the users of this group.
+    case blocks(ReplicaGroupID)
     /// Where the chats of a chat list are.
     case list(RequestID)
     /// A part of a chat list.
@@ -39,8 +43,8 @@ enum RequestPurpose: Sendable {
     case barrier(CoordinationBarrier)
     /// A question of the `AttachmentSweep`.
     case sweep
-    /// A step of the `ChatReconciler`.
-    case reconciliation
+    /// A step of the `ChatReconciler` for this membership group.
+    case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
 }

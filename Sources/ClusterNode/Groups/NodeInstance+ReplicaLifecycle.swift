@@ -123,7 +123,7 @@ extension NodeInstance {
             reply(result, to: requester, of: group, at: moment)
         }
         router.replicaFollows(nil, in: group)
-        if plan.membershipGroup?.id == group { outbox.leadershipEnded() }
+        stopSending(for: group)
         revocations.leadershipEnded(of: group)
         if plan.coordinationGroup?.id == group { closeCoordinationClients(into: &directives) }
         answerOperators(reconciler.changes.leadershipEnded(of: group, under: raft.leader))

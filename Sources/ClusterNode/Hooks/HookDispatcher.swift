@@ -165,7 +165,7 @@ struct HookDispatcher: Sendable {
         -> [any HookReader]
     {
         let (hook, target) = (destination.hook, destination.notifications)
-        guard group != GroupNumbers.membership else {
+        guard !GroupNumbers.storesAccounts(group) else {
             guard let hook, hook.events.contains(HookSettings.report) else { return [] }
             return [ReportReader(for: hook)]
         }

@@ -9,7 +9,7 @@ extension NodeInstance {
     /// A leader comes here with each heartbeat. Format 1 has no positions for hooks.
     mutating func advanceHooks(to moment: Moment) {
         guard !hooks.isEmpty, tables.format >= .rules else { return }
-        let led = stopping == nil ? replicas.servedGroups : []
+        let led = stopping == nil ? replicas.hookedGroups(tables.accounts) : []
         hooks.timeDidAdvance(to: agreed(moment), leading: led)
     }
 

@@ -3,11 +3,12 @@ import ChatTypes
 import Gateway
 import Membership
 import Messages
+import Placement
 import Replication
 import Settings
 
 /// Brings the reports of users to one hook, in order. It runs on the leader of the membership
-/// group, which also stores how far the hook has come.
+/// group that has the reports, which also stores how far the hook has come.
 ///
 ///     resting ──▶ finding ──reports──▶ posting ──some accepted──▶ moving ──▶ resting
 struct ReportReader: HookReader {
@@ -61,5 +62,13 @@ struct ReportReader: HookReader {
         case .done: accepted = ReportID(event.seq.rawValue)
         case .again(let time): restsUntil = max(restsUntil, time)
         }
+    }
+}
+
+extension ReplicaSet {
+    /// The groups that this node reads for hooks. Only one membership group has reports.
+    func hookedGroups(_ accounts: PartitionMap) -> [ReplicaGroupID] {
+        let reports = accounts.group(of: PartitionID.moderation)
+        return servedGroups.filter { $0 == reports || GroupNumbers.storesMessages($0) }
     }
 }

@@ -2,18 +2,31 @@ import Base
 import Gateway
 import Membership
 import Messages
+import Placement
 
-/// Answers to senders that wait until the membership group has said which recipients hide from them
-/// that they are offline. Nodes without a replica of that group need this.
+/// Answers to senders that wait until membership groups have said which recipients hide from them
+/// that they are offline. A node needs this for recipients of whose group it has no replica.
 ///
-/// One query is under way at a time, for all answers that have come meanwhile. Chats go on without
-/// the membership group: after a short wait, an answer names no recipients.
-struct BlockChecks: Sendable {
-    struct Held: Sendable {
-        let request: RequestID
-        let sender: UserID
-        var posted: Posted
-        let since: Instant
+/// One query to each group is under way at a time, for all answers that have come meanwhile. Chats
+/// go on without a membership group: after a short wait, an answer leaves out its recipients.
+package struct BlockChecks: Sendable {
+    package struct Held: Sendable {
+        package let request: RequestID
+        package var posted: Posted
+        fileprivate let sender: UserID
+        fileprivate let since: Instant
+        /// Counts the answers that were held.
+        fileprivate let number: UInt64
+        /// The recipients about whom nothing is known yet.
+        fileprivate var unchecked: SortedMap<ReplicaGroupID, [UserID]>
+
+        /// - Parameter blocks: nil leaves out all recipients of the group.
+        fileprivate mutating func check(_ group: ReplicaGroupID, against blocks: Set<UserBlock>?) {
+            guard let users = unchecked.removeValue(forKey: group) else { return }
+            let hidden = Set(
+                users.filter { blocks?.contains(UserBlock(by: $0, user: sender)) != false })
+            if !hidden.isEmpty { posted.recipients.removeAll(where: hidden.contains) }
+        }
     }
 
     private static let timeout: Duration = .milliseconds(100)
@@ -21,43 +34,90 @@ struct BlockChecks: Sendable {
 
     /// The oldest first.
     private var held: [Held] = []
-    /// How many of them the query covers; nil without a query.
-    private var askedCount: Int?
+    private var lastNumber: UInt64 = 0
+    /// The groups with a query under way, and the number of the last answer that it covers.
+    private var asked: SortedMap<ReplicaGroupID, UInt64> = SortedMap()
+    /// Whether an answer was held or a query has ended since `takeQueries`.
+    private var mayAsk = false
 
-    var nextDeadline: Instant? { held.first.map { $0.since + Self.timeout } }
+    package init() {}
 
-    mutating func hold(_ answer: Held) { held.append(answer) }
+    package var nextDeadline: Instant? { held.first.map { $0.since + Self.timeout } }
 
-    mutating func takeQuery() -> MembershipQuery? {
-        guard askedCount == nil, !held.isEmpty else { return nil }
-        let asked = held.prefix(Self.queryAnswersMaximum)
-        askedCount = asked.count
-        let pairs = asked.flatMap { one in
-            one.posted.recipients.map { UserBlock(by: $0, user: one.sender) }
+    /// - Parameter unchecked: some of the recipients, one at least.
+    package mutating func hold(
+        _ posted: Posted, of sender: UserID, for request: RequestID, unchecked: [UserID],
+        _ accounts: PartitionMap, at now: Instant
+    ) {
+        var byGroup: SortedMap<ReplicaGroupID, [UserID]> = SortedMap()
+        for user in unchecked {
+            byGroup[accounts.accountsGroup(of: user), default: []].append(user)
         }
-        return .privacy(.absencesHidden(among: pairs))
+        (lastNumber, mayAsk) = (lastNumber + 1, true)
+        held.append(
+            Held(
+                request: request, posted: posted, sender: sender, since: now, number: lastNumber,
+                unchecked: byGroup))
     }
 
-    mutating func takeChecked(by response: ClusterResponse) -> [Held] {
+    /// Report the response to each to `takeChecked`.
+    package mutating func takeQueries() -> [(group: ReplicaGroupID, query: MembershipQuery)] {
+        guard mayAsk else { return [] }
+        mayAsk = false
+        var wanted: SortedMap<ReplicaGroupID, [Int]> = SortedMap()
+        for place in held.indices {
+            for group in held[place].unchecked.keys where asked[group] == nil {
+                wanted[group, default: []].append(place)
+            }
+        }
+        return wanted.map { group, places in
+            var pairs: [UserBlock] = []
+            for one in places.prefix(Self.queryAnswersMaximum).map({ held[$0] }) {
+                pairs += (one.unchecked[group] ?? []).map { UserBlock(by: $0, user: one.sender) }
+                asked[group] = one.number
+            }
+            return (group, .privacy(.absencesHidden(among: pairs)))
+        }
+    }
+
+    package mutating func takeChecked(
+        by response: ClusterResponse, of group: ReplicaGroupID
+    ) -> [Held] {
+        guard let last = asked.removeValue(forKey: group) else { return [] }
+        mayAsk = true
         var blocks: Set<UserBlock>?
         if case .found(.blocks(let found)) = response { blocks = Set(found) }
-        return take(askedCount.take() ?? 0, against: blocks)
+        for place in held.indices where held[place].number <= last {
+            held[place].check(group, against: blocks)
+        }
+        defer { held.removeAll { $0.unchecked.isEmpty } }
+        return held.filter { $0.unchecked.isEmpty }
     }
 
-    mutating func takeLate(at now: Instant) -> [Held] {
+    package mutating func takeLate(at now: Instant) -> [Held] {
         let count = held.prefix { $0.since + Self.timeout <= now }.count
-        askedCount = askedCount.map { max(0, $0 - count) }
-        return take(count, against: nil)
-    }
-
-    private mutating func take(_ count: Int, against blocks: Set<UserBlock>?) -> [Held] {
         defer { held.removeFirst(count) }
         return held[..<count].map { one in
             var checked = one
-            checked.posted.recipients.removeAll {
-                blocks?.contains(UserBlock(by: $0, user: one.sender)) != false
-            }
+            for group in one.unchecked.keys { checked.check(group, against: nil) }
             return checked
+        }
+    }
+}
+
+extension ReplicaSet {
+    /// Removes the recipients who hide from the sender that they are offline. Returns those about
+    /// whom no replica here knows: one that has ended learns of no more blocks.
+    mutating func check(
+        _ recipients: inout [UserID], of sender: UserID, _ accounts: PartitionMap
+    ) -> [UserID] {
+        let areHere = removeBlockers(of: sender, from: &recipients, in: accounts)
+        if areHere, accounts.shardsCount == 1, end(of: accounts.membershipGroups[0]) == nil {
+            return []
+        }
+        return recipients.filter { user in
+            let group = accounts.accountsGroup(of: user)
+            return !hasReplica(of: group) || end(of: group) != nil
         }
     }
 }

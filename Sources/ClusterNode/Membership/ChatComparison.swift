@@ -5,7 +5,7 @@ import Membership
 import Messages
 import Placement
 
-/// Compares the chats of one message group with those of the membership group, a page at a time,
+/// Compares the chats of one message group with those of a membership group, a page at a time,
 /// and repairs what differs.
 ///
 ///     timeline ──a loss since the last agreement──▶ theirs ──▶ ours ──▶ agree ──▶ done
@@ -44,12 +44,13 @@ package struct ChatComparison: Sendable {
         _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
     ) -> ClusterRequest? {
         if let repair = repairs.last { return repair }
+        let own = accounts.group
         return switch stage {
         case .timeline: .groupQuery(.survey(.missing(among: [])), group)
         case .theirs(let last): .groupQuery(.survey(.all(after: last)), group)
         case .ours(let place):
             .groupQuery(.survey(.missing(among: page(from: place, accounts, partitions))), group)
-        case .agree(let timeline): .record(.timeline(.agree(group, timeline)))
+        case .agree(let timeline): .recordIn(.timeline(.agree(group, timeline)), own)
         case .done: nil
         }
     }
@@ -60,7 +61,9 @@ package struct ChatComparison: Sendable {
     ) -> Bool {
         if case .page(.surveyed(let found)) = response { return take(found, accounts) }
         if case .message(.changed) = response { return repairs.popLast() != nil }
-        guard case .membership(.recorded) = response else { return false }
+        guard case .membership(let reply) = response, reply.decision == .recorded else {
+            return false
+        }
         if repairs.popLast() == nil { stage = .done }
         return true
     }
@@ -89,13 +92,16 @@ package struct ChatComparison: Sendable {
     ) {
         var different: [ChatDigest] = []
         for digest in chats {
+            // Other membership groups compare their own chats.
+            guard accounts.holds(digest.chat) else { continue }
             switch accounts.compare(digest) {
             case .agrees: break
             case .differs: different.append(digest)
             case .orphan: repairs.append(Self.emptying(digest))
             }
         }
-        if !different.isEmpty { repairs.append(.record(.timeline(.repair(different)))) }
+        guard !different.isEmpty else { return }
+        repairs.append(.recordIn(.timeline(.repair(different)), accounts.group))
     }
 
     /// A lost chat has no outbox, and no other change will ever follow.

@@ -6,44 +6,126 @@ import Raft
 import Replication
 import Settings
 
-/// Makes the groups agree on their chats again after a restore or a recovery. It works on the
-/// leader of the membership group, with one request at a time.
+/// Makes the groups agree again after a restore or a recovery. It works for each membership group
+/// that this node leads, with one request at a time for each.
 ///
-/// Each new leader, each recovery in the tables and each split begins a `ChatComparison` for every
-/// message group. Nearly always its first answer ends it. The membership group records the others
+/// Each new leader and each recovery in the tables begins a `Restatement` for every other
+/// membership group, and a `ChatComparison` for every message group. A split begins them for the
+/// successors. Nearly always the first answer ends them. The membership group records the others
 /// when they are done, so a leader that takes over repeats only those that were not.
 struct ChatReconciler: Sendable {
-    /// What began the comparisons.
+    private var rounds: SortedMap<ReplicaGroupID, Round> = SortedMap()
+
+    /// Call it about once a second. Pass the response to each request to `answered`.
+    mutating func start(
+        _ replicas: ReplicaSet, _ tables: ClusterTables
+    ) -> [(group: ReplicaGroupID, request: ClusterRequest)] {
+        guard !isPlanted(.chatsNotReconciled) else { return [] }
+        let led = replicas.membershipGroups.filter { replicas.isLeader(of: $0) }
+        for (group, round) in rounds where !round.isWaiting && !led.contains(group) {
+            rounds[group] = nil
+        }
+        return led.compactMap { group in
+            rounds[group, default: Round(of: group)].start(replicas, tables).map { (group, $0) }
+        }
+    }
+
+    /// Returns the group's next request.
+    mutating func answered(
+        _ response: ClusterResponse, for group: ReplicaGroupID, _ replicas: ReplicaSet,
+        _ tables: ClusterTables
+    ) -> ClusterRequest? {
+        rounds.update(group) { $0.answered(response, replicas, tables) } ?? nil
+    }
+}
+
+/// The work of one membership group.
+private struct Round: Sendable {
+    /// What began it.
     private struct Occasion: Equatable, Sendable {
         let term: Term
         let recoveries: [GroupRecovery]
-        let groups: [ReplicaGroupID]
     }
 
-    private var occasion: Occasion?
-    /// The first one has the turn.
-    private var comparisons: [ChatComparison] = []
-    private var isWaiting = false
+    /// The work with one other group.
+    private enum Job: Sendable {
+        case restatement(Restatement)
+        case comparison(ChatComparison)
 
-    /// Call it about once a second. Pass the response to the request to `answered`.
-    mutating func start(_ replicas: ReplicaSet, _ tables: ClusterTables) -> ClusterRequest? {
-        guard !isWaiting, !isPlanted(.chatsNotReconciled) else { return nil }
-        let present = Self.occasion(replicas, tables)
-        if present != occasion {
-            occasion = present
-            comparisons = present?.groups.map(ChatComparison.init(of:)) ?? []
+        var other: ReplicaGroupID {
+            switch self {
+            case .restatement(let restatement): restatement.receiver.group
+            case .comparison(let comparison): comparison.group
+            }
         }
-        while !comparisons.isEmpty {
-            let request = replicas.withMembership(of: GroupNumbers.membership) {
-                comparisons[0].request($0, tables.partitions)
+
+        mutating func request(
+            _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
+        ) -> ClusterRequest? {
+            switch self {
+            case .restatement(let restatement): return restatement.request(of: accounts.group)
+            case .comparison(var comparison):
+                defer { self = .comparison(comparison) }
+                return comparison.request(accounts, partitions)
+            }
+        }
+
+        mutating func take(
+            _ response: ClusterResponse, _ accounts: borrowing MembershipMachine
+        ) -> Bool {
+            switch self {
+            case .restatement(var restatement):
+                defer { self = .restatement(restatement) }
+                return restatement.take(response, accounts)
+            case .comparison(var comparison):
+                defer { self = .comparison(comparison) }
+                return comparison.take(response, accounts)
+            }
+        }
+    }
+
+    private let group: ReplicaGroupID
+    private var occasion: Occasion?
+    /// The groups of both maps that have got a job on this occasion.
+    private var others: [ReplicaGroupID] = []
+    /// The first one has the turn.
+    private var jobs: [Job] = []
+    private(set) var isWaiting = false
+
+    init(of group: ReplicaGroupID) { self.group = group }
+
+    mutating func start(_ replicas: ReplicaSet, _ tables: ClusterTables) -> ClusterRequest? {
+        guard !isWaiting else { return nil }
+        let present = presentOccasion(replicas, tables)
+        if present != occasion { (occasion, others, jobs) = (present, [], []) }
+        guard occasion != nil else { return nil }
+        follow(tables)
+        while !jobs.isEmpty {
+            let request = replicas.withMembership(of: group) {
+                jobs[0].request($0, tables.partitions)
             }
             if let request = request ?? nil {
                 isWaiting = true
                 return request
             }
-            comparisons.removeFirst()
+            jobs.removeFirst()
         }
         return nil
+    }
+
+    /// Successors take the place of their parents.
+    private mutating func follow(_ tables: ClusterTables) {
+        let serving = tables.accounts.membershipGroups + tables.partitions.messageGroups
+        guard serving != others else { return }
+        let (known, present) = (Set(others + [group]), Set(serving))
+        jobs.removeAll { !present.contains($0.other) }
+        for share in tables.accounts.shares where !known.contains(share.group) {
+            jobs.append(.restatement(Restatement(to: share)))
+        }
+        for other in tables.partitions.messageGroups where !known.contains(other) {
+            jobs.append(.comparison(ChatComparison(of: other)))
+        }
+        others = serving
     }
 
     /// Returns the next request. After a failure, the other groups have their turn first.
@@ -51,29 +133,25 @@ struct ChatReconciler: Sendable {
         _ response: ClusterResponse, _ replicas: ReplicaSet, _ tables: ClusterTables
     ) -> ClusterRequest? {
         isWaiting = false
-        guard !comparisons.isEmpty, Self.occasion(replicas, tables) == occasion else {
-            (occasion, comparisons) = (nil, [])
+        guard !jobs.isEmpty, presentOccasion(replicas, tables) == occasion else {
+            (occasion, others, jobs) = (nil, [], [])
             return nil
         }
-        guard
-            replicas.withMembership(
-                of: GroupNumbers.membership, { comparisons[0].take(response, $0) }) == true
-        else {
-            comparisons.append(comparisons.removeFirst())
+        guard replicas.withMembership(of: group, { jobs[0].take(response, $0) }) == true else {
+            jobs.append(jobs.removeFirst())
             return nil
         }
         return start(replicas, tables)
     }
 
-    /// Nil unless this node leads the membership group, and has applied all that it inherited.
-    private static func occasion(_ replicas: ReplicaSet, _ tables: ClusterTables) -> Occasion? {
-        let group = GroupNumbers.membership
-        guard replicas.isLeader(of: group), let raft = replicas.raft(of: group),
+    /// Nil unless this node leads the group, has applied all that it inherited, and the group
+    /// serves.
+    private func presentOccasion(_ replicas: ReplicaSet, _ tables: ClusterTables) -> Occasion? {
+        guard replicas.isLeader(of: group), replicas.end(of: group) == nil,
+            let raft = replicas.raft(of: group),
             raft.term(at: replicas.applied(of: group)) == raft.term,
             replicas.loggedRules(of: group)?.timelines.isCurrent(in: raft.era) == true
         else { return nil }
-        return Occasion(
-            term: raft.term, recoveries: tables.recoveries.values,
-            groups: tables.partitions.messageGroups)
+        return Occasion(term: raft.term, recoveries: tables.recoveries.values)
     }
 }

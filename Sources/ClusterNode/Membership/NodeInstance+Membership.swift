@@ -1,30 +1,36 @@
 import Base
 import ChatTypes
-import Controller
-import Coordination
 import Gateway
 import Membership
 import Messages
-import Peering
 import Placement
 import Replication
 import Settings
-import ZooKeeperWire
 
-/// What the membership group's outbox wants from the rest of the node.
+/// What calls about accounts, outboxes and notes want from the rest of the node.
 extension NodeInstance {
-    mutating func beginOutboxIfCaughtUp() {
-        guard outbox.isCatchingUp,
-            replicas.isCaughtUpLeader(of: GroupNumbers.membership) || isPlanted(.outboxSentInReplay)
-        else { return }
-        let chats = replicas.withMembership(of: GroupNumbers.membership) { $0.chatsInOutbox } ?? []
-        outbox.caughtUp(outbox: chats, partitions: tables.partitions)
+    mutating func carryOutAccountRequests(at moment: Moment) {
+        let taken = accountRequests.takeDirectives()
+        for directive in taken {
+            switch directive {
+            case .send(let one, let step):
+                router.submit(
+                    one.payload, to: one.place, as: one.kind, one.repetition, for: .step(step),
+                    at: moment.monotonic)
+            case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
+            }
+        }
+        accountRequests.reuse(taken)
     }
 
-    mutating func carryOutOutbox(at moment: Moment) {
-        let membership = GroupNumbers.membership
-        outbox.follow(tables.partitions)
-        let taken = outbox.takeDirectives()
+    mutating func sendNotes(at moment: Moment) {
+        for (id, request) in notes.takeRequests(tables.accounts, notes: replicas.notes) {
+            submit(request, for: .notes(id), at: moment)
+        }
+    }
+
+    mutating func carryOutOutboxes(at moment: Moment) {
+        let (group, taken) = outboxes.takeDirectives(following: tables.partitions)
         for directive in taken {
             switch directive {
             case .apply(let record):
@@ -35,27 +41,33 @@ extension NodeInstance {
                 let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
                 if !backup.holds(change) { removeFromOutbox(change, at: moment) }
             case .read(let chat):
-                outbox.read(replicas.nextChange(of: chat, in: membership), of: chat)
+                let change = replicas.nextChange(of: chat, in: group)
+                outboxes.call(group) { $0.read(change, of: chat) }
             case .reply(let result, let requester):
-                router.reply(result, to: requester, in: membership, at: moment.monotonic)
+                router.reply(result, to: requester, in: group, at: moment.monotonic)
+            case .awaitRevocation(_, let result, let requester)
+            where isPlanted(.revocationAnsweredAtOnce):
+                router.reply(result, to: requester, in: group, at: moment.monotonic)
             case .awaitRevocation(let index, let result, let requester):
-                if isPlanted(.revocationAnsweredAtOnce) {
-                    router.reply(result, to: requester, in: membership, at: moment.monotonic)
-                    continue
-                }
-                revocations.await(
-                    index, result, for: requester, in: membership, at: moment.monotonic)
+                revocations.await(index, result, for: requester, in: group, at: moment.monotonic)
             case .reportRefusal(let chat, let version, let reply):
                 observations.append(.outboxStuck(chat, version: version, what: reply))
             }
         }
-        outbox.reuse(taken)
+        outboxes.reuse(taken, of: group)
     }
 
+    /// If this node no longer sends the chat's changes, the one that does finds the change.
     mutating func removeFromOutbox(_ change: BackupSource.HeldChange, at moment: Moment) {
         let (chat, version) = (change.chat, change.version)
+        guard let group = outboxes.group(of: chat) else { return }
         submit(
-            .record(.delivered(chat: chat, version: version, seq: change.seq)),
+            .recordIn(.delivered(chat: chat, version: version, seq: change.seq), group),
             for: .removeRecord(chat, version: version), at: moment)
+    }
+
+    mutating func stopSending(for group: ReplicaGroupID) {
+        outboxes.leadershipEnded(of: group, in: replicas)
+        notes.stop(group)
     }
 }

@@ -8,7 +8,7 @@ import Replication
 import Settings
 
 /// Sends decided membership changes to the message groups of their chats. It works on the leader of
-/// the membership group.
+/// one membership group.
 ///
 ///     waiting ──its turn──▶ sent ──applied by the message group──▶ applied ──removed──▶ forgotten
 ///        ▲                   │                                       │ ▲
@@ -22,6 +22,8 @@ import Settings
 ///   has changes that later entries of the log settle.
 /// - Each message group has two `OutboxLane`s, each with a bounded number of changes in flight. So
 ///   neither a stuck group nor a long backlog delays the callers of other changes.
+/// - When the group ends, callers get the decision that is still pending. Their nodes ask the
+///   successor, see `AccountRequests`.
 package struct OutboxDispatcher: Sendable {
     /// What the dispatcher wants done, in array order.
     package enum Directive: Sendable {
@@ -46,6 +48,8 @@ package struct OutboxDispatcher: Sendable {
         case catchingUp
         /// The map only chooses lanes, so it may lag behind the node's for a moment.
         case sending(PartitionMap)
+        /// The successors of the group have its outbox.
+        case ended
     }
 
     private struct PendingChange: Sendable {
@@ -62,6 +66,8 @@ package struct OutboxDispatcher: Sendable {
         var requester: Requester
         var version: UInt64
         var isNew: Bool
+        /// It may also say what else the caller must wait for.
+        var reply: MembershipReply
     }
 
     private static let retryDelay: Duration = .milliseconds(250)
@@ -91,6 +97,9 @@ package struct OutboxDispatcher: Sendable {
     /// This node proposes a decision. Its reply goes to `decided`.
     package mutating func proposed(by requester: Requester) { decisions.insert(requester) }
 
+    /// Whether it owes nobody a reply to a decision that is under way, and has no directives.
+    var isIdle: Bool { decisions.isEmpty && !hasDirectives }
+
     package func awaitsDecision(for requester: Requester) -> Bool { decisions.contains(requester) }
 
     /// The membership group has decided, or refused to.
@@ -99,14 +108,14 @@ package struct OutboxDispatcher: Sendable {
         guard case .done(let bytes) = result else {
             return directives.append(.reply(result, to: requester))
         }
-        let decision = Self.decode(bytes)
-        if let index = decision.revocation {
+        let whole = Self.decode(bytes)
+        if let index = whole.revocation {
             return directives.append(.awaitRevocation(index, result, for: requester))
         }
-        guard case .pending(let chat, let version, let isNew) = decision else {
+        guard case .pending(let chat, let version, let isNew) = whole.decision, !hasEnded else {
             return directives.append(.reply(result, to: requester))
         }
-        let caller = Caller(requester: requester, version: version, isNew: isNew)
+        let caller = Caller(requester: requester, version: version, isNew: isNew, reply: whole)
         if isPlanted(.removalAnsweredBeforeShard), !isNew, version > 1 {
             return reply(to: caller, chat, seq: SequenceNumber(version))
         }
@@ -134,7 +143,8 @@ package struct OutboxDispatcher: Sendable {
     private mutating func reply(to caller: Caller, _ chat: ChatID, seq: SequenceNumber) {
         let settled = MembershipReply.settled(
             chat: chat, version: caller.version, seq: seq, isNew: caller.isNew)
-        directives.append(.reply(.done(settled.encoded()), to: caller.requester))
+        let whole = caller.reply.with(decision: settled)
+        directives.append(.reply(.done(whole.encoded()), to: caller.requester))
     }
 
     private mutating func takeCallers(of chat: ChatID, through version: UInt64) -> [Caller] {
@@ -154,7 +164,7 @@ package struct OutboxDispatcher: Sendable {
     // MARK: Leadership
 
     /// This node leads the membership group now. The dispatcher waits for `caughtUp`.
-    package mutating func leadershipBegan() { phase = .catchingUp }
+    package mutating func leadershipBegan() { if !hasEnded { phase = .catchingUp } }
 
     package var isCatchingUp: Bool { if case .catchingUp = phase { true } else { false } }
 
@@ -170,8 +180,26 @@ package struct OutboxDispatcher: Sendable {
 
     /// The next leader delivers the outbox. Callers do not learn here what became of their changes.
     package mutating func leadershipEnded() {
-        phase = .following
+        if !hasEnded { phase = .following }
         for chat in callers.keys.sorted() { dismissCallers(of: chat, through: .max) }
+        forgetChanges()
+    }
+
+    private var hasEnded: Bool { if case .ended = phase { true } else { false } }
+
+    /// Routers hand over to the successors only when each request has its result, so nobody waits.
+    package mutating func groupEnded() {
+        guard !hasEnded else { return }
+        phase = .ended
+        for chat in callers.keys.sorted() {
+            for caller in takeCallers(of: chat, through: .max) {
+                directives.append(.reply(.done(caller.reply.encoded()), to: caller.requester))
+            }
+        }
+        forgetChanges()
+    }
+
+    private mutating func forgetChanges() {
         changes = [:]
         lanes = [:]
         retries = DeadlineQueue()

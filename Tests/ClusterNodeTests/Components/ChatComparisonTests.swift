@@ -82,7 +82,9 @@ private struct Groups {
     private mutating func response(to request: ClusterRequest) throws -> ClusterResponse {
         if case .groupQuery(let query, _) = request { return .page(try ask(query)) }
         if case .command(let command, _) = request { return .message(try apply(command)) }
-        guard case .record(let command) = request else { return .failed(.timeout) }
+        guard case .recordIn(let command, accounts.group) = request else {
+            return .failed(.timeout)
+        }
         try decide(command)
         return .membership(.recorded)
     }

@@ -51,6 +51,21 @@ struct OutboxDispatcherTests {
         return outbox
     }
 
+    @Test("when the group ends, callers get their pending decisions, and nothing is sent any more")
+    func groupEnds() {
+        var outbox = Self.waiting()
+        _ = outbox.takeDirectives()
+        outbox.groupEnded()
+        outbox.leadershipBegan()
+        outbox.recordAdded(Self.record(4))
+        outbox.decided(Self.decision(4), for: Self.caller)
+        let directives = outbox.takeDirectives()
+        var replies: [RequestResult] = []
+        for case .reply(let result, Self.caller) in directives { replies.append(result) }
+        #expect(replies == [Self.decision(3), Self.decision(4)] && directives.count == 2)
+        #expect(!outbox.isCatchingUp)
+    }
+
     @Test("a caller gets the reply when the message group has applied the change, not before")
     func replyWaits() {
         var outbox = Self.waiting()

@@ -1,0 +1,250 @@
+import Base
+import Gateway
+import Membership
+import Placement
+import Replication
+import Settings
+
+/// A step of the present round of one of the `AccountRequests`.
+package struct AccountStepID: Hashable, Sendable {
+    fileprivate let call: RequestID
+    fileprivate let place: Int
+}
+
+/// Runs an `AccountCall` for each request about accounts that names no group.
+///
+///     begin ──▶ a round of steps ──all answered──▶ the next round, a pause, or the answer
+///                     └──a step fails, or the time is up──▶ the failure
+///
+/// The whole call has the time limit of one request. The router keeps that limit for the first
+/// round, so a call of one round needs no timer here.
+package struct AccountRequests<Purpose: Sendable>: Sendable {
+    /// A request for the router.
+    package struct Sending: Sendable {
+        package let payload: Bytes
+        package let place: (group: ReplicaGroupID, partition: PartitionID?)
+        package let kind: RoutedRequest.Kind
+        package let repetition: Repetition
+    }
+
+    /// What it wants done, in array order.
+    package enum Directive: Sendable {
+        /// Report the response to `received`.
+        case send(Sending, for: AccountStepID)
+        /// The only answer to a call.
+        case answer(ClusterResponse, for: Purpose)
+    }
+
+    private struct Step: Sendable {
+        let group: ReplicaGroupID
+        let kind: RoutedRequest.Kind
+        /// The reply of a group that has ended before its change was in force.
+        var unsettled: MembershipReply?
+        var outcome: AccountCall.Outcome?
+    }
+
+    private struct Running: Sendable {
+        var call: AccountCall
+        let purpose: Purpose
+        let deadline: Instant
+        /// Empty during a pause.
+        var steps: [Step] = []
+        var missingCount = 0
+
+        /// Whether the call may have changed something, apart from the step at `place`.
+        func mayHaveHappened(besides place: Int? = nil) -> Bool {
+            call.mayHaveHappened
+                || steps.indices.contains {
+                    steps[$0].unsettled != nil || $0 != place && steps[$0].kind != .query
+                }
+        }
+    }
+
+    private let timeout: Duration
+    private var shares = AccountShares()
+    private var running = HashTable<RequestID, Running>()
+    private var lastCall: UInt64 = 0
+    /// The end of a pause, or the deadline of a call beyond its first round.
+    private var timers = DeadlineQueue<RequestID>()
+    private var directives = DirectiveQueue<Directive>()
+
+    package init(timeout: Duration) { self.timeout = timeout }
+
+    package var hasDirectives: Bool { !directives.isEmpty }
+    package mutating func takeDirectives() -> [Directive] { directives.take() }
+    package mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
+
+    // MARK: Calls
+
+    /// - Parameter accounts: the node's map of membership groups.
+    package mutating func begin(
+        _ wanted: AccountCall.Request, for purpose: Purpose, in format: ClusterFormat,
+        _ accounts: PartitionMap, at now: Instant
+    ) {
+        guard let request = wanted.request(in: format) else {
+            return directives.append(.answer(.failed(.notReady), for: purpose))
+        }
+        shares.follow(accounts)
+        // With several groups, questions about such a command would go out before it.
+        if shares.all.count > 1, case .decide(let command) = request,
+            command.encoded().count > Limits.commandBytesMaximum
+        {
+            return directives.append(.answer(Self.tooLong, for: purpose))
+        }
+        lastCall += 1
+        let call = Running(call: AccountCall(request), purpose: purpose, deadline: now + timeout)
+        advance(call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
+    }
+
+    /// Only texts and lists that every rule forbids make a command too long.
+    private static var tooLong: ClusterResponse { .membership(.refused(.limitReached)) }
+
+    /// - Parameter open: is not in `running`.
+    private mutating func advance(
+        _ open: consuming Running, as id: RequestID, with outcomes: [AccountCall.Outcome],
+        isFirst: Bool = false, at now: Instant
+    ) {
+        open.steps.removeAll(keepingCapacity: true)
+        switch open.call.advance(outcomes, among: shares.all) {
+        case .finish(let outcome): return end(id, with: ClusterResponse(outcome), for: open.purpose)
+        case _ where open.deadline <= now: return expire(open, as: id)
+        case .pause(let duration):
+            timers.set(id, atNanoseconds: min(now + duration, open.deadline).nanoseconds)
+        case .send(let steps):
+            guard !steps.isEmpty else { return advance(open, as: id, with: [], at: now) }
+            for step in steps {
+                let sending = Self.sending(step.request, to: (step.group, step.partition))
+                if sending.kind == .decision, sending.payload.count > Limits.commandBytesMaximum {
+                    let response = open.mayHaveHappened() ? .failed(.timeout) : Self.tooLong
+                    return end(id, with: response, for: open.purpose)
+                }
+                directives.append(
+                    .send(sending, for: AccountStepID(call: id, place: open.steps.count)))
+                open.steps.append(Step(group: step.group, kind: sending.kind))
+            }
+            open.missingCount = steps.count
+            if !isFirst { timers.set(id, atNanoseconds: open.deadline.nanoseconds) }
+        }
+        running[id] = open
+    }
+
+    private static func sending(
+        _ request: AccountCall.Request, to place: (ReplicaGroupID, PartitionID?)
+    ) -> Sending {
+        func sending(_ command: MembershipCommand, as kind: RoutedRequest.Kind) -> Sending {
+            Sending(
+                payload: command.encoded(), place: place, kind: kind,
+                repetition: command.isRepeatable ? .harmless : .harmful)
+        }
+        return switch request {
+        case .decide(let command): sending(command, as: .decision)
+        case .record(let command): sending(command, as: .command)
+        case .lookUp(let query):
+            Sending(payload: query.encoded(), place: place, kind: .query, repetition: .harmless)
+        }
+    }
+
+    private mutating func end(_ id: RequestID, with response: ClusterResponse, for purpose: Purpose)
+    {
+        if !timers.isEmpty { _ = timers.cancel(id) }
+        directives.append(.answer(response, for: purpose))
+    }
+
+    private mutating func expire(_ open: Running, as id: RequestID) {
+        end(id, with: .failed(open.mayHaveHappened() ? .timeout : .noQuorum), for: open.purpose)
+    }
+
+    // MARK: Steps
+
+    package mutating func received(
+        _ response: ClusterResponse, for step: AccountStepID, _ accounts: PartitionMap,
+        at now: Instant
+    ) {
+        guard var open = running.removeValue(forKey: step.call) else { return }
+        shares.follow(accounts)
+        if open.steps[step.place].kind == .decision, case .membership(let reply) = response,
+            case .pending(let chat, let version, let isNew) = reply.decision
+        {
+            // The group has ended. The successor that has the chat goes on with its change.
+            let partition = PartitionID.inAccounts(chat)
+            let wait = PartitionCommand.awaitChange(chat, version: version, isNew: isNew)
+            let place = (shares.share(of: partition).group, partition)
+            directives.append(.send(Self.sending(.decide(.partition(wait)), to: place), for: step))
+            open.steps[step.place].unsettled = open.steps[step.place].unsettled ?? reply
+            timers.set(step.call, atNanoseconds: open.deadline.nanoseconds)
+            running[step.call] = open
+            return
+        }
+        guard let outcome = outcome(of: open.steps[step.place], from: response) else {
+            var failure = GatewayFailure.timeout
+            if !open.mayHaveHappened(besides: step.place), case .failed(let reason) = response {
+                failure = reason == .groupEnded ? .noQuorum : reason
+            }
+            return end(step.call, with: .failed(failure), for: open.purpose)
+        }
+        open.steps[step.place].outcome = outcome
+        open.missingCount -= 1
+        if open.missingCount > 0 {
+            running[step.call] = open
+        } else {
+            let outcomes = open.steps.compactMap(\.outcome)
+            advance(open, as: step.call, with: outcomes, at: now)
+        }
+    }
+
+    /// Nil if the step has failed.
+    private func outcome(of step: Step, from response: ClusterResponse) -> AccountCall.Outcome? {
+        if let unsettled = step.unsettled {
+            guard case .membership(let reply) = response, case .settled = reply.decision else {
+                return nil
+            }
+            return .reply(unsettled.with(decision: reply.decision))
+        }
+        return switch response {
+        case .membership(let reply): .reply(reply)
+        case .found(let answer): .answer(answer)
+        // Only a new map leads to a new attempt, so the attempts come to an end.
+        case .failed(.groupEnded) where !shares.serves(step.group): .ended
+        case .failed, .message, .page, .list, .treeIndex: nil
+        }
+    }
+
+    // MARK: Time
+
+    package var nextDeadline: Instant? {
+        timers.earliestNanoseconds.map(Instant.init(nanoseconds:))
+    }
+
+    package mutating func timeDidAdvance(to now: Instant, _ accounts: PartitionMap) {
+        while let id = timers.popDue(atNanoseconds: now.nanoseconds) {
+            guard let open = running.removeValue(forKey: id) else { continue }
+            if open.deadline <= now {
+                expire(open, as: id)
+            } else {
+                shares.follow(accounts)
+                advance(open, as: id, with: [], at: now)
+            }
+        }
+    }
+}
+
+extension AccountCall.Request {
+    /// The request in a format that all nodes read; nil if they cannot read it.
+    fileprivate func request(in format: ClusterFormat) -> Self? {
+        switch self {
+        case .decide(let command): command.command(in: format).map { .decide($0) }
+        case .record(let command): command.command(in: format).map { .record($0) }
+        case .lookUp: self
+        }
+    }
+}
+
+extension ClusterResponse {
+    fileprivate init(_ outcome: AccountCall.Outcome) {
+        switch outcome {
+        case .reply(let reply): self = .membership(reply)
+        case .answer(let answer): self = .found(answer)
+        case .ended: self = .failed(.timeout)
+        }
+    }
+}

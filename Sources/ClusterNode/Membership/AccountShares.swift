@@ -1,0 +1,30 @@
+import Base
+import Placement
+
+/// The membership groups of the node's map. To list them takes a pass over all partitions, so the
+/// list is kept until the map changes.
+struct AccountShares: Sendable {
+    private var map: PartitionMap?
+    /// In the order of their partitions.
+    private(set) var all: [GroupShare] = []
+
+    mutating func follow(_ accounts: PartitionMap) {
+        if map != accounts { (map, all) = (accounts, accounts.shares) }
+    }
+
+    /// - Precondition: `follow` was called.
+    func share(of partition: PartitionID) -> GroupShare {
+        var (low, high) = (0, all.count - 1)
+        while low < high {
+            let middle = (low + high) / 2
+            if all[middle].partitions.upperBound <= partition.rawValue {
+                low = middle + 1
+            } else {
+                high = middle
+            }
+        }
+        return all[low]
+    }
+
+    func serves(_ group: ReplicaGroupID) -> Bool { all.contains { $0.group == group } }
+}

@@ -1,0 +1,51 @@
+import Base
+import Gateway
+import Membership
+
+/// After a loss, lets a membership group send notes with all facts that another one has from it.
+///
+///     timeline ──a loss since the last agreement──▶ restating ──▶ agree ──▶ done
+///
+/// Every request may be repeated. The `NoteDispatcher` delivers the notes.
+package struct Restatement: Sendable {
+    private enum Stage: Sendable {
+        case timeline
+        case restating(from: UInt64, Timeline)
+        case agree(Timeline)
+        case done
+    }
+
+    package let receiver: GroupShare
+    private var stage = Stage.timeline
+
+    package init(to receiver: GroupShare) { self.receiver = receiver }
+
+    /// The same request until `take` has accepted its answer; nil when all is done.
+    package func request(of sender: ReplicaGroupID) -> ClusterRequest? {
+        switch stage {
+        case .timeline: .lookUpIn(.partition(.timeline), receiver.group)
+        case .restating(let place, _):
+            .recordIn(.partition(.restate(towards: receiver.partitions, from: place)), sender)
+        case .agree(let timeline): .recordIn(.timeline(.agree(receiver.group, timeline)), sender)
+        case .done: nil
+        }
+    }
+
+    /// Returns false if the request must be repeated later.
+    package mutating func take(
+        _ response: ClusterResponse, _ sender: borrowing MembershipMachine
+    ) -> Bool {
+        switch (stage, response) {
+        case (.timeline, .found(.timeline(let timeline?))):
+            let isDue = sender.mustRestate(to: receiver.group, in: timeline)
+            stage = isDue ? .restating(from: 0, timeline) : .done
+        case (.restating(let place, let timeline), .membership(let reply)):
+            // It stays at its place while the queue is full.
+            guard case .restated(let next) = reply.decision, next != place else { return false }
+            stage = next.map { .restating(from: $0, timeline) } ?? .agree(timeline)
+        case (.agree, .membership(let reply)) where reply.decision == .recorded: stage = .done
+        default: return false
+        }
+        return true
+    }
+}
