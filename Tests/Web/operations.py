@@ -150,6 +150,36 @@ class Problems(OperatorCheck):
         cluster.kill(1)
         self.sees("node_not_ready", "n1 is starting")
 
+    def test_a_removal_waits_for_a_node(self):
+        cluster = self.start(4, replicas=3)
+        card = self.page.locator("#changes")
+        expect(card).to_be_hidden()
+        cluster.run("clusterctl", "node", "drain", "n2").check_returncode()
+        expect(card).to_contain_text("draining")
+        self.sees("node_draining", "n2 is draining")
+        cluster.run("clusterctl", "node", "undrain", "n2").check_returncode()
+        cluster.kill(3)
+        cluster.run("clusterctl", "node", "remove", "n3").check_returncode()
+        self.sees("change_stuck", "the removal of n3 is stuck")
+        expect(card).to_contain_text("n4 could take it, but did not answer")
+        self.picture("changes-phone", self.open(PHONE))
+        cluster.start_node(3)
+        self.sees_end("change_stuck")
+        expect(card).to_be_hidden(timeout=90_000)
+
+    def test_a_node_has_other_hooks(self):
+        cluster = self.start(3)
+        url = f"http://127.0.0.1:{next(free_ports())}/"
+        cluster.settings["hooks"] = [{"name": "app", "url": url, "events": ["message"]}]
+        cluster.save()
+        cluster.run("clusterctl", "secrets", "create").check_returncode()
+        cluster.kill(2)
+        cluster.start()
+        self.sees("files_differ", "hooks in the file of n3 differs")
+        cluster.kill(0, 1)
+        cluster.start()
+        self.sees_end("files_differ")
+
     def test_a_clock_is_set(self):
         machine = self.start(3).machines[1]
         machine.clock_seconds = 3
@@ -168,6 +198,7 @@ class Problems(OperatorCheck):
             for _ in range(40):
                 cluster.post(anna)
         self.sees("replica_behind", f"the replica on n{node + 1}")
+        self.sees("disk_stalled", "no progress in")
         cluster.machines[node].sync_milliseconds = 0
         self.sees_end("replica_behind")
 

@@ -55,11 +55,14 @@ export function changeRows({ nodes = [], groups = [] } = {}) {
   return [
     ...nodes.filter(({ state }) => state === "draining" || state === "leaving").flatMap((node) => [
       row("", `n${node.node}`, node.state, `has ${plural(node.arcs, "arc")} and `
-        + `${plural(node.replicas.length, "replica")}, leads ${number(node.leads.length)}`),
+        + `${plural(node.replicas.length, "replica")}, leads ${plural(node.leads.length, "group")}`),
       ...node.waits_for.filter((text) => !ofGroups.has(text)).map((text) => row("", "", "", text)),
     ]),
-    ...groups.flatMap(({ group, successors, waits_for: left }) =>
-      left.map((text) => row("", `g${group}`, successors ? "splits" : "moves", text))),
+    // Each sentence begins with the group and what it does, as in "g1 moves from n3 to n4".
+    ...groups.flatMap(({ waits_for: left }) => left.map((text) => {
+      const [group, verb, ...rest] = text.split(" ");
+      return row("", group, verb, rest.join(" "));
+    })),
   ];
 }
 
@@ -72,7 +75,8 @@ export function groupTable(survey, nodes, isCompact) {
   });
   const replicas = survey.reports.flatMap((report) => report.groups);
   const leads = (replica) => replica?.role === "leader";
-  const rows = survey.planned.map(({ group, kind }) => {
+  const planned = [...survey.planned].sort((left, right) => left.group - right.group);
+  const rows = planned.map(({ group, kind }) => {
     const [best] = replicas.filter((replica) => replica.group === group)
       .sort((left, right) => leads(right) - leads(left) || right.term - left.term);
     const isLed = leads(best) || survey.unreported.includes(best?.leader);
