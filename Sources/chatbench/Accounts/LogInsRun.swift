@@ -1,6 +1,7 @@
 import Base
 import ChatWire
 import ClientCore
+import Configuration
 import HTTPWire
 import SystemIO
 
