@@ -92,9 +92,11 @@ extension GroupPlacement {
             } else {
                 tables.voters[group.id] ?? router.voters(of: group.id)
             }
+        // Programs add these up to all partitions of chats.
+        let share = group.kind == .messages ? tables.share(of: group.id) : nil
         self.init(
             group: group.id, kind: GroupStatus.Kind(group.kind), shard: group.shard,
-            partitions: UInt64(tables.share(of: group.id)?.partitions.count ?? 0),
+            partitions: UInt64(share?.partitions.count ?? 0),
             assignment: tables.assignments[group.id].map {
                 Assignment(epoch: $0.epoch, voters: $0.voters, preferred: $0.preferredLeader)
             },

@@ -54,7 +54,7 @@ struct PlacementCommand: Command {
             let assigned = group.assignment
             table.append([
                 "\(group.group)", group.kind.rawValue,
-                group.partitions == 0 ? Table.nothing : "\(group.partitions)",
+                group.shard == nil ? Table.nothing : "\(group.partitions)",
                 assigned.map { "\($0.epoch)" } ?? Table.nothing, list(assigned?.voters ?? []),
                 list(group.voters), assigned.map { "\($0.preferred)" } ?? Table.nothing,
                 group.leader.map { "\($0)" } ?? Table.nothing, state(of: group),
