@@ -1,12 +1,13 @@
 import Base
 import ClusterNode
+import Membership
 import Messages
 import Peering
 import Replication
 import Settings
 import Testing
 
-@Suite("A node's subscriptions to message groups")
+@Suite("A node's subscriptions to groups")
 struct DeliveryStreamsTests {
     private static let group = ReplicaGroupID(100)
     private static let own = NodeID(1)
@@ -19,9 +20,10 @@ struct DeliveryStreamsTests {
         let replicas = ReplicaSet(snapshotBytesPerSecondMaximum: 0)
         let peers: PeerLinks
 
-        init() {
+        init(accounts: ReplicaGroupID? = nil) {
             streams = DeliveryStreams(
-                own: own, groups: [group], settings: DeliverySettings(), at: start)
+                own: own, groups: [group], accountsGroup: accounts, settings: DeliverySettings(),
+                at: start)
             var groups: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
             groups[group] = [NodeID(1), NodeID(2)]
             router = RequestRouter(
@@ -126,5 +128,54 @@ struct DeliveryStreamsTests {
         // What was on its way still counts.
         scene.receive(from: 4, through: 5)
         #expect(scene.lines() == ["deliver", "through i5"])
+    }
+
+    @Test("a new leader is asked before the old one falls silent")
+    func newLeader() {
+        var scene = Scene()
+        scene.subscribe()
+        scene.receive(from: nil, through: 4)
+        _ = scene.lines()
+        let soon = Self.start + .milliseconds(1)
+        scene.router.leaderChanged(of: Self.group, to: nil, at: soon)
+        scene.renew(at: soon)
+        #expect(scene.lines() == ["find leader"])
+    }
+
+    @Test("the successors of a membership group go on when the parent's stream has ended")
+    func accountsSplit() throws {
+        let parent = GroupShare(GroupNumbers.membership, partitions: .allPartitions)
+        let halves = [
+            GroupShare(ReplicaGroupID(100_000), partitions: 0..<512),
+            GroupShare(ReplicaGroupID(100_001), partitions: 512..<1_024),
+        ]
+        var scene = Scene(accounts: parent.group)
+        for share in [parent] + halves {
+            scene.router.votersChanged(of: share.group, to: [Self.own])
+            scene.router.leaderChanged(of: share.group, to: Self.own, at: Self.start)
+        }
+        scene.subscribe()
+        let end = GroupEnd(
+            of: parent, successors: halves,
+            voters: [GroupEnd.Voter(node: Self.own, replica: ReplicaID(1))], index: LogIndex(6),
+            term: Term(1))
+        let section = PeerSection(kind: .streamEnd, group: parent.group, body: end.encoded())
+        for (from, through) in [(nil, LogIndex(4)), (LogIndex(4), LogIndex(6))] {
+            let batch = DeliveryBatch<MembershipEvent>(
+                stream: 1, from: from, through: through, events: [])
+            scene.streams.receive(batch, of: parent.group, from: Self.own, at: Self.start)
+            try scene.streams.receive(
+                section, from: Self.own, replicas: scene.replicas, at: Self.start)
+        }
+        #expect(
+            scene.lines() == ["interrupted after i0", "through i4", "through i6", "g1 succeeded"])
+        scene.renew(at: Self.start)
+        let batch = DeliveryBatch<MembershipEvent>(
+            stream: 2, from: LogIndex(6), through: LogIndex(8), events: [.tokensVoided])
+        for share in [parent] + halves {
+            scene.streams.receive(batch, of: share.group, from: Self.own, at: Self.start)
+        }
+        #expect(
+            scene.lines() == ["deliver account", "through i8", "deliver account", "through i8"])
     }
 }
