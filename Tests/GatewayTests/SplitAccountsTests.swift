@@ -4,6 +4,7 @@ import Credentials
 import Gateway
 import HTTPWire
 import Membership
+import Settings
 import Testing
 
 @Suite("Clients while several groups have the accounts")

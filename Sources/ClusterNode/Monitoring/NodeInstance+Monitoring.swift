@@ -28,7 +28,7 @@ extension NodeInstance {
 
     /// Nobody can log in without a membership group. Any one group costs only what it stores.
     private var reachesMembership: Bool {
-        replicas.reachesLeader(ofAny: tables.accounts, from: plan, router, peers)
+        replicas.reachesAccounts(in: tables, from: plan, router, peers)
     }
 
     public mutating func report(at moment: Moment) -> StatusReport {

@@ -39,14 +39,17 @@ extension NodeStatus.Disk {
 }
 
 extension ReplicaSet {
-    /// Whether some membership group has a leader within reach, or the cluster has no accounts.
-    func reachesLeader(
-        ofAny accounts: PartitionMap, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
+    /// Whether some membership group has a leader within reach, or the cluster has no accounts. An
+    /// ended parent counts, or all nodes would leave their load balancer until a successor leads.
+    func reachesAccounts(
+        in tables: ClusterTables, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
         _ peers: PeerLinks
     ) -> Bool {
-        plan.membershipGroup == nil
-            || accounts.membershipGroups.contains {
-                reachesLeader(of: $0, from: plan.node, router, peers)
-            }
+        func reaches(_ group: ReplicaGroupID) -> Bool {
+            reachesLeader(of: group, from: plan.node, router, peers)
+        }
+        return plan.membershipGroup == nil
+            || tables.accounts.membershipGroups.contains(where: reaches)
+            || tables.groups.contains { $0.kind == .membership && reaches($0.id) }
     }
 }

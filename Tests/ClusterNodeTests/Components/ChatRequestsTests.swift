@@ -280,4 +280,26 @@ struct ChatRequestsTests {
         #expect(marks.map(\.read) == [SequenceNumber(5)])
         #expect(requests.nextDeadline == nil)
     }
+
+    @Test("a user's position stands under the first membership group, whichever has the account")
+    func positionAfterSplit() {
+        let first = GroupNumbers.membership
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: first)
+        let successor = GroupShare(ReplicaGroupID(100_000), partitions: .allPartitions)
+        let since = [HeadsPosition(group: first, index: LogIndex(70))]
+        requests.askList(
+            ListRequest(user: UserID(1), since: since, before: nil, limit: 3), in: .newest,
+            among: PartitionMap(epoch: 2, shares: [successor]), for: Self.request)
+        requests.found(Self.account(1, 0, []), Self.partitions, for: Self.request, at: Self.start)
+        let taken = requests.takeDirectives()
+        guard case .lookUp(let query, _)? = taken.first,
+            case .answer(_, .list(let page))? = taken.last
+        else {
+            Issue.record("no list: \(taken)")
+            return
+        }
+        #expect(query == .chatList(user: UserID(1), since: LogIndex(70)))
+        #expect(page.positions == [HeadsPosition(group: first, index: LogIndex(77))])
+        #expect(page.ended.isEmpty)
+    }
 }
