@@ -8,6 +8,8 @@ struct ChatRecord: Sendable {
     struct Member: Sendable {
         let user: UserID
         var role: ChatRole
+        /// They count only for what this group cannot read in an account.
+        var marks: MemberMarks = []
         /// The version of the change that added the member.
         let joinVersion: UInt64
         /// The version of the change that assigned the role.
@@ -110,6 +112,13 @@ struct ChatRecord: Sendable {
         memberIndex(of: user).map { members[$0].role }
     }
 
+    /// The other member of a direct chat; nil for a group.
+    func peer(of user: UserID) -> UserID? {
+        kind == .direct ? members.first { $0.user != user }?.user : nil
+    }
+
+    mutating func setMarks(_ marks: MemberMarks, at index: Int) { members[index].marks = marks }
+
     /// Whether `users`, which must be sorted, are the members.
     func hasExactly(_ users: [UserID]) -> Bool {
         members.count == users.count && zip(members, users).allSatisfy { $0.user == $1 }
@@ -144,8 +153,8 @@ struct ChatRecord: Sendable {
 
     /// The member who becomes owner when the owner has left: among those of the best standing, the
     /// admin who joined first or, without admins, the member who joined first.
-    func successorIndex(by standing: (UserID) -> Int) -> Int? {
-        let ranks = members.map { (-standing($0.user), -Int($0.role.rawValue), $0.joinVersion) }
+    func successorIndex(by standing: (Member) -> Int) -> Int? {
+        let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
         return members.indices.min { ranks[$0] < ranks[$1] }
     }
 

@@ -49,6 +49,8 @@ struct Device: Sendable {
     private(set) var push: PushTarget?
     /// The other device of the user that has registered `push`, if one did.
     private(set) var registrar: DeviceID?
+    /// The log index at which `push` was registered, in a group that has some of the partitions.
+    var pushTicket = LogIndex.zero
     /// The one that was refreshed last is the last.
     private(set) var logIns: [LogIn] = []
     /// First tokens that were issued up to then are unknown, unless their log-in is in `logIns`.

@@ -10,6 +10,9 @@ struct DirectPair: Hashable, Sendable {
         larger = max(one, other)
     }
 
+    /// It decides the friendship and the direct chat. The smaller user's state has both already.
+    var partition: PartitionID { .inAccounts(smaller) }
+
     /// - Precondition: it is a direct chat.
     init(_ chat: ChatRecord) { self.init(chat.members[0].user, chat.members[1].user) }
 }

@@ -7,10 +7,18 @@ public enum FriendRelation: UInt8, Hashable, Sendable, ByteCodable {
     case incoming = 1
     /// The user asks the other one.
     case outgoing = 2
+
+    /// The same relation as the other one sees it.
+    var mirrored: FriendRelation {
+        self == .friend ? .friend : self == .incoming ? .outgoing : .incoming
+    }
 }
 
 /// The friends of one user, open requests, and whom the user has blocked.
 struct FriendList: Sendable {
+    private static let relationsMaximum =
+        MembershipBounds.friendsMaximum + RequestBound.friendships.maximum
+
     var relations: SortedMap<UserID, FriendRelation> = SortedMap()
     /// Ascending.
     private(set) var blocked: [UserID] = []
@@ -20,6 +28,16 @@ struct FriendList: Sendable {
     /// - Parameter countsIncoming: before format 3, the requests of others take the user's room.
     func isFull(countsIncoming: Bool) -> Bool {
         relations.count - (countsIncoming ? 0 : incomingCount) >= MembershipBounds.friendsMaximum
+    }
+
+    /// Whether no relation fits any more. Only calls that overlap in several groups get so far.
+    var isOverfull: Bool { relations.count >= Self.relationsMaximum }
+
+    /// The users in the order in which an answer gives them profiles. If not all profiles fit, those
+    /// of strangers who ask are left out.
+    static func named(_ users: [UserID], _ relations: [FriendRelation]) -> [UserID] {
+        guard users.count > MembershipBounds.peopleMaximum else { return users }
+        return zip(users, relations).sorted { $0.1 != .incoming && $1.1 == .incoming }.map(\.0)
     }
 
     func hasBlocked(_ user: UserID) -> Bool {
@@ -49,7 +67,7 @@ extension FriendList: ByteCodable {
         blocked = try reader.readList()
         try reader.expect(blocked.isAscending, "order of blocked users")
         try reader.expect(
-            users.count <= MembershipBounds.friendsMaximum + RequestBound.friendships.maximum
+            users.count <= Self.relationsMaximum
                 && blocked.count <= MembershipBounds.blockedMaximum, "number of friends")
     }
 }

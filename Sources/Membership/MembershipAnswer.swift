@@ -41,6 +41,9 @@ public enum MembershipAnswer: Hashable, Sendable {
     case withheld([[UserID]], privateReaders: [UserID])
     case users([UserID])
     case bans(UserTimes)
+    /// Only an `AccountCall` gets it.
+    indirect case partition(PartitionAnswer)
+    case timeline(Timeline?)
 }
 
 /// What the membership group knows of a user's chat list.
@@ -202,6 +205,8 @@ extension MembershipAnswer: ByteCodable {
         case .withheld(let users, let readers): writer.write(tag: 100, users, readers)
         case .users(let users): writer.write(tag: 101, users)
         case .bans(let bans): writer.write(tag: 102, bans)
+        case .partition(let answer): writer.write(tag: 103, answer)
+        case .timeline(let timeline): writer.write(tag: 104, timeline)
         }
     }
 
@@ -248,6 +253,8 @@ extension MembershipAnswer: ByteCodable {
         case 100: self = try reader.readCase(Self.withheld)
         case 101: self = .users(try reader.readList())
         case 102: self = .bans(try reader.read())
+        case 103: self = .partition(try reader.read())
+        case 104: self = .timeline(try reader.readOptional())
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
     }

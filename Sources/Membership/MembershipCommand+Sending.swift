@@ -18,7 +18,7 @@ extension MembershipCommand {
 
     private var isOfThirdFormat: Bool {
         switch self {
-        case .timeline, .privacy, .answered, .awaitChanges: true
+        case .timeline, .privacy, .answered, .awaitChanges, .partition: true
         case .group(let command): if case .unban = command.change { true } else { false }
         case .account(let command):
             switch command.change {
@@ -39,6 +39,7 @@ extension MembershipCommand {
     public var isRepeatable: Bool {
         switch self {
         case .app(let command): command.isRepeatable
+        case .partition(let command): command.isRepeatable
         case .createDirect, .delivered, .answered, .awaitChanges: true
         case .privacy(let command): command.withoutRequest?.isRepeatable ?? false
         // A late repeat would end log-ins that were made since.

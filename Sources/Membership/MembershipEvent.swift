@@ -37,7 +37,7 @@ extension MembershipMachine {
         case .audienceChanged(let user, let watchers):
             watchers.contains(where: isHere)
                 ? .audienceChanged(of: user, watchers.filter(isHere)) : nil
-        case .outbox, .listChanged: nil
+        case .outbox, .listChanged, .noted: nil
         }
     }
 

@@ -16,11 +16,8 @@ extension MembershipMachine {
         switch query {
         case .app(let query): return answer(app: query)
         case .privacy(let query): return answer(privacy: query)
-        case .account(let name):
-            guard let index = AccountName(name).flatMap(index(named:)) ?? index(unnamed: name),
-                !users[index].isDeleted
-            else { return .refused(.notFound) }
-            return account(of: user(at: index))
+        case .partition(let query): return answer(partition: query)
+        case .account(let name): return account(named: name)
         case .user(let user): return account(of: user)
         case .chats(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
@@ -49,12 +46,7 @@ extension MembershipMachine {
         case .friends(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             let relations = users[index].friends.relations
-            // If not all profiles fit, those of strangers who ask are left out.
-            let isCrowded = relations.count > MembershipBounds.peopleMaximum
-            let named =
-                isCrowded
-                ? relations.keys.sorted { relations[$0] != .incoming && relations[$1] == .incoming }
-                : relations.keys
+            let named = FriendList.named(relations.keys, relations.values)
             return .friends(relations.keys, relations.values, people(named))
         case .blocked(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
@@ -148,6 +140,14 @@ extension MembershipMachine {
         return isFound.indices.filter { isFound[$0] }.map { PartitionID(UInt16($0)) }
     }
 
+    private func account(named text: String) -> MembershipAnswer {
+        let name = AccountName(text)
+        guard let index = name.flatMap(index(named:)) ?? index(unnamed: text) else {
+            return name.map { answerElsewhere(UniqueKey($0)) } ?? .refused(.notFound)
+        }
+        return users[index].isDeleted ? .refused(.notFound) : account(of: user(at: index))
+    }
+
     private func account(of user: UserID) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
         let state = users[index]
@@ -172,9 +172,8 @@ extension MembershipMachine {
     private func listed(_ chat: ChatID, for user: UserID) -> ListedChat? {
         guard let index = index(of: chat) else { return nil }
         let record = chats[index]
-        let peer =
-            record.kind == .direct ? record.members.first { $0.user != user }?.user : nil
-        return ListedChat(chat: chat, kind: record.kind, title: record.title, peer: peer)
+        return ListedChat(
+            chat: chat, kind: record.kind, title: record.title, peer: record.peer(of: user))
     }
 }
 

@@ -6,6 +6,9 @@ extension MembershipMachine {
     mutating func change(
         _ command: AccountCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        if let other = command.change.friend {
+            return change(command.change, of: command.user, with: other, into: &effects)
+        }
         guard let index = index(of: command.user),
             !users[index].isDeleted || command.change == .erase
         else {
@@ -32,16 +35,16 @@ extension MembershipMachine {
         case .setPassword(let hash, let replacing, let keeping):
             return setPassword(index, hash, replacing, keeping, into: &effects)
         case .setDisabled(let isDisabled):
+            let hasChanged = users[index].isDisabled != isDisabled
             users[index].isDisabled = isDisabled
+            if hasChanged { tellChatsElsewhere(of: index) }
             if isDisabled { removeDevices(of: index) }
             return revoke(index, into: &effects)
         case .editProfile(let change): return edit(index, change)
         case .delete: return delete(index, into: &effects)
         case .erase: return erase(index, into: &effects)
-        case .requestFriend(let other): return request(index, other, into: &effects)
-        case .acceptFriend(let other): return accept(index, other, into: &effects)
-        case .declineFriend(let other): return decline(index, other, into: &effects)
-        case .removeFriend(let other): return removeFriend(index, other, into: &effects)
+        case .requestFriend, .acceptFriend, .declineFriend, .removeFriend:
+            unreachable("the pair decides \(command.change)")
         case .block(let other): return block(index, other, into: &effects)
         case .unblock(let other): return unblock(index, other, into: &effects)
         case .setChat(let chat, let change): return set(chat, change, of: index, into: &effects)
@@ -136,13 +139,21 @@ extension MembershipMachine {
             _ = remove(at: member, from: place, by: user, into: &effects)
             left += 1
         }
-        for (other, _) in users[index].friends.relations {
-            endRelation(index, other, into: &effects)
+        for chat in users[index].chats
+        where !holds(chat) && users[index].directsElsewhere.peer(in: chat) == nil {
+            enqueue(.leave(chat, by: user))
+        }
+        for other in users[index].friends.relations.keys {
+            send(.endRelation(of: user, with: other, .removed), into: &effects)
         }
         let wasDeleted = users[index].isDeleted
         removeDevices(of: index)
         users[index].erase()
         if isThirdFormat, !wasDeleted { closeDirectChats(of: index, into: &effects) }
+        let external = apps.externalUsers[user]
+        if !external.isEmpty {
+            enqueue(.release(UniqueKey(.externalUser, external), by: user.rawValue))
+        }
         apps.forget(user)
         return revoke(index, into: &effects)
     }
@@ -153,10 +164,13 @@ extension MembershipMachine {
         let reply = delete(index, into: &effects)
         guard users[index].isDeleted else { return reply }
         let user = user(at: index)
+        if let name = AccountName(users[index].name) {
+            enqueue(.release(UniqueKey(name), by: user.rawValue))
+        }
         // The table of names compares with the account's, so the old one is free again.
         users[index].name = AppState.name(of: user)
         erasuresCount += 1
-        apps.reports.removeMessages(of: user)
+        if !enqueue(.erased(user)) { apps.reports.removeMessages(of: user) }
         return reply
     }
 }

@@ -9,18 +9,20 @@ extension MembershipMachine {
         by actor: UserID, with other: UserID, at time: WallTime? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard index(of: actor) != nil else { return .refused(.notFound) }
+        guard exists(actor) else { return .refused(.notFound) }
         guard other != actor else { return .refused(.invalidField("user")) }
-        guard let place = index(of: other) else { return .refused(.notFound) }
+        guard exists(other) else { return .refused(.notFound) }
         let pair = DirectPair(actor, other)
         if let index = index(of: pair) {
             guard asking else { return chats[index].reply(version: 1, isNew: false) }
-            return askAgain(in: index, place, from: actor, into: &effects)
+            return askAgain(in: index, other, from: actor, into: &effects)
         }
+        if let reply = replyElsewhere(about: pair) { return reply }
         var chat = ChatRecord(chat: nextChat, kind: .direct, history: .all, title: "")
         chat.addMember(pair.smaller, role: .member)
         chat.addMember(pair.larger, role: .member)
-        guard !users[place].isDeleted else { return .refused(.notFound) }
+        guard isLiving(other) else { return .refused(.notFound) }
+        guard !mayMissBlock(in: pair) else { return .partition(.again) }
         // Who has blocked the other one must end that first: no message could get in between.
         guard !isBlocked(actor, byAnyOf: [other]), !isBlocked(other, byAnyOf: [actor]) else {
             return .refused(.notAllowed)
@@ -30,9 +32,21 @@ extension MembershipMachine {
         }
         let isNew = reserve(pair)
         invariant(isNew, "a second direct chat of \(pair.smaller) and \(pair.larger)")
-        let index = open(chat, by: actor, at: time, into: &effects)
-        if asking { ask([other], for: chat.chat, from: actor) }
+        let index = open(chat, by: actor, at: time, asking: asking, into: &effects)
         return chats[index].reply(version: 1, isNew: true)
+    }
+
+    /// For a pair without a direct chat in this group. Nil if this group knows that it has none.
+    mutating func replyElsewhere(about pair: DirectPair) -> MembershipReply? {
+        guard isDivided else { return nil }
+        if let chat = context.referral?.id.map(ChatID.init(rawValue:)), !holds(pair.smaller) {
+            // A recovery has lost the chat.
+            enqueue(.unlist(chat, for: pair.smaller))
+            return .partition(.again)
+        }
+        guard holds(pair.smaller) else { return .referred(to: pair.partition) }
+        let chat = index(of: pair.smaller).flatMap { users[$0].directsElsewhere[pair.larger] }
+        return chat.map { .partition(.referred(Referral(id: $0.rawValue))) }
     }
 
     /// Creates a group, or returns the one that an earlier call created or that `reuses` finds.
@@ -40,55 +54,72 @@ extension MembershipMachine {
         _ group: CreateGroup, at time: WallTime? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let actor = index(of: group.actor) else { return .refused(.notFound) }
+        guard exists(group.actor) else { return .refused(.notFound) }
         if let refusal = refusal(of: group) { return .refused(refusal) }
-        if !group.key.isEmpty {
-            users[actor].forgetCreations(at: applied.time)
-            if let first = users[actor].creation(under: group.key),
-                let index = self.index(of: first.chat)
-            {
-                guard mayRepeat(first, of: chats[index], group) else {
-                    return .refused(.keyConflict)
-                }
-                return chats[index].reply(version: first.version, isNew: first.isNew)
-            }
-            guard users[actor].creations.count < MembershipBounds.idempotencyKeysMaximum else {
-                return .refused(.limitReached)
-            }
-        }
-        let members = sortedSet(group.members + [group.actor])
-        let areAllHere = members.allSatisfy { member in
-            self.index(of: member).map { !users[$0].isDeleted } ?? false
-        }
-        guard areAllHere else { return .refused(.notFound) }
+        if let first = context.referral?.chat { return reply(with: first, to: group) }
+        if let reply = replyToKey(of: group) { return reply }
+        let members = group.allMembers
+        guard members.allSatisfy(isLiving) else { return .refused(.notFound) }
         guard members.count <= limits.chatMembersMaximum else { return .refused(.limitReached) }
         guard !isBlocked(group.actor, byAnyOf: members) else { return .refused(.notAllowed) }
-        let existing = group.reuses ? self.group(of: members, listedBy: actor) : nil
+        var existing: FoundChat?
+        if group.reuses, let reply = search(for: members, found: &existing) { return reply }
         if existing == nil || !asking,
             let refusal = refusal(ofChatFor: members, from: asking ? group.actor : nil)
         {
             return .refused(refusal)
         }
-        let index = existing ?? self.open(group, members: members, at: time, into: &effects)
-        if existing == nil, asking { ask(members, for: chats[index].chat, from: group.actor) }
-        let version = chats[index].version
+        let found = existing ?? open(group, members: members, at: time, asking, into: &effects)
         if !group.key.isEmpty {
-            users[actor].remember(
-                UserState.Creation(
-                    key: group.key.detached(), time: applied.time, chat: chats[index].chat,
-                    version: version, isNew: existing == nil))
+            send(.created(by: group.actor, key: group.key, found), into: &effects)
         }
-        return chats[index].reply(version: version, isNew: existing == nil)
+        guard let index = index(of: found.chat) else {
+            return .partition(.referred(Referral(found)))
+        }
+        return chats[index].reply(version: found.version, isNew: found.isNew)
+    }
+
+    /// Nil if the creator's `Idempotency-Key` lets the creation go on. Her group decides that first.
+    private mutating func replyToKey(of group: CreateGroup) -> MembershipReply? {
+        guard !group.key.isEmpty else { return nil }
+        guard let actor = index(of: group.actor) else {
+            return context.referral == nil ? .referred(to: .inAccounts(group.actor)) : nil
+        }
+        users[actor].forgetCreations(at: applied.time)
+        if let first = users[actor].creation(under: group.key) {
+            return reply(
+                with: FoundChat(chat: first.chat, version: first.version, isNew: first.isNew),
+                to: group)
+        }
+        let hasRoom = users[actor].creations.count < MembershipBounds.idempotencyKeysMaximum
+        return hasRoom ? nil : .refused(.limitReached)
+    }
+
+    private func reply(with first: FoundChat, to group: CreateGroup) -> MembershipReply {
+        guard holds(first.chat) else { return .partition(.referred(Referral(first))) }
+        guard let index = index(of: first.chat) else { return .refused(.notFound) }
+        guard mayRepeat(first, of: chats[index], group) else { return .refused(.keyConflict) }
+        return chats[index].reply(version: first.version, isNew: first.isNew)
+    }
+
+    mutating func remember(_ found: FoundChat, under key: Bytes, for user: UserID) {
+        guard let index = index(of: user), users[index].creation(under: key) == nil,
+            !holds(found.chat) || self.index(of: found.chat) != nil
+        else { return }
+        users[index].remember(
+            UserState.Creation(
+                key: key.detached(), time: applied.time, chat: found.chat, version: found.version,
+                isNew: found.isNew))
     }
 
     /// Requests are not stored, so this compares with the chat. Its members and its title count
     /// until they change.
-    private func mayRepeat(_ first: UserState.Creation, of chat: ChatRecord, _ group: CreateGroup)
+    private func mayRepeat(_ first: FoundChat, of chat: ChatRecord, _ group: CreateGroup)
         -> Bool
     {
         let hasMembers =
             chat.version != first.version
-            || chat.hasExactly(sortedSet(group.members + [group.actor]))
+            || chat.hasExactly(group.allMembers)
         guard first.isNew else { return hasMembers && group.reuses }
         return hasMembers && chat.history == group.history
             && (chat.extras.isRenamed || chat.title.utf8.elementsEqual(group.title.utf8))
@@ -106,47 +137,71 @@ extension MembershipMachine {
 
     var nextChat: ChatID { ChatID(restores.chats.id(at: chats.count)) }
 
-    private func sortedSet(_ users: [UserID]) -> [UserID] {
-        var set: [UserID] = []
-        for user in users.sorted() where set.last != user { set.append(user) }
-        return set
+    /// Finds the oldest group chat of exactly `members`, which ascend. Returns a reply if other
+    /// groups must be asked first.
+    ///
+    /// The smallest member's group decides, and creates the chat if there is none. So of two
+    /// callers at the same time, one finds the chat of the other.
+    private func search(for members: [UserID], found oldest: inout FoundChat?) -> MembershipReply? {
+        guard let smallest = index(of: members[0]) else {
+            return .referred(to: .inAccounts(members[0]))
+        }
+        let own = members.compactMap(index(of:))
+        let shortest = own.min { users[$0].chats.count < users[$1].chats.count } ?? smallest
+        oldest = group(among: users[shortest].chats, of: members).map(found)
+        guard isDivided else { return nil }
+        let directs = Set(users[smallest].directsElsewhere.all.map(\.chat))
+        let candidates = users[shortest].chats.filter { chat in
+            !holds(chat) && !directs.contains(chat) && own.allSatisfy { users[$0].isListed(chat) }
+        }
+        guard !candidates.isEmpty else { return nil }
+        guard let search = context.search, search.candidatesHash == GroupSearch.hash(of: candidates)
+        else { return .partition(.search(candidates)) }
+        oldest = [oldest, search.oldest].compactMap(\.self).min { $0.chat < $1.chat }
+        return nil
     }
 
-    /// The oldest group of exactly `members`.
-    ///
-    /// - Parameters:
-    ///   - members: sorted.
-    ///   - actor: the index of one of them in `users`.
-    private func group(of members: [UserID], listedBy actor: Int) -> Int? {
-        for chat in users[actor].chats {
+    /// The place of the first of these chats that is a group of exactly `members`, which ascend.
+    func group(among candidates: [ChatID], of members: [UserID]) -> Int? {
+        for chat in candidates {
             guard let index = index(of: chat) else { continue }
             if chats[index].kind == .group, chats[index].hasExactly(members) { return index }
         }
         return nil
     }
 
+    /// An existing chat as the answer to a creation.
+    func found(at index: Int) -> FoundChat {
+        FoundChat(chat: chats[index].chat, version: chats[index].version, isNew: false)
+    }
+
     private mutating func open(
-        _ group: CreateGroup, members: [UserID], at time: WallTime?,
+        _ group: CreateGroup, members: [UserID], at time: WallTime?, _ asking: Bool,
         into effects: inout [MembershipEffect]
-    ) -> Int {
+    ) -> FoundChat {
         var chat = ChatRecord(
             chat: nextChat, kind: .group, history: group.history, title: group.title)
         for user in members { chat.addMember(user, role: user == group.actor ? .owner : .member) }
-        return open(chat, by: group.actor, at: time, into: &effects)
+        _ = open(chat, by: group.actor, at: time, asking: asking, into: &effects)
+        return FoundChat(chat: chat.chat, version: 1, isNew: true)
     }
 
     /// Adds a chat with its first members to the state. Returns its index.
     private mutating func open(
-        _ chat: ChatRecord, by actor: UserID, at time: WallTime?,
+        _ chat: ChatRecord, by actor: UserID, at time: WallTime?, asking: Bool,
         into effects: inout [MembershipEffect]
     ) -> Int {
         let index = chats.count
+        restores.chats.advance()
         chats.append(chat)
         let action = MembershipChange.Action.create(
             kind: chat.kind, history: chat.history, title: chat.title, members: chat.chatMembers,
             time: time)
         _ = decide(action, by: actor, in: index, into: &effects)
-        for member in chat.members { list(chat.chat, for: member.user, into: &effects) }
+        for member in chat.members {
+            let (peer, sender) = (chat.peer(of: member.user), asking ? actor : nil)
+            send(.list(chat.chat, for: member.user, peer: peer, sender: sender), into: &effects)
+        }
         return index
     }
 }

@@ -17,10 +17,8 @@ extension MembershipMachine {
             users[index].devices.use(at: place, applied.time)
             return .loggedIn(device, generation: generation, revokedAt: nil)
         }
-        guard devicesCreated < .max else { return .refused(.limitReached) }
+        guard let new = newDevice() else { return .refused(.limitReached) }
         let isRevoking = changeDevices(of: index) { $0.makeRoom() }
-        devicesCreated += 1
-        let new = DeviceID(devicesCreated)
         users[index].devices.add(new, label: "")
         users[index].devices.use(at: users[index].devices.all.count - 1, applied.time)
         let reply = isRevoking ? revoke(index, into: &effects) : nil

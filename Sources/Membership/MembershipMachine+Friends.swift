@@ -2,185 +2,128 @@ internal import Base
 internal import ChatTypes
 internal import Settings
 
-// Friendships and blocks. Both users know of a friendship; only the one who blocks knows of a
-// block.
+// Friendships. The pair decides them, in the state of its smaller user. Notes tell both users.
 extension MembershipMachine {
-    /// The place of another user who can be a friend.
-    private func other(_ user: UserID, than index: Int) -> Int? {
-        guard let other = self.index(of: user), other != index, !users[other].isDeleted else {
-            return nil
-        }
-        return other
-    }
-
-    private func relation(_ index: Int, _ other: UserID) -> FriendRelation? {
-        users[index].friends.relations[other]
-    }
-
-    mutating func request(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
+    mutating func change(
+        _ change: AccountCommand.Change, of user: UserID, with other: UserID,
+        into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let other = other(user, than: index) else { return .refused(.notFound) }
-        switch relation(index, user) {
-        case .friend: return .refused(.alreadyFriends)
-        case .incoming: return accept(index, user, into: &effects)
-        case .outgoing: return .recorded
-        case nil: break
+        guard isLiving(user), exists(other) else { return .refused(.notFound) }
+        if case .removeFriend = change {
+            endRelation(of: user, with: other, as: .removed, into: &effects)
+            return .recorded
         }
-        let actor = self.user(at: index)
-        guard !users[other].friends.hasBlocked(actor), !users[index].friends.hasBlocked(user)
+        guard other != user, isLiving(other) else { return .refused(.notFound) }
+        switch (change, relation(of: user, with: other)) {
+        case (.requestFriend, .friend): return .refused(.alreadyFriends)
+        case (.requestFriend, .incoming), (.acceptFriend, .incoming):
+            return accept(other, by: user, into: &effects)
+        case (.requestFriend, nil): return request(other, by: user, into: &effects)
+        case (.acceptFriend, nil), (.acceptFriend, .outgoing): return .refused(.notFound)
+        case (.declineFriend, .incoming):
+            endRelation(of: user, with: other, as: .declined, into: &effects)
+            return .recorded
+        case (.declineFriend, .some): return .refused(.notAllowed)
+        default: return .recorded
+        }
+    }
+
+    private func relation(of user: UserID, with other: UserID) -> FriendRelation? {
+        let pair = DirectPair(user, other)
+        let decided = index(of: pair.smaller).flatMap { users[$0].friends.relations[pair.larger] }
+        return user == pair.smaller ? decided : decided?.mirrored
+    }
+
+    private mutating func request(
+        _ other: UserID, by user: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard !mayMissBlock(in: DirectPair(user, other)) else { return .partition(.again) }
+        let (own, theirs) = (
+            facts(of: user, about: other).marks, facts(of: other, about: user).marks
+        )
+        guard own.union(theirs).isDisjoint(with: .blocking),
+            !theirs.contains(.declining) || isPlanted(.declinedSenderAsksAgain)
         else { return .refused(.notAllowed) }
-        if let refusal = refusal(ofFriendshipFrom: index, to: other) { return .refused(refusal) }
-        users[index].friends.relations[user] = .outgoing
-        users[other].friends.relations[actor] = .incoming
-        tell(index, .friend(user, .sent), into: &effects)
-        tell(other, .friend(actor, .requested), into: &effects)
+        if !isThirdFormat {
+            let both = [user, other].compactMap(index(of:))
+            let isFull = both.contains { users[$0].friends.isFull(countsIncoming: true) }
+            guard !isFull else { return .refused(.limitReached) }
+        }
+        guard !own.contains(.fullOfFriends) else { return .refused(.limitReached) }
+        guard !theirs.contains(.fullOfFriendRequests) else {
+            return .refused(.tooManyRequests(to: other, .friendships))
+        }
+        setRelation(of: user, with: other, to: .outgoing, as: .sent, into: &effects)
         return .recorded
     }
 
-    private func refusal(ofFriendshipFrom index: Int, to other: Int) -> MembershipRefusal? {
-        if users[other].privacy.hasDeclined(user(at: index), at: applied.time),
-            !isPlanted(.declinedSenderAsksAgain)
-        {
-            return .notAllowed
-        }
-        if users[index].friends.isFull(countsIncoming: !isThirdFormat) { return .limitReached }
-        guard isThirdFormat else {
-            return users[other].friends.isFull(countsIncoming: true) ? .limitReached : nil
-        }
-        return users[other].friends.incomingCount < RequestBound.friendships.maximum
-            ? nil : .tooManyRequests(to: user(at: other), .friendships)
-    }
-
-    mutating func accept(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
+    private mutating func accept(
+        _ other: UserID, by user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let other = other(user, than: index), let relation = relation(index, user),
-            relation != .outgoing
-        else { return .refused(.notFound) }
-        guard relation == .incoming else { return .recorded }
-        guard !users[index].friends.isFull(countsIncoming: false) else {
+        guard !facts(of: user, about: other).marks.contains(.fullOfFriends) else {
             return .refused(.limitReached)
         }
-        let actor = self.user(at: index)
-        users[index].friends.relations[user] = .friend
-        users[other].friends.relations[actor] = .friend
-        tell(index, .friend(user, .accepted), into: &effects)
-        tell(other, .friend(actor, .accepted), into: &effects)
-        guard isThirdFormat else { return .recorded }
-        let direct = self.index(of: DirectPair(user, actor))
+        let direct = index(of: DirectPair(user, other))
         let version = direct.map { chats[$0].version }
-        acceptAll(of: user, to: index, into: &effects)
-        acceptAll(of: actor, to: other, into: &effects)
+        setRelation(of: user, with: other, to: .friend, as: .accepted, into: &effects)
         // If their direct chat was declined, both can write in it when the call is answered.
         guard let direct, chats[direct].version != version else { return .recorded }
         return chats[direct].reply(version: chats[direct].version, isNew: false)
     }
 
-    mutating func decline(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard other(user, than: index) != nil else { return .refused(.notFound) }
-        guard relation(index, user) == .incoming else {
-            return relation(index, user) == nil ? .recorded : .refused(.notAllowed)
-        }
-        endRelation(index, user, as: .declined, into: &effects)
-        if isThirdFormat { users[index].privacy.decline(user, at: applied.time) }
-        return .recorded
-    }
-
-    mutating func removeFriend(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard self.index(of: user) != nil else { return .refused(.notFound) }
-        endRelation(index, user, into: &effects)
-        return .recorded
-    }
-
-    /// Ends a friendship or a request, if there is one.
+    /// Ends a friendship or a request, if there is one. Only a request can be declined.
     mutating func endRelation(
-        _ index: Int, _ user: UserID, as change: FriendChange = .removed,
+        of user: UserID, with other: UserID, as change: FriendChange,
         into effects: inout [MembershipEffect]
     ) {
-        guard relation(index, user) != nil, let other = self.index(of: user) else { return }
-        let actor = self.user(at: index)
-        users[index].friends.relations.removeValue(forKey: user)
-        users[other].friends.relations.removeValue(forKey: actor)
-        tell(index, .friend(user, change), into: &effects)
-        tell(other, .friend(actor, change), into: &effects)
-    }
-
-    // MARK: Blocks
-
-    /// The blocked user can no longer write in the direct chat of the two. That is in force when
-    /// its message group has applied it.
-    mutating func block(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard other(user, than: index) != nil else { return .refused(.notFound) }
-        let isNew = !users[index].friends.hasBlocked(user)
-        if isNew {
-            guard users[index].friends.blocked.count < MembershipBounds.blockedMaximum else {
-                return .refused(.limitReached)
-            }
-            endRelation(index, user, into: &effects)
-            users[index].friends.block(user)
-            tell(index, .friend(user, .blocked), into: &effects)
-        }
-        return passOnRight(of: user, inChatWith: index, isNew: isNew, into: &effects)
-    }
-
-    mutating func unblock(
-        _ index: Int, _ user: UserID, into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard self.index(of: user) != nil else { return .refused(.notFound) }
-        let wasBlocked = users[index].friends.hasBlocked(user)
-        if wasBlocked {
-            users[index].friends.unblock(user)
-            tell(index, .friend(user, .removed), into: &effects)
-        }
-        return passOnRight(of: user, inChatWith: index, isNew: wasBlocked, into: &effects)
-    }
-
-    /// The other users of a user's direct chats.
-    func partners(of index: Int) -> [UserID] {
-        let user = user(at: index)
-        return users[index].chats.compactMap { chat in
-            guard let place = self.index(of: chat), chats[place].kind == .direct else { return nil }
-            return chats[place].members.first { $0.user != user }?.user
+        guard let relation = relation(of: user, with: other),
+            change != .declined || relation == .incoming
+        else { return }
+        setRelation(of: user, with: other, to: nil, as: change, into: &effects)
+        if change == .declined, isThirdFormat {
+            send(.declined(by: user, sender: other), into: &effects)
         }
     }
 
-    /// Whether the user at `index` takes messages of `sender` in their direct chat.
-    func takesMessages(_ index: Int, of sender: UserID, in chat: ChatID) -> Bool {
-        !users[index].friends.hasBlocked(sender)
-            && users[index].settings[chat]?.request?.isDeclined != true
-            && !(users[index].isDeleted && (isThirdFormat || restores.isUpgraded))
-    }
-
-    /// Tells the direct chat of two users whether `user` may write in it.
-    ///
-    /// - Parameter isNew: false for a repeated call, which waits for the same change.
-    mutating func passOnRight(
-        of user: UserID, inChatWith index: Int, isNew: Bool = true,
+    private mutating func setRelation(
+        of user: UserID, with other: UserID, to relation: FriendRelation?, as change: FriendChange,
         into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        let actor = self.user(at: index)
-        guard let place = self.index(of: DirectPair(user, actor)),
-            let member = chats[place].memberIndex(of: user)
-        else { return .recorded }
-        if isNew {
-            let mayWrite = takesMessages(index, of: user, in: chats[place].chat)
-            // Roles in direct chats never change, so this is the version of the permission.
-            chats[place].setRole(.member, at: member)
-            _ = decide(.mayWrite(user, mayWrite), by: actor, in: place, into: &effects)
-        }
-        let version = chats[place].members[member].roleVersion
-        return chats[place].reply(version: version, isNew: false)
+    ) {
+        send(.relation(of: user, with: other, relation, change), into: &effects)
+        let told = change == .sent ? .requested : change
+        send(.relation(of: other, with: user, relation?.mirrored, told), into: &effects)
     }
 
-    /// Whether one of `users` has blocked `actor`.
-    func isBlocked(_ actor: UserID, byAnyOf users: some Sequence<UserID>) -> Bool {
-        users.contains { has(UserBlock(by: $0, user: actor)) }
+    /// Tells a user the relation as the pair has it.
+    func statement(to user: UserID, about other: UserID) -> Note {
+        let relation = relation(of: user, with: other)
+        let change: FriendChange =
+            switch relation {
+            case .friend: .accepted
+            case .incoming: .requested
+            case .outgoing: .sent
+            case nil: .removed
+            }
+        return .relation(of: user, with: other, relation, change)
+    }
+
+    /// A user learns what her pair has decided.
+    mutating func store(
+        _ relation: FriendRelation?, of user: UserID, with other: UserID, as change: FriendChange,
+        into effects: inout [MembershipEffect]
+    ) {
+        let index = living(user)
+        let present = index.flatMap { users[$0].friends.relations[other] }
+        guard relation != present else { return }
+        guard let index, present != nil || !users[index].friends.isOverfull,
+            relation == nil || !users[index].friends.hasBlocked(other)
+        else {
+            // She has changed since her facts were read.
+            enqueue(.endRelation(of: user, with: other, .removed))
+            return
+        }
+        users[index].friends.relations[other] = relation
+        tell(index, .friend(other, change), into: &effects)
+        if relation == .friend, isThirdFormat { acceptAll(of: other, to: index, into: &effects) }
     }
 }

@@ -51,7 +51,7 @@ extension MembershipMachine {
         _ user: UserID, until end: WallTime, role: ChatRole?, in index: Int, by actor: UserID,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard self.index(of: user) != nil else { return .refused(.notFound) }
+        guard exists(user, besides: index) else { return .refused(.notFound) }
         guard let member = chats[index].memberIndex(of: user) else { return .refused(.notMember) }
         let wanted = end.milliseconds == 0 ? nil : end
         if wanted != nil {
@@ -85,7 +85,7 @@ extension MembershipMachine {
     private mutating func ban(
         _ user: UserID, from index: Int, by actor: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard self.index(of: user) != nil else { return .refused(.notFound) }
+        guard exists(user, besides: index) else { return .refused(.notFound) }
         if let role = chats[index].role(of: user) {
             guard user != actor, let own = chats[index].role(of: actor), mayRemove(role, by: own)
             else { return .refused(.notAllowed) }
@@ -100,7 +100,7 @@ extension MembershipMachine {
         if let member = chats[index].memberIndex(of: user) {
             chats[index].removeMember(at: member)
             _ = decide(.ban(user), by: actor, in: index, into: &effects)
-            unlist(chats[index].chat, for: user, into: &effects)
+            send(.unlist(chats[index].chat, for: user), into: &effects)
         }
         return chats[index].reply(version: chats[index].version, isNew: false)
     }

@@ -48,7 +48,7 @@ extension MembershipMachine {
             return chats[index].reply(version: version, isNew: false)
         }
         guard let invite = chats[index].invite(with: secret, at: applied.time),
-            let place = self.index(of: user), !users[place].isDeleted
+            isLiving(user)
         else { return .refused(.notFound) }
         if let refusal = chats[index].extras.refusal(of: user, at: applied.time) {
             return .refused(refusal)

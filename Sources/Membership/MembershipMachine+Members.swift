@@ -13,7 +13,7 @@ extension MembershipMachine {
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let index = index(of: chat), let actorRole = chats[index].role(of: actor),
-            self.index(of: user) != nil
+            exists(user, besides: index)
         else { return .refused(.notFound) }
         guard chats[index].kind == .group else { return .refused(.notAllowed) }
         guard let member = chats[index].memberIndex(of: user) else {
@@ -44,9 +44,7 @@ extension MembershipMachine {
         case (.owner, .owner): return .refused(.notMember)
         case (.admin, _), (.member, _), (nil, _): return .refused(.notAllowed)
         }
-        guard self.index(of: user).map({ !users[$0].isDeleted }) == true else {
-            return .refused(.notFound)
-        }
+        guard isLiving(user) else { return .refused(.notFound) }
         guard !isBlocked(actor, byAnyOf: [user]) else { return .refused(.notAllowed) }
         return admit(
             ChatMember(user: user, role: role), to: index, by: actor, asking: asking, into: &effects
@@ -67,8 +65,9 @@ extension MembershipMachine {
         }
         chats[index].addMember(user, role: joining.role)
         let version = decide(.join([joining]), by: actor, in: index, into: &effects)
-        list(chats[index].chat, for: user, into: &effects)
-        if asking { ask([user], for: chats[index].chat, from: actor) }
+        send(
+            .list(chats[index].chat, for: user, peer: nil, sender: asking ? actor : nil),
+            into: &effects)
         return chats[index].reply(version: version, isNew: true)
     }
 
@@ -95,7 +94,7 @@ extension MembershipMachine {
             }
             return chats[index].reply(version: version, isNew: false)
         }
-        guard self.index(of: user) != nil else { return .refused(.notFound) }
+        guard exists(user, besides: index) else { return .refused(.notFound) }
         guard chats[index].kind == .group else { return .refused(.notAllowed) }
         guard let member = chats[index].memberIndex(of: user) else {
             guard actorRole != .member else { return .refused(.notAllowed) }
@@ -109,6 +108,21 @@ extension MembershipMachine {
             return .refused(.notAllowed)
         }
         return remove(at: member, from: index, by: actor, into: &effects)
+    }
+
+    /// A member exists, so a command about one needs no facts.
+    func exists(_ user: UserID, besides index: Int) -> Bool {
+        exists(user) || chats[index].memberIndex(of: user) != nil
+    }
+
+    /// A user has declined a group chat, or her account has ended.
+    mutating func leave(
+        _ chat: ChatID, as user: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        if index(of: chat).flatMap({ chats[$0].memberIndex(of: user) }) == nil {
+            enqueue(.unlist(chat, for: user))
+        }
+        return removeMember(user, from: chat, by: user, into: &effects)
     }
 
     func mayRemove(_ role: ChatRole, by actorRole: ChatRole) -> Bool {
@@ -132,19 +146,17 @@ extension MembershipMachine {
             let user = chats[index].members[successor].user
             giveRole(.owner, to: user, in: index, by: actor, into: &effects)
         }
-        unlist(chats[index].chat, for: leaving.user, into: &effects)
+        send(.unlist(chats[index].chat, for: leaving.user), into: &effects)
         return chats[index].reply(version: version, isNew: false)
     }
 
     /// The higher, the better a member suits as an heir. An owner must be able to act, so a
     /// disabled account comes last, and a bot before that.
-    private func standing(of user: UserID, in index: Int) -> Int {
-        guard isThirdFormat, !isPlanted(.disabledHeirChosen), let place = self.index(of: user)
-        else {
-            return 0
-        }
-        if users[place].isDisabled { return -3 }
-        if apps.isBot(user) { return -2 }
+    private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
+        guard isThirdFormat, !isPlanted(.disabledHeirChosen) else { return 0 }
+        let (user, marks) = (member.user, marks(of: member, in: chats[index]))
+        if marks.contains(.disabled) { return -3 }
+        if marks.contains(.bot) { return -2 }
         return chats[index].extras.refusal(of: user, at: applied.time) == .silenced ? -1 : 0
     }
 }

@@ -19,6 +19,7 @@ extension MembershipMachine {
         let isFirst = chats[index].pending.isEmpty
         let version = chats[index].decide(action, by: actor)
         outboxCount += 1
+        if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
         if isFirst {
             pendingChats.insert(chats[index].chat)
             announce(index, into: &effects)
@@ -39,10 +40,8 @@ extension MembershipMachine {
         }
         let settled = chats[index].pending[0].action
         chats[index].settle(at: seq)
-        if let user = settled.leaver, chats[index].memberIndex(of: user) == nil,
-            let place = self.index(of: user), !users[place].isDeleted
-        {
-            tell(place, .left(chat), into: &effects)
+        if let user = settled.leaver, chats[index].memberIndex(of: user) == nil {
+            send(.left(chat, by: user), into: &effects)
         }
         outboxCount -= 1
         if chats[index].pending.isEmpty {
@@ -71,19 +70,4 @@ extension MembershipMachine {
         if let change = chats[index].announced { effects.append(.outbox(change)) }
     }
 
-    /// Adds a chat to a user's chat list.
-    mutating func list(_ chat: ChatID, for user: UserID, into effects: inout [MembershipEffect]) {
-        guard let index = index(of: user) else { return }
-        users[index].addChat(chat)
-        effects.append(.listChanged(user: user, chat: chat, isAdded: true))
-    }
-
-    /// Removes a chat from a user's chat list.
-    mutating func unlist(
-        _ chat: ChatID, for user: UserID, into effects: inout [MembershipEffect]
-    ) {
-        guard let index = index(of: user) else { return }
-        users[index].removeChat(chat)
-        effects.append(.listChanged(user: user, chat: chat, isAdded: false))
-    }
 }

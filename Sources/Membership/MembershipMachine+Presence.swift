@@ -49,10 +49,8 @@ extension MembershipMachine {
         case .friends: return isFriend
         case .contacts:
             guard !isFriend else { return true }
-            guard let direct = self.index(of: DirectPair(user(at: index), watcher)) else {
-                return false
-            }
-            return users[index].settings[chats[direct].chat]?.request == nil
+            guard let direct = directChat(of: index, with: watcher) else { return false }
+            return users[index].settings[direct]?.request == nil
                 || isPlanted(.requestShowsPresence)
         }
     }

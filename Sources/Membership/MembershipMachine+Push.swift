@@ -71,9 +71,47 @@ extension MembershipMachine {
         let after = users[index].devices
         for target in before.targets(notIn: after) {
             pushOwners.remove(index, for: target.identity)
+            if isDivided {
+                enqueue(.release(UniqueKey(target.identity), by: user(at: index).rawValue))
+            }
         }
-        for target in after.targets(notIn: before) { pushOwners.add(index, for: target.identity) }
+        for target in after.targets(notIn: before) {
+            pushOwners.add(index, for: target.identity)
+            if isDivided { announce(target, of: index) }
+        }
+        if isDivided, after.all.count < before.all.count { releaseKeys(of: user(at: index)) }
         return result
+    }
+
+    /// Tells the token's partition of its new owner.
+    private mutating func announce(_ target: PushTarget, of index: Int) {
+        let (key, ticket) = (UniqueKey(target.identity), applied.index)
+        for (place, device) in users[index].devices.all.enumerated()
+        where device.push?.isSame(as: target) == true {
+            users[index].devices.update(place) { $0.pushTicket = ticket }
+        }
+        let pointer = Pointer(to: user(at: index).rawValue, ticket: ticket)
+        if !enqueue(.take(key, pointer)) { handOver(key, to: pointer) }
+    }
+
+    /// At the token's partition. The owner before loses it, in whichever group she is.
+    mutating func handOver(_ key: UniqueKey, to pointer: Pointer) {
+        guard let identity = key.pushIdentity, !isPlanted(.tokenKeepsTwoOwners) else { return }
+        if let earlier = pointers[key], earlier.id != pointer.id {
+            enqueue(.dropPush(key, earlier))
+        }
+        let isHere = holds(UserID(pointer.id))
+        if !isHere { takeFromOwner(identity) }
+        pointers[key] = isHere ? nil : pointer
+    }
+
+    /// The token stays if its owner has registered it again since. That note is on its way.
+    mutating func dropPush(_ key: UniqueKey, of pointer: Pointer) {
+        guard let (index, place) = key.pushIdentity.flatMap({ owner(of: $0) }),
+            user(at: index).rawValue == pointer.id,
+            users[index].devices.all[place].pushTicket <= pointer.ticket
+        else { return }
+        removePush(at: place, of: index)
     }
 
     /// Enters the tokens of a user who was read from a snapshot.
@@ -113,7 +151,7 @@ extension MembershipMachine {
         changeDevices(of: index) { $0.update(place) { $0.setPush(nil, by: nil) } }
     }
 
-    private func owner(
+    func owner(
         of identity: PushIdentity, where counts: (Int, Int) -> Bool = { _, _ in true }
     ) -> (index: Int, place: Int)? {
         func place(_ index: Int) -> Int? {

@@ -27,7 +27,7 @@ extension MembershipMachine {
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {
         let id = nextChat
         let chat = try ChatRecord(from: &reader, chat: id)
-        for member in chat.members {
+        for member in chat.members where !isDivided {
             guard let index = index(of: member.user) else {
                 throw .invalid(what: "\(member.user) in \(id)", offset: reader.offset)
             }
@@ -56,7 +56,7 @@ extension MembershipMachine {
 
     func checkCreations(_ reader: ByteReader) throws(DecodeFailure) {
         for index in 0..<users.count {
-            for creation in users[index].creations {
+            for creation in users[index].creations where holds(creation.chat) {
                 guard let chat = self.index(of: creation.chat) else {
                     throw .invalid(what: "creation of \(creation.chat)", offset: reader.offset)
                 }

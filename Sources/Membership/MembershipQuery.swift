@@ -36,6 +36,7 @@ public enum MembershipQuery: Hashable, Sendable {
     /// The same with their blocks and cleared chats. Leaders of format 2 refuse it.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
+    indirect case partition(PartitionQuery)
 }
 
 extension MembershipQuery: ByteCodable {
@@ -65,6 +66,7 @@ extension MembershipQuery: ByteCodable {
         case .filteringRecipients(let users, let time): writer.write(tag: 120, users, time)
         case .pushRecipients(let users, let time): writer.write(tag: 19, users, time)
         case .privacy(let query): writer.write(tag: 96, query)
+        case .partition(let query): writer.write(tag: 97, query)
         }
     }
 
@@ -94,6 +96,7 @@ extension MembershipQuery: ByteCodable {
         case 120: self = try reader.readCase(Self.filteringRecipients)
         case 19: self = try reader.readCase(Self.pushRecipients)
         case 96: self = .privacy(try reader.read())
+        case 97: self = .partition(try reader.read())
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

@@ -24,6 +24,10 @@ public enum MembershipReply: Hashable, Sendable {
     case stored(version: UInt64)
     /// Only a part is done: the command must be repeated.
     case unfinished
+    /// Since format 3. Only an `AccountCall` gets it.
+    indirect case partition(PartitionReply)
+    /// Where restating goes on; nil when it is done.
+    case restated(next: UInt64?)
 
     /// The revocation of which all nodes must know before the caller is answered.
     public var revocation: LogIndex? {
@@ -31,7 +35,8 @@ public enum MembershipReply: Hashable, Sendable {
         case .app(let reply): reply.revocation
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
-        case .invited: nil
+        case .partition(.after(_, let reply)): reply.revocation
+        case .invited, .partition, .restated: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
             nil
@@ -71,6 +76,8 @@ public enum MembershipRefusal: Hashable, Sendable {
 }
 
 extension MembershipReply: ByteCodable {
+    static let partitionTag: UInt8 = 96
+
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .app(let reply): writer.write(tag: 80, reply)
@@ -88,6 +95,8 @@ extension MembershipReply: ByteCodable {
         case .revoked(let index): writer.write(tag: 8, index)
         case .stored(let version): writer.write(tag: 9, version)
         case .unfinished: writer.write(tag: 10)
+        case .partition(let reply): writer.write(tag: Self.partitionTag, reply)
+        case .restated(let next): writer.write(tag: 97, next)
         }
     }
 
@@ -106,6 +115,8 @@ extension MembershipReply: ByteCodable {
         case 8: self = .revoked(at: try reader.read())
         case 9: self = .stored(version: try reader.read())
         case 10: self = .unfinished
+        case Self.partitionTag: self = .partition(try reader.read())
+        case 97: self = .restated(next: try UInt64?(from: &reader))
         case let tag: throw reader.unknown("membership reply", tag: tag)
         }
     }

@@ -2,6 +2,9 @@ internal import Base
 
 /// The ids of users, or of chats, by their places in the state. They count from 1, and jump after
 /// each restore or recovery.
+///
+/// A group with some of the partitions gives only ids that fall into them. So no two groups give
+/// the same.
 struct Numbering: Sendable {
     private struct Jump: Sendable {
         let place: Int
@@ -11,14 +14,52 @@ struct Numbering: Sendable {
 
     /// Ascending by place and by id.
     private var jumps: [Jump] = []
+    /// Instead of the jumps, in a group that has some of the partitions.
+    private var table: Table?
+
+    private struct Table: Sendable {
+        let partitions: PartitionRange
+        /// Ascending.
+        var ids = ChunkedArray<UInt64>()
+        var next: UInt64
+    }
+
+    init() {}
+
+    /// For a successor, whose parent has given the ids below `next`.
+    init(in partitions: PartitionRange, from next: UInt64) {
+        table = Table(partitions: partitions, next: Self.firstID(from: next, in: partitions))
+    }
+
+    static func firstID(from lowest: UInt64, in partitions: PartitionRange) -> UInt64 {
+        guard partitions != .allPartitions else { return lowest }
+        return (lowest...UInt64.max).first { partitions.contains(.inAccounts(id: $0)) } ?? .max
+    }
+
+    /// The successor takes over an element of its parent.
+    mutating func keep(_ id: UInt64) { table?.ids.append(id) }
+
+    /// A new element has got the next id.
+    mutating func advance() {
+        guard let next = table?.next, let partitions = table?.partitions else { return }
+        table?.ids.append(next)
+        table?.next = Self.firstID(from: next + 1, in: partitions)
+    }
+
+    func hasIDs(for count: Int) -> Bool { table.map { $0.ids.count == count } ?? true }
 
     func id(at place: Int) -> UInt64 {
+        if let table { return place < table.ids.count ? table.ids[place] : table.next }
         guard let jump = jumps.last(where: { $0.place <= place }) else { return UInt64(place) + 1 }
         return jump.id + UInt64(place - jump.place)
     }
 
     /// Nil if none of the first `count` elements has this id.
     func place(of id: UInt64, among count: Int) -> Int? {
+        if let ids = table?.ids {
+            let place = (0..<ids.count).lowerBound { ids[$0] < id }
+            return place < min(count, ids.count) && ids[place] == id ? place : nil
+        }
         var end = count
         for jump in jumps.reversed() {
             if id >= jump.id {
@@ -32,6 +73,10 @@ struct Numbering: Sendable {
 
     /// - Precondition: no element has `place` yet, and `id` is above the one that it would get.
     mutating func jump(to id: UInt64, at place: Int) {
+        if let partitions = table?.partitions {
+            table?.next = Self.firstID(from: id, in: partitions)
+            return
+        }
         jumps.removeAll { $0.place >= place }
         jumps.append(Jump(place: place, id: id))
     }
@@ -49,5 +94,26 @@ extension Numbering: ByteCodable {
             try reader.expect(isAscending && jump.id < 1 << 62, "a jump to id \(jump.id)")
             jumps.append(jump)
         }
+    }
+}
+
+extension Numbering {
+    func encodeTable(into writer: inout ByteWriter) {
+        guard let table else { unreachable("a group with all partitions has no table of ids") }
+        writer.write(table.next, UInt32(table.ids.count))
+        for place in 0..<table.ids.count { writer.write(table.ids[place]) }
+    }
+
+    init(_ reader: inout ByteReader, in partitions: PartitionRange) throws(DecodeFailure) {
+        var table = Table(partitions: partitions, next: try reader.read())
+        try reader.expect(table.next < 1 << 62, "next id \(table.next)")
+        var last: UInt64 = 0
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            let id = try reader.read(UInt64.self)
+            try reader.expect(last < id && id < table.next, "order of ids")
+            table.ids.append(id)
+            last = id
+        }
+        self.table = table
     }
 }

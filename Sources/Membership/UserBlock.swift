@@ -19,7 +19,7 @@ public struct UserBlock: Hashable, Sendable, ByteCodable {
 
 extension MembershipMachine {
     func has(_ block: UserBlock) -> Bool {
-        guard let index = index(of: block.by) else { return false }
+        guard let index = index(of: block.by) else { return isTold(.blocking, of: block.by) }
         return users[index].friends.hasBlocked(block.user)
     }
 }

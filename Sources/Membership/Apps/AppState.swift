@@ -44,6 +44,25 @@ struct AppState: Sendable {
     /// The name of an account that has none of its own. No `AccountName` begins like this.
     static func name(of user: UserID) -> String { "~" + user.digits }
 
+    /// The account that would have a name like `~17`.
+    static func user(named name: String) -> UserID? {
+        guard name.utf8.first == UInt8(ascii: "~") else { return nil }
+        return Bytes(name).suffix(from: 1).decimalNumber.map { UserID($0) }
+    }
+
+    /// What a successor with these partitions takes over.
+    func kept(by partitions: PartitionRange) -> AppState {
+        var kept = AppState()
+        kept.isUsed = true
+        kept.externalUsers.add(of: externalUsers, in: partitions)
+        kept.externalChats.add(of: externalChats, in: partitions)
+        kept.avatars.add(of: avatars, in: partitions)
+        kept.bots = bots.filter { partitions.contains(.inAccounts($0)) }
+        kept.keys = keys.filter { partitions.contains(.inAccounts($0.key.bot)) }
+        if partitions.contains(.moderation) { (kept.reports, kept.audit) = (reports, audit) }
+        return kept
+    }
+
     func encode(into writer: inout ByteWriter) {
         guard isUsed else { return }
         externalUsers.encode(into: &writer)

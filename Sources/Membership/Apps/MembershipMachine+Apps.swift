@@ -21,7 +21,7 @@ extension MembershipMachine {
             return createKey(of: name, hash: hash, rights: rights)
         case .revokeKeys(let name, let key): return revokeKeys(of: name, key, into: &effects)
         case .report(let report):
-            guard index(of: report.from) != nil, index(of: report.user) != nil else {
+            guard exists(report.from), exists(report.user) else {
                 return .refused(.notFound)
             }
             return apps.reports.add(
@@ -37,7 +37,9 @@ extension MembershipMachine {
     func answer(app query: AppQuery) -> MembershipAnswer {
         switch query {
         case .user(let external):
-            guard let user = apps.externalUsers.id(of: external) else { return .refused(.notFound) }
+            guard let user = apps.externalUsers.id(of: external) else {
+                return answerElsewhere(UniqueKey(.externalUser, external))
+            }
             return answer(MembershipQuery.user(user))
         case .key(let hash, let user): return key(with: hash, for: user)
         case .keys: return .app(.keys(validKeys.map(\.key)))
@@ -51,9 +53,8 @@ extension MembershipMachine {
 
     /// The place of the account that has a name like `~17`.
     func index(unnamed name: String) -> Int? {
-        guard name.utf8.first == UInt8(ascii: "~"),
-            let number = Bytes(name).suffix(from: 1).decimalNumber,
-            let index = index(of: UserID(number)), users[index].name.utf8.elementsEqual(name.utf8)
+        guard let index = AppState.user(named: name).flatMap(index(of:)),
+            users[index].name.utf8.elementsEqual(name.utf8)
         else { return nil }
         return index
     }
@@ -89,7 +90,7 @@ extension MembershipMachine {
         let user = user(at: users.count)
         let (displayName, email) = (new.profile.displayName ?? "", new.profile.email ?? "")
         if name.isEmpty, hash.isEmpty {
-            users.append(
+            add(
                 UserState(
                     name: AppState.name(of: user), displayName: displayName, email: email,
                     hash: hash))

@@ -21,18 +21,36 @@ extension MembershipMachine {
             return isRepeat ? .app(.key(first)) : .refused(.invalidField("hash"))
         }
         if let known, let refusal = refusalOfKey(for: known) { return .refused(refusal) }
-        guard apps.keys.count < AppBounds.keysMaximum, devicesCreated < .max else {
-            return .refused(.limitReached)
-        }
+        // The partition of all keys has counted them if it has claimed this one.
+        let count = context.referral == nil ? apps.keys.count + pointers.serverKeysCount : 0
+        guard count < AppBounds.keysMaximum else { return .refused(.limitReached) }
+        if known == nil, let reply = replyElsewhere(toBot: accountName) { return reply }
+        guard let id = newDevice() else { return .refused(.limitReached) }
         let index = known ?? addBot(name, accountName)
-        devicesCreated += 1
         let key = ServerKey(
-            id: DeviceID(devicesCreated), bot: bot, name: users[index].name, rights: rights,
-            created: applied.time)
+            id: id, bot: bot, name: users[index].name, rights: rights, created: applied.time)
         users[index].devices.add(key.id, label: "")
         _ = describe(key.id, ClientDescription(name: "server key", version: ""), of: index)
         apps.keys.append(AppState.Key(hash: hash.detached(), key: key))
         return .app(.key(key))
+    }
+
+    /// For a name that no account of this group has. Nil if this group may give it to a new bot.
+    private func replyElsewhere(toBot name: AccountName) -> MembershipReply? {
+        let key = UniqueKey(name)
+        if let id = ownerElsewhere(of: key) { return .partition(.referred(Referral(id: id))) }
+        guard !decides(key) else { return nil }
+        // After a pointer, the name's release is still on its way.
+        return context.referral?.id == nil ? .referred(to: key.partition) : .refused(.nameTaken)
+    }
+
+    /// Tells the partition of all keys which ones have lost their devices.
+    mutating func releaseKeys(of user: UserID) {
+        guard apps.isBot(user) else { return }
+        for key in apps.keys where key.key.bot == user && !isValid(key.key) {
+            enqueue(.release(UniqueKey(.serverKey, key.hash), by: user.rawValue))
+        }
+        apps.keys = validKeys
     }
 
     /// A key never takes over the account of a person.
@@ -46,7 +64,7 @@ extension MembershipMachine {
         let index = users.count
         let isNew = reserve(accountName)
         invariant(isNew, "a second account for the bot \(name)")
-        users.append(UserState(name: name, displayName: "", email: "", hash: Bytes()))
+        add(UserState(name: name, displayName: "", email: "", hash: Bytes()))
         apps.bots.append(user(at: index))
         return index
     }
@@ -55,9 +73,13 @@ extension MembershipMachine {
     mutating func revokeKeys(
         of name: String, _ key: DeviceID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let name = AccountName(name), let index = index(named: name),
-            apps.isBot(user(at: index))
-        else { return .refused(.notFound) }
+        guard let name = AccountName(name) else { return .refused(.notFound) }
+        if let id = ownerElsewhere(of: UniqueKey(name)) {
+            return .partition(.referred(Referral(id: id)))
+        }
+        guard let index = index(named: name), apps.isBot(user(at: index)) else {
+            return .refused(.notFound)
+        }
         if let key {
             guard removeDevice(key, of: index) else { return .refused(.notFound) }
         } else {
@@ -69,13 +91,16 @@ extension MembershipMachine {
 
     func key(with hash: Bytes, for user: UserID?) -> MembershipAnswer {
         guard let key = apps.keys.first(where: { $0.hash == hash })?.key, isValid(key) else {
-            return .refused(.notFound)
+            return answerElsewhere(UniqueKey(.serverKey, hash))
         }
         guard let user, user != key.bot else { return .app(.key(key, .active)) }
-        guard let index = index(of: user), !users[index].isDeleted else {
-            return .app(.key(key, .missing))
-        }
-        guard !apps.isBot(user) else { return .app(.key(key, .otherBot)) }
-        return .app(.key(key, users[index].isDisabled ? .disabled : .active))
+        guard holds(user) else { return .partition(.instead(.partition(.subject(user, of: key)))) }
+        return .app(.key(key, subject(user)))
+    }
+
+    /// Of a user who is not the key's own bot.
+    func subject(_ user: UserID) -> KeySubject {
+        guard let index = living(user) else { return .missing }
+        return apps.isBot(user) ? .otherBot : users[index].isDisabled ? .disabled : .active
     }
 }

@@ -34,6 +34,14 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         }
     }
 
+    /// Takes over the texts of those users or chats that fall into these partitions.
+    mutating func add(of other: TextTable, in partitions: PartitionRange) {
+        for place in 0..<other.rows.count {
+            let (id, text) = other.rows[place]
+            if partitions.contains(.inAccounts(id: UInt64(id.rawValue))) { set(text, for: id) }
+        }
+    }
+
     private func place(of id: ID) -> Int? {
         rows.isEmpty ? nil : ids.place(of: id) { rows[$0].id }
     }

@@ -11,12 +11,24 @@ extension MembershipMachine {
     /// What a name counts that is not plain ASCII.
     private static let foldingSteps = 32
 
-    func directory(_ text: String, from position: Int, for viewer: Viewer) -> MembershipAnswer {
+    /// The account with exactly this name comes first. Then each group is read in turn.
+    func directory(_ text: String, from position: UInt64, for viewer: Viewer) -> MembershipAnswer {
         let start = NameStart(text)
-        let exact = AccountName(text).flatMap(index(named:))
+        let name = AccountName(text)
+        let exact = name.flatMap(index(named:))
         var found =
             position == 0 ? exact.flatMap { listed($0, for: viewer) }.map { [$0] } ?? [] : []
-        var (place, steps) = (position, 0)
+        var (place, steps) = (Int(clamping: position), 0)
+        if isDivided {
+            guard let reached = DirectoryPosition(position) else {
+                if position == 0, let name, ownerElsewhere(of: UniqueKey(name)) != nil {
+                    return answerElsewhere(UniqueKey(name))
+                }
+                return .directory(found, next: DirectoryPosition(startOf: 0).rawValue)
+            }
+            // After a split the places are others, so the search reads the successor anew.
+            place = reached.end == partitions.upperBound ? Int(reached.place) : 0
+        }
         while place < users.count, steps < Self.directoryStepsMaximum,
             found.count < Self.directoryMatchesMaximum
         {
@@ -28,7 +40,14 @@ extension MembershipMachine {
             }
             place += 1
         }
-        return .directory(found, next: place < users.count ? UInt64(place) : nil)
+        return .directory(found, next: nextPosition(place))
+    }
+
+    private func nextPosition(_ place: Int) -> UInt64? {
+        guard isDivided else { return place < users.count ? UInt64(place) : nil }
+        if place < users.count { return DirectoryPosition(place, in: partitions).rawValue }
+        let next = partitions.upperBound
+        return next < Limits.partitionsCount ? DirectoryPosition(startOf: next).rawValue : nil
     }
 
     private func listed(_ index: Int, for viewer: Viewer) -> Profile? {
@@ -71,5 +90,36 @@ private struct NameStart {
         text.uppercased().unicodeScalars.flatMap(CanonicalComposition.parts)
             .filter { $0.value >= 0x700 || $0.properties.generalCategory != .nonspacingMark }
             .flatMap(\.utf8).map(lowercased)
+    }
+}
+
+/// Where a search of the directory goes on among several groups.
+struct DirectoryPosition {
+    /// No place in a group with all partitions has this bit.
+    private static let mark: UInt64 = 1 << 63
+
+    /// The first partition of the group, and the one after its last; 0 if that is not known yet.
+    let partition: PartitionID
+    let end: UInt16
+    let place: UInt32
+
+    init(startOf partition: UInt16) {
+        (self.partition, end, place) = (PartitionID(partition), 0, 0)
+    }
+
+    init(_ place: Int, in partitions: PartitionRange) {
+        (partition, end) = (PartitionID(partitions.lowerBound), partitions.upperBound)
+        self.place = UInt32(place)
+    }
+
+    init?(_ rawValue: UInt64) {
+        guard rawValue >= Self.mark else { return nil }
+        partition = PartitionID(UInt16(rawValue >> 48) % Limits.partitionsCount)
+        end = UInt16(truncatingIfNeeded: rawValue >> 32)
+        place = UInt32(truncatingIfNeeded: rawValue)
+    }
+
+    var rawValue: UInt64 {
+        Self.mark | UInt64(partition.rawValue) << 48 | UInt64(end) << 32 | UInt64(place)
     }
 }

@@ -16,8 +16,10 @@ extension MembershipMachine {
                 user, role: role, in: chat, by: actor, adding: mayAdd ? .asking : .never,
                 into: &effects)
         case .findDirect(let actor, let other):
-            guard actor != other, let place = index(of: DirectPair(actor, other)) else {
-                return .refused(.notAllowed)
+            guard actor != other else { return .refused(.notAllowed) }
+            let pair = DirectPair(actor, other)
+            guard let place = index(of: pair) else {
+                return replyElsewhere(about: pair) ?? .refused(.notAllowed)
             }
             return chats[place].reply(version: 1, isNew: false)
         case .accept(let chat, let user):
@@ -26,10 +28,11 @@ extension MembershipMachine {
             }
             return accept(chat, of: index, into: &effects)
         case .decline(let chat, let user):
+            guard holds(user) else { return decline(unlisted: chat, by: user, into: &effects) }
             guard let index = living(user) else { return .refused(.notFound) }
             return decline(chat, of: index, into: &effects)
         case .declineAll(let sender, let user):
-            guard let index = living(user), self.index(of: sender) != nil else {
+            guard let index = living(user), exists(sender) else {
                 return .refused(.notFound)
             }
             return declineAll(of: sender, to: index, into: &effects)
@@ -47,7 +50,7 @@ extension MembershipMachine {
     // MARK: Asking
 
     /// Whether a chat of `sender` is a request to the user. Bots take whatever comes.
-    private func needsConsent(_ index: Int, from sender: UserID) -> Bool {
+    func needsConsent(_ index: Int, from sender: UserID) -> Bool {
         let user = user(at: index)
         return user != sender && users[index].friends.relations[sender] != .friend
             && !apps.isBot(user)
@@ -58,7 +61,12 @@ extension MembershipMachine {
     /// - Parameter sender: nil if the chat is no request.
     func refusal(ofChatFor members: [UserID], from sender: UserID?) -> MembershipRefusal? {
         for user in members {
-            guard let index = index(of: user) else { continue }
+            guard let index = index(of: user) else {
+                if let refusal = context.facts(of: user)?.refusal(asked: sender != nil) {
+                    return refusal
+                }
+                continue
+            }
             if let sender, needsConsent(index, from: sender) {
                 if let refusal = refusal(ofRequestTo: index, from: sender) { return refusal }
             } else if !hasRoom(index) {
@@ -69,7 +77,7 @@ extension MembershipMachine {
     }
 
     /// A choice and a decline are answered like a block, so the sender cannot tell them apart.
-    private func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
+    func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
         let privacy = users[index].privacy
         guard privacy.choices.reach == .everybody || isPlanted(.reachChoiceIgnored),
             !privacy.hasDeclined(sender, at: applied.time) || isPlanted(.declinedSenderAsksAgain)
@@ -82,25 +90,30 @@ extension MembershipMachine {
             ? nil : .tooManyRequests(to: user(at: index), .chats)
     }
 
-    /// Makes a chat that was just listed a request, to those whose consent it needs. Nothing tells
-    /// their devices, because they fetch the row of a new chat anyway.
-    mutating func ask(_ members: [UserID], for chat: ChatID, from sender: UserID) {
-        for user in members {
-            guard let index = index(of: user), needsConsent(index, from: sender) else { continue }
-            users[index].settings[chat, default: ChatSettings()].request = ChatRequest(from: sender)
-        }
-    }
-
     /// A sender opens a direct chat that exists. If the other user has declined it, he asks again.
     mutating func askAgain(
-        in place: Int, _ index: Int, from sender: UserID, into effects: inout [MembershipEffect]
+        in place: Int, _ user: UserID, from sender: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        let chat = chats[place].chat
-        guard users[index].settings[chat]?.request?.isDeclined == true else {
-            return chats[place].reply(version: 1, isNew: false)
+        let (chat, known) = (chats[place].chat, chats[place].reply(version: 1, isNew: false))
+        let isDeclined = index(of: user).map {
+            users[$0].settings[chat]?.request?.isDeclined == true
         }
-        guard !users[index].friends.hasBlocked(sender) else { return .refused(.notAllowed) }
-        if let refusal = refusal(ofRequestTo: index, from: sender) { return .refused(refusal) }
+        guard isDeclined ?? isTold(.declinedChat, of: user) else { return known }
+        let facts = facts(of: user, about: sender)
+        guard !facts.marks.contains(.blocking) else { return .refused(.notAllowed) }
+        if let refusal = facts.refusalOfRequest { return .refused(refusal) }
+        let reply = send(.askAgain(chat, of: user, sender: sender), into: &effects)
+        return reply == .recorded ? known : reply
+    }
+
+    mutating func takeRequest(
+        again chat: ChatID, to user: UserID, from sender: UserID,
+        into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard let index = living(user), users[index].settings[chat]?.request?.isDeclined == true,
+            !users[index].friends.hasBlocked(sender),
+            refusal(ofRequestTo: index, from: sender) == nil
+        else { return .recorded }
         return set(ChatRequest(from: sender), for: chat, of: index, into: &effects)
     }
 
@@ -110,7 +123,7 @@ extension MembershipMachine {
         _ chat: ChatID, of index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let request = users[index].settings[chat]?.request else {
-            return awaitDirect(chat, of: index)
+            return awaitDirect(chat, of: index, into: &effects)
         }
         guard hasRoom(index) else { return .refused(.limitReached) }
         if request.isDeclined { users[index].privacy.admit(request.from) }
@@ -123,18 +136,26 @@ extension MembershipMachine {
     ) -> MembershipReply {
         guard list.count <= AnsweredChat.countMaximum else { return .refused(.limitReached) }
         for answered in list {
-            guard let index = index(of: answered.user), let place = self.index(of: answered.chat),
-                let request = users[index].settings[answered.chat]?.request,
+            guard let place = index(of: answered.chat),
                 let member = chats[place].memberIndex(of: answered.user),
-                chats[place].members[member].joinVersion <= answered.membersVersion, hasRoom(index)
+                chats[place].members[member].joinVersion <= answered.membersVersion
             else { continue }
-            if request.isDeclined {
-                _ = accept(answered.chat, of: index, into: &effects)
-            } else {
-                store(nil, for: answered.chat, of: index, into: &effects)
-            }
+            send(.answered(answered.chat, by: answered.user), into: &effects)
         }
         return .recorded
+    }
+
+    mutating func accept(
+        answered chat: ChatID, by user: UserID, into effects: inout [MembershipEffect]
+    ) {
+        guard let index = index(of: user), let request = users[index].settings[chat]?.request,
+            hasRoom(index)
+        else { return }
+        if request.isDeclined {
+            _ = accept(chat, of: index, into: &effects)
+        } else {
+            store(nil, for: chat, of: index, into: &effects)
+        }
     }
 
     /// Chats of friends are no requests.
@@ -151,20 +172,30 @@ extension MembershipMachine {
         _ chat: ChatID, of index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         let user = user(at: index)
-        guard let place = self.index(of: chat) else { return .refused(.notFound) }
-        guard let member = chats[place].memberIndex(of: user) else {
-            return removeMember(user, from: chat, by: user, into: &effects)
+        guard users[index].isListed(chat) else {
+            return decline(unlisted: chat, by: user, into: &effects)
         }
         guard let request = users[index].settings[chat]?.request else {
             return .refused(.notAllowed)
         }
-        guard !request.isDeclined else { return awaitDirect(chat, of: index) }
+        guard !request.isDeclined else { return awaitDirect(chat, of: index, into: &effects) }
         users[index].privacy.decline(request.from, at: applied.time)
-        guard chats[place].kind == .direct else {
-            return remove(at: member, from: place, by: user, into: &effects)
+        guard peer(of: index, in: chat) != nil else {
+            return send(.leave(chat, by: user), into: &effects)
         }
         let declined = ChatRequest(from: request.from, isDeclined: true)
         return set(declined, for: chat, of: index, into: &effects)
+    }
+
+    /// A repeat waits for the same change. Only the chat knows which one that is.
+    private mutating func decline(
+        unlisted chat: ChatID, by user: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard holds(chat) else { return .referred(to: .inAccounts(chat)) }
+        // The note that lists the chat is still on its way.
+        let isMember = index(of: chat).flatMap { chats[$0].memberIndex(of: user) } != nil
+        return isMember
+            ? .partition(.again) : removeMember(user, from: chat, by: user, into: &effects)
     }
 
     private mutating func declineAll(
@@ -172,7 +203,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         for chat in requests(of: sender, to: index) { _ = decline(chat, of: index, into: &effects) }
         if users[index].friends.relations[sender] == .incoming {
-            _ = decline(index, sender, into: &effects)
+            send(.endRelation(of: user(at: index), with: sender, .declined), into: &effects)
         }
         return .recorded
     }
@@ -207,13 +238,18 @@ extension MembershipMachine {
         }
         settings.request = request
         users[index].settings[chat] = settings == ChatSettings() ? nil : settings
-        if request == nil, self.index(of: chat).map({ chats[$0].kind }) == .direct {
+        if request == nil, peer(of: index, in: chat) != nil {
             effects.append(.audienceChanged(of: user(at: index), [sender]))
         }
     }
 
     /// A repeated call waits until the other user's right to write is in force.
-    private func awaitDirect(_ chat: ChatID, of index: Int) -> MembershipReply {
+    private mutating func awaitDirect(
+        _ chat: ChatID, of index: Int, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        if isDivided, let peer = peer(of: index, in: chat) {
+            return passOnRight(of: peer, inChatWith: index, isNew: false, into: &effects)
+        }
         guard let place = self.index(of: chat), chats[place].kind == .direct else {
             return .recorded
         }

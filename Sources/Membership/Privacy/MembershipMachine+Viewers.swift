@@ -11,7 +11,7 @@ extension MembershipMachine {
             return .choices(users[index].privacy.choices)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
         case .directory(let text, let position, let viewer):
-            return directory(text, from: Int(clamping: position), for: viewer)
+            return directory(text, from: position, for: viewer)
         case .withheld(let signs):
             let readers = signs.filter { $0.kind == .receipt }.flatMap { $0.audience + [$0.user] }
             return .withheld(
@@ -20,8 +20,10 @@ extension MembershipMachine {
             return .blocks(pairs.filter { hidesAbsence($0.by, from: $0.user) })
         case .blockers(let user, let chat):
             guard let index = index(of: chat) else { return .refused(.notFound) }
-            return .users(
-                chats[index].members.map(\.user).filter { has(UserBlock(by: $0, user: user)) })
+            let members = chats[index].members.map(\.user)
+            let among = PartitionQuery.blockers(of: user, among: members)
+            return members.allSatisfy(holds)
+                ? answer(partition: among) : .partition(.instead(.partition(among)))
         case .bans(let chat, let user):
             guard let index = index(of: chat) else { return .refused(.notFound) }
             if let refusal = refusal(ofAdmin: user, in: index) { return .refused(refusal) }
@@ -54,7 +56,10 @@ extension MembershipMachine {
 
     private func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
         guard viewer.needsSharedChat, user != viewer.user else { return true }
-        guard let one = index(of: user), let other = index(of: viewer.user) else { return false }
+        guard let one = index(of: user) else { return false }
+        guard let other = index(of: viewer.user) else {
+            return viewer.chats?.contains(where: users[one].isListed) ?? false
+        }
         let (fewer, more) =
             users[one].chats.count < users[other].chats.count ? (one, other) : (other, one)
         return users[fewer].chats.contains { users[more].isListed($0) }
@@ -68,7 +73,12 @@ extension MembershipMachine {
 
     /// Those of the audience who must not get the sign.
     private func excluded(from sign: SignOfLife) -> [UserID] {
-        guard let index = index(of: sign.user) else { return sign.audience }
+        guard let index = index(of: sign.user) else {
+            guard !holds(sign.user) else { return sign.audience }
+            // Her group answers for her. This one knows only who has blocked her.
+            guard sign.kind == .signal, !isPlanted(.blockedGetsSignals) else { return [] }
+            return sign.audience.filter { has(UserBlock(by: $0, user: sign.user)) }
+        }
         let friends = users[index].friends
         switch sign.kind {
         case .signal:

@@ -49,6 +49,8 @@ public struct Viewer: Hashable, Sendable {
     public var user: UserID
     /// Whether he finds only those with whom he shares a chat.
     public var needsSharedChat: Bool
+    /// His chats, for groups that do not have his account.
+    var chats: [ChatID]?
 
     public init(_ user: UserID, needsSharedChat: Bool = false) {
         self.user = user
@@ -140,10 +142,16 @@ extension ProfileQuery: ByteCodable {
 }
 
 extension Viewer: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(user, needsSharedChat) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user)
+        writer.write(addition: chats)
+        writer.write(needsSharedChat)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (user, needsSharedChat) = try reader.readFields()
+        user = try reader.read()
+        chats = try reader.readAddition()
+        needsSharedChat = try reader.readBool()
     }
 }
 

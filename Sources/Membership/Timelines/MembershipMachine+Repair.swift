@@ -23,7 +23,8 @@ extension MembershipMachine {
     public func compare(_ digest: ChatDigest) -> Finding {
         guard let index = index(of: digest.chat) else {
             // A replica that is behind does not know the newest chats.
-            return digest.chat < nextChat && digest.membersCount > 0 ? .orphan : .agrees
+            let isLost = holds(digest.chat) && digest.chat < nextChat
+            return isLost && digest.membersCount > 0 ? .orphan : .agrees
         }
         let record = chats[index]
         if digest.version == 0, record.delivered.isEmpty { return .agrees }
@@ -68,11 +69,8 @@ extension MembershipMachine {
         image.silences = record.extras.silences
         image.silences.removeAll { user, _ in record.memberIndex(of: user) == nil }
         if record.kind == .direct {
-            let both = record.members.map(\.user)
-            image.blocked = both.filter { sender in
-                let other = both.first { $0 != sender }.flatMap(index(of:))
-                return other.map { !takesMessages($0, of: sender, in: record.chat) } ?? false
-            }
+            image.blocked = record.members.filter { marks(of: $0, in: record).contains(.unheard) }
+                .map(\.user)
         }
         return image
     }

@@ -1,0 +1,94 @@
+internal import Base
+internal import ChatTypes
+
+// Only the user who blocks knows of a block. The right to write goes from her over the pair to the
+// direct chat. So a block and a new direct chat meet at the pair, and one of them sees the other.
+extension MembershipMachine {
+    /// The blocked user can no longer write in the direct chat of the two. That is in force when
+    /// its message group has applied it.
+    mutating func block(
+        _ index: Int, _ other: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let user = user(at: index)
+        guard other != user, isLiving(other) else { return .refused(.notFound) }
+        let isNew = !users[index].friends.hasBlocked(other)
+        if isNew {
+            guard users[index].friends.blocked.count < MembershipBounds.blockedMaximum else {
+                return .refused(.limitReached)
+            }
+            send(.endRelation(of: user, with: other, .removed), into: &effects)
+            // Her devices must not hear of the end after the block: that would read as its end.
+            store(nil, of: user, with: other, as: .removed, into: &effects)
+            users[index].friends.block(other)
+            tell(index, .friend(other, .blocked), into: &effects)
+        }
+        return passOnRight(of: other, inChatWith: index, isNew: isNew, into: &effects)
+    }
+
+    mutating func unblock(
+        _ index: Int, _ other: UserID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let wasBlocked = users[index].friends.hasBlocked(other)
+        guard wasBlocked || exists(other) else { return .refused(.notFound) }
+        if wasBlocked {
+            users[index].friends.unblock(other)
+            tell(index, .friend(other, .removed), into: &effects)
+        }
+        return passOnRight(of: other, inChatWith: index, isNew: wasBlocked, into: &effects)
+    }
+
+    /// Whether one of `users` has blocked `actor`.
+    func isBlocked(_ actor: UserID, byAnyOf users: some Sequence<UserID>) -> Bool {
+        users.contains { has(UserBlock(by: $0, user: actor)) }
+    }
+
+    /// Whether the user at `index` takes messages of `sender` in their direct chat.
+    /// - Parameter chat: nil if she knows of none.
+    func takesMessages(_ index: Int, of sender: UserID, in chat: ChatID?) -> Bool {
+        !users[index].friends.hasBlocked(sender)
+            && chat.flatMap { users[index].settings[$0]?.request?.isDeclined } != true
+            && !(users[index].isDeleted && (isThirdFormat || restores.isUpgraded))
+    }
+
+    func right(of writer: UserID, inChatWith index: Int, isNew: Bool) -> WritingRight {
+        let mayWrite = takesMessages(index, of: writer, in: directChat(of: index, with: writer))
+        return WritingRight(
+            giver: user(at: index), writer: writer, mayWrite: mayWrite, isNew: isNew)
+    }
+
+    /// Tells the direct chat of two users whether `user` may write in it.
+    /// - Parameter isNew: false for a repeated call, which waits for the same change.
+    mutating func passOnRight(
+        of user: UserID, inChatWith index: Int, isNew: Bool = true,
+        into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        send(.right(right(of: user, inChatWith: index, isNew: isNew)), into: &effects)
+    }
+
+    mutating func passOn(
+        _ right: WritingRight, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        let pair = right.pair
+        guard let chat = index(of: pair.smaller).flatMap({ directChat(of: $0, with: pair.larger) })
+        else { return .recorded }
+        return send(.mayWrite(chat, right), into: &effects)
+    }
+
+    mutating func enforce(
+        _ right: WritingRight, in chat: ChatID, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard let place = index(of: chat), chats[place].kind == .direct,
+            let member = chats[place].memberIndex(of: right.writer)
+        else { return .recorded }
+        let marks: MemberMarks = right.mayWrite ? [] : .unheard
+        if right.isNew || isDivided && chats[place].members[member].marks != marks {
+            chats[place].setMarks(marks, at: member)
+            // Roles in direct chats never change, so this is the version of the permission.
+            chats[place].setRole(.member, at: member)
+            _ = decide(
+                .mayWrite(right.writer, right.mayWrite), by: right.giver, in: place, into: &effects)
+        }
+        let version = chats[place].members[member].roleVersion
+        return chats[place].reply(version: version, isNew: false)
+    }
+}

@@ -1,0 +1,103 @@
+internal import Base
+internal import ChatTypes
+
+// A chat decides who its members are. Their chat lists follow it by notes.
+extension MembershipMachine {
+    /// Adds a chat to a user's chat list.
+    /// - Parameters:
+    ///   - peer: the other member of a direct chat.
+    ///   - sender: with one, the chat is a request if it needs the user's consent.
+    mutating func list(
+        _ chat: ChatID, for user: UserID, peer: UserID?, sender: UserID?,
+        into effects: inout [MembershipEffect]
+    ) {
+        let isElsewhere = !holds(chat)
+        guard let index = index(of: user), !isElsewhere || peer != nil || !users[index].isDeleted
+        else {
+            // The account has ended since its facts were read.
+            if peer == nil { enqueue(.leave(chat, by: user)) }
+            return
+        }
+        guard !isElsewhere || !users[index].isListed(chat) else { return }
+        users[index].addChat(chat)
+        effects.append(.listChanged(user: user, chat: chat, isAdded: true))
+        if let sender, needsConsent(index, from: sender), !users[index].isDeleted {
+            users[index].settings[chat, default: ChatSettings()].request = ChatRequest(from: sender)
+            // Devices fetch the row of a new chat. They may have done so before this note came.
+            if isElsewhere, let settings = users[index].settings[chat] {
+                tell(index, .settings(chat, settings), into: &effects)
+            }
+        }
+        guard isElsewhere else { return }
+        if let peer {
+            users[index].directsElsewhere[peer] = chat
+            let right = right(of: peer, inChatWith: index, isNew: false)
+            if !right.mayWrite { send(.right(right), into: &effects) }
+        } else if !marks(of: index).isEmpty {
+            enqueue(.listed(chat, by: user, marks(of: index)))
+        }
+    }
+
+    /// Removes a chat from a user's chat list.
+    mutating func unlist(
+        _ chat: ChatID, for user: UserID, into effects: inout [MembershipEffect]
+    ) {
+        guard let index = index(of: user), users[index].isListed(chat) else { return }
+        users[index].removeChat(chat)
+        effects.append(.listChanged(user: user, chat: chat, isAdded: false))
+    }
+
+    /// The direct chat of a user of this group with another one.
+    func directChat(of index: Int, with peer: UserID) -> ChatID? {
+        self.index(of: DirectPair(user(at: index), peer)).map { chats[$0].chat }
+            ?? users[index].directsElsewhere[peer]
+    }
+
+    /// The other member of a user's chat; nil unless it is a direct chat.
+    func peer(of index: Int, in chat: ChatID) -> UserID? {
+        guard let place = self.index(of: chat) else {
+            return users[index].directsElsewhere.peer(in: chat)
+        }
+        return chats[place].peer(of: user(at: index))
+    }
+
+    /// The other users of a user's direct chats.
+    func partners(of index: Int) -> [UserID] {
+        let user = user(at: index)
+        let here = users[index].chats.compactMap { chat in
+            self.index(of: chat).flatMap { chats[$0].peer(of: user) }
+        }
+        return here + users[index].directsElsewhere.all.map(\.peer)
+    }
+
+    // MARK: What a chat knows of its members
+
+    func marks(of index: Int) -> MemberMarks {
+        let disabled: MemberMarks = users[index].isDisabled ? .disabled : []
+        return apps.isBot(user(at: index)) ? disabled.union(.bot) : disabled
+    }
+
+    /// From the accounts that are in this group, and else as the chat was told.
+    func marks(of member: ChatRecord.Member, in record: ChatRecord) -> MemberMarks {
+        guard let peer = record.peer(of: member.user) else {
+            return index(of: member.user).map(marks(of:)) ?? member.marks
+        }
+        guard let giver = index(of: peer) else { return member.marks }
+        return takesMessages(giver, of: member.user, in: record.chat) ? [] : .unheard
+    }
+
+    mutating func tellChatsElsewhere(of index: Int) {
+        guard isDivided else { return }
+        let (user, marks) = (user(at: index), marks(of: index))
+        for chat in users[index].chats { enqueue(.listed(chat, by: user, marks)) }
+    }
+
+    /// A user of another group has the chat in her list.
+    mutating func mark(_ user: UserID, in chat: ChatID, as marks: MemberMarks) {
+        guard let index = index(of: chat), let member = chats[index].memberIndex(of: user) else {
+            enqueue(.unlist(chat, for: user))
+            return
+        }
+        if chats[index].kind == .group { chats[index].setMarks(marks, at: member) }
+    }
+}

@@ -1,0 +1,41 @@
+internal import Base
+
+/// Some of a user's direct chats, by their other member. It takes one word while it is empty.
+struct DirectChats: Sendable {
+    /// Ascending by peer.
+    private(set) var all: [(peer: UserID, chat: ChatID)] = []
+
+    init() {}
+
+    subscript(peer: UserID) -> ChatID? {
+        get {
+            let place = all.indices.lowerBound { all[$0].peer < peer }
+            return place < all.count && all[place].peer == peer ? all[place].chat : nil
+        }
+        set {
+            let place = all.indices.lowerBound { all[$0].peer < peer }
+            if place < all.count, all[place].peer == peer { all.remove(at: place) }
+            if let newValue { all.insert((peer, newValue), at: place) }
+        }
+    }
+
+    func peer(in chat: ChatID) -> UserID? { all.first { $0.chat == chat }?.peer }
+
+    mutating func remove(_ chat: ChatID) {
+        if let peer = peer(in: chat) { self[peer] = nil }
+    }
+}
+
+extension DirectChats: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.writeList(all) { $0.write($1.peer, $1.chat) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        all = try reader.readList { (reader) throws(DecodeFailure) in
+            (peer: try reader.read(), chat: try reader.read())
+        }
+        try reader.expect(
+            zip(all, all.dropFirst()).allSatisfy { $0.peer < $1.peer }, "order of direct chats")
+    }
+}

@@ -1,0 +1,125 @@
+internal import Base
+
+// Where a command begins, and which users it must know of.
+extension MembershipCommand {
+    /// Nil for a command that goes to several groups, or to one that its sender names.
+    var partition: PartitionID? {
+        switch self {
+        case .register(let name, _, _, _): Self.partition(ofName: name)
+        case .openDevice(let user, _, _): .inAccounts(user)
+        case .createDirect(let actor, let other): DirectPair(actor, other).partition
+        case .createGroup(let group):
+            .inAccounts(group.reuses && group.key.isEmpty ? group.allMembers[0] : group.actor)
+        case .setMember(_, let chat, _, _), .removeMember(_, let chat, _),
+            .delivered(let chat, _, _):
+            .inAccounts(chat)
+        case .group(let command): .inAccounts(command.chat)
+        case .account(let command):
+            .inAccounts(min(command.user, command.change.friend ?? command.user))
+        case .app(.editProfile(let user, _, _)): .inAccounts(user)
+        case .app(.revokeKeys(let name, _)): Self.partition(ofName: name)
+        case .app(let command): command.uniqueKey?.partition ?? .moderation
+        case .privacy(.setMember(_, let chat, _, _, _)): .inAccounts(chat)
+        case .privacy(.findDirect(let actor, let other)): DirectPair(actor, other).partition
+        case .privacy(.accept(_, let user)), .privacy(.decline(_, let user)),
+            .privacy(.declineAll(_, let user)), .privacy(.choose(_, let user)):
+            .inAccounts(user)
+        case .privacy(let command): command.withoutRequest?.partition
+        case .awaitChanges(let user, let first, let last):
+            first.rawValue &+ 1 == last.rawValue ? .inAccounts(last) : .inAccounts(user)
+        case .partition(.awaitChange(let change)): .inAccounts(change.chat)
+        case .seen, .answered, .timeline, .partition: nil
+        }
+    }
+
+    /// Any group can refuse a text that is no name.
+    static func partition(ofName name: String) -> PartitionID {
+        AccountName(name).map { UniqueKey($0).partition }
+            ?? AppState.user(named: name).map(PartitionID.inAccounts) ?? .moderation
+    }
+
+    /// Ascending by user.
+    var questions: [UserQuestion] {
+        switch self {
+        case .createDirect(let actor, let other), .app(.createDirect(let actor, let other, _, _)):
+            Self.questions(between: actor, other)
+        case .createGroup(let group), .app(.createGroup(let group, _, _)):
+            group.allMembers.map { UserQuestion($0, about: group.actor) }
+        case .setMember(let actor, _, let user, _), .removeMember(let actor, _, let user),
+            .privacy(.setMember(let actor, _, let user, _, _)),
+            .privacy(.declineAll(let user, let actor)):
+            [UserQuestion(user, about: actor)]
+        case .group(let command):
+            switch command.change {
+            case .silence(let user, _, _), .ban(let user):
+                [UserQuestion(user, about: command.actor)]
+            case .join: [UserQuestion(command.actor, about: command.actor)]
+            case .edit, .unban, .createInvite, .revokeInvite: []
+            }
+        case .account(let command):
+            command.change.other.map { Self.questions(between: command.user, $0) } ?? []
+        case .app(.report(let report)): Self.questions(between: report.from, report.user)
+        case .privacy(let command): command.withoutRequest?.questions ?? []
+        case .register, .openDevice, .delivered, .seen, .app, .timeline, .answered, .awaitChanges,
+            .partition:
+            []
+        }
+    }
+
+    /// Whether it usually succeeds without facts, because its user is a member of its chat.
+    var seldomNeedsFacts: Bool {
+        if case .removeMember = self { return true }
+        guard case .group(let command) = self else { return false }
+        return if case .join = command.change { false } else { true }
+    }
+
+    private static func questions(between one: UserID, _ other: UserID) -> [UserQuestion] {
+        let pair = DirectPair(one, other)
+        return [
+            UserQuestion(pair.smaller, about: pair.larger),
+            UserQuestion(pair.larger, about: pair.smaller),
+        ]
+    }
+
+    /// The members for which `reuses` looks; none for other commands.
+    var wantedMembers: [UserID] {
+        switch self {
+        case .createGroup(let group), .app(.createGroup(let group, _, _)),
+            .privacy(.createGroup(let group)):
+            group.allMembers
+        default: []
+        }
+    }
+
+    /// What a group with these partitions gets of a command without a `partition`; nil for nothing.
+    func part(for partitions: PartitionRange) -> MembershipCommand? {
+        switch self {
+        case .seen(let list):
+            let own = list.filter { partitions.contains(.inAccounts($0.user)) }
+            return own.isEmpty ? nil : .seen(own)
+        case .answered(let list):
+            let own = list.filter { partitions.contains(.inAccounts($0.chat)) }
+            return own.isEmpty ? nil : .answered(own)
+        default: return self
+        }
+    }
+}
+
+extension AccountCommand.Change {
+    /// The other user of a change that the pair decides.
+    var friend: UserID? {
+        switch self {
+        case .requestFriend(let other), .acceptFriend(let other), .declineFriend(let other),
+            .removeFriend(let other):
+            other
+        default: nil
+        }
+    }
+
+    fileprivate var other: UserID? {
+        switch self {
+        case .block(let other), .unblock(let other): other
+        default: friend
+        }
+    }
+}

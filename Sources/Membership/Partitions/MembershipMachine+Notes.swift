@@ -1,0 +1,208 @@
+public import Base
+internal import Settings
+
+// Sends and applies notes. A group that has all partitions applies each at once, and stores none.
+extension MembershipMachine {
+    /// Whether other groups have some of the partitions.
+    var isDivided: Bool { partitions.count < Limits.partitionsCount }
+
+    public func holds(_ user: UserID) -> Bool {
+        !isDivided || partitions.contains(.inAccounts(user))
+    }
+
+    public func holds(_ chat: ChatID) -> Bool {
+        !isDivided || partitions.contains(.inAccounts(chat))
+    }
+
+    /// The notes that wait for other groups.
+    public var notesCount: Int { notes.count }
+
+    /// The partitions for which notes wait, ascending.
+    public var noteReceivers: [PartitionID] { notes.queues.keys }
+
+    /// The oldest notes for the group that has exactly these partitions; nil if none waits.
+    public func notes(for receivers: PartitionRange) -> NoteBatch? { notes.batch(for: receivers) }
+
+    public var noteCut: NoteCut { NoteCut(partitions: partitions, notes: notes) }
+
+    /// Returns the receiver's reply if that is in this group, and else `recorded`.
+    @discardableResult
+    mutating func send(_ note: Note, into effects: inout [MembershipEffect]) -> MembershipReply {
+        enqueue(note) ? .recorded : take(note, into: &effects)
+    }
+
+    /// Sends a note only if it is for another group, and returns whether it is.
+    @discardableResult
+    mutating func enqueue(_ note: Note) -> Bool {
+        guard isDivided else { return false }
+        let (origin, receiver) = note.ends
+        guard !partitions.contains(receiver) else { return false }
+        let own = origin.flatMap { partitions.contains($0) ? $0 : nil }
+        let sender = own ?? PartitionID(partitions.lowerBound)
+        let number = notes.append(note, from: sender, to: receiver)
+        consequences.append(.notes(from: sender, to: receiver, first: number, last: number))
+        return true
+    }
+
+    mutating func carryOut(
+        _ command: PartitionCommand, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        switch command {
+        case .receive(let batch): return receive(batch, into: &effects)
+        case .remove(let receivers, let last):
+            notes.remove(for: receivers, through: last)
+            return .recorded
+        case .restate(let receivers, let position):
+            return .restated(next: restate(towards: receivers, from: position))
+        case .informed(let command, let context):
+            self.context = context
+            defer { self.context = CallContext() }
+            return call(command, into: &effects)
+        case .awaitChange(let change):
+            guard let index = index(of: change.chat) else { return .refused(.notFound) }
+            return chats[index].reply(version: change.version, isNew: change.isNew)
+        }
+    }
+
+    /// Carries out a caller's command, and adds what the caller must wait for to its reply.
+    mutating func call(
+        _ command: MembershipCommand, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        var reply = carryOut(command, into: &effects)
+        guard isDivided, command.partition != nil else { return reply }
+        reply = checkingFacts(of: command, reply)
+        if notes.count > 0 { awaitEarlierNotes(of: command, reply) }
+        if case .pending(let chat, let version, _) = reply {
+            // The leader holds the reply until this change is in force.
+            consequences.removeAll { $0 == .change(chat, version: version) }
+        }
+        let begun = takeConsequences(into: &effects)
+        return begun.isEmpty ? reply : .partition(.after(begun, reply))
+    }
+
+    /// A refusal counts only if the command had all the facts that it can need.
+    func checkingFacts(of command: MembershipCommand, _ reply: MembershipReply) -> MembershipReply {
+        guard case .refused = reply else { return reply }
+        let isInformed = command.questions.allSatisfy {
+            holds($0.user) || context.facts(of: $0.user) != nil
+        }
+        return isInformed ? reply : .partition(.again)
+    }
+
+    /// A repeated call sends no notes, so it waits for those that the first one may have left.
+    private mutating func awaitEarlierNotes(of command: MembershipCommand, _ reply: MembershipReply)
+    {
+        if case .partition = reply { return }
+        var senders = command.partition.map { [$0] } ?? []
+        if case .pending(let chat, _, _) = reply { senders.append(.inAccounts(chat)) }
+        if case .settled(let chat, _, _, _) = reply { senders.append(.inAccounts(chat)) }
+        var receivers = command.questions.map { PartitionID.inAccounts($0.user) }
+        if case .account(let account) = command, account.change == .erase {
+            receivers = noteReceivers
+        }
+        for receiver in receivers {
+            let queue = notes.queues[receiver] ?? []
+            for sender in senders {
+                guard let first = queue.first(where: { $0.sender == sender }),
+                    let last = queue.last(where: { $0.sender == sender })
+                else { continue }
+                consequences.append(
+                    .notes(from: sender, to: receiver, first: first.number, last: last.number))
+            }
+        }
+    }
+
+    /// Merges the notes between the same partitions, and tells the leader of their receivers.
+    mutating func takeConsequences(into effects: inout [MembershipEffect]) -> [Consequence] {
+        var merged: [Consequence] = []
+        var places: [UInt32: Int] = [:]
+        for consequence in consequences {
+            guard case .notes(let sender, let receiver, let first, let last) = consequence else {
+                merged.append(consequence)
+                continue
+            }
+            let ends = UInt32(sender.rawValue) << 16 | UInt32(receiver.rawValue)
+            if let place = places[ends], case .notes(_, _, let low, let high) = merged[place] {
+                merged[place] = .notes(
+                    from: sender, to: receiver, first: min(first, low), last: max(last, high))
+            } else {
+                places[ends] = merged.count
+                merged.append(consequence)
+                effects.append(.noted(receiver))
+            }
+        }
+        consequences.removeAll()
+        return merged
+    }
+
+    private mutating func receive(
+        _ batch: NoteBatch, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard isDivided else { return .refused(.undecodable) }
+        trails.forget(at: accountsAge)
+        for sent in batch.notes {
+            let isNew = sent.number > notes.applied[sent.sender] ?? 0
+            guard isNew || isPlanted(.noteAppliedTwice) else { continue }
+            let note: Note
+            do throws(DecodeFailure) {
+                note = try Note(decoding: sent.body)
+            } catch {
+                return .refused(.undecodable)
+            }
+            if isNew { notes.applied[sent.sender] = sent.number }
+            let receiver = note.ends.receiver
+            guard partitions.contains(receiver) else { continue }
+            let reply = take(note, into: &effects)
+            if case .pending(let chat, let version, _) = reply {
+                consequences.append(.change(chat, version: version))
+            }
+            let begun = takeConsequences(into: &effects)
+            let isCarrier = if case .claimed = note { reply != .partition(.claimed) } else { false }
+            guard isNew, isCarrier || !begun.isEmpty else { continue }
+            let trail = Trails.Trail(
+                receiver: receiver, number: sent.number, age: accountsAge, consequences: begun,
+                reply: isCarrier ? reply : nil)
+            trails.add(trail, from: sent.sender)
+        }
+        return .recorded
+    }
+
+    private mutating func take(
+        _ note: Note, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        switch note {
+        case .list(let chat, let user, let peer, let sender):
+            list(chat, for: user, peer: peer, sender: sender, into: &effects)
+        case .unlist(let chat, let user): unlist(chat, for: user, into: &effects)
+        case .left(let chat, let user):
+            if let index = living(user) { tell(index, .left(chat), into: &effects) }
+        case .answered(let chat, let user): accept(answered: chat, by: user, into: &effects)
+        case .askAgain(let chat, let user, let sender):
+            return takeRequest(again: chat, to: user, from: sender, into: &effects)
+        case .leave(let chat, let user): return leave(chat, as: user, into: &effects)
+        case .listed(let chat, let user, let marks): mark(user, in: chat, as: marks)
+        case .right(let right): return passOn(right, into: &effects)
+        case .endRelation(let user, let other, let change):
+            endRelation(of: user, with: other, as: change, into: &effects)
+        case .checkRelation(let user, let other): enqueue(statement(to: user, about: other))
+        case .mayWrite(let chat, let right): return enforce(right, in: chat, into: &effects)
+        case .relation(let user, let other, let relation, let change):
+            store(relation, of: user, with: other, as: change, into: &effects)
+        case .declined(let user, let sender):
+            if let index = living(user) { users[index].privacy.decline(sender, at: applied.time) }
+        case .point(let key, let pointer): point(key, to: pointer)
+        case .take(let key, let pointer): handOver(key, to: pointer)
+        case .release(let key, let id): release(key, by: id)
+        case .dropClaim(let key): if pointers[key] == .claim { pointers[key] = nil }
+        case .claimed(let command, let context):
+            return carryOut(claimed: command, in: context, into: &effects)
+        case .dropPush(let key, let pointer): dropPush(key, of: pointer)
+        case .checkKey(let key, let id): if owner(of: key) != id { enqueue(.release(key, by: id)) }
+        case .created(let user, let key, let chat): remember(chat, under: key, for: user)
+        case .erased(let user):
+            erasuresCount += 1
+            apps.reports.removeMessages(of: user)
+        }
+        return .recorded
+    }
+}

@@ -1,0 +1,119 @@
+internal import Base
+
+// Keeps names, external ids, push tokens and server keys unique across groups.
+extension MembershipMachine {
+    /// Whether this group decides who has the key.
+    func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }
+
+    /// The user or chat of this group that has the key.
+    func owner(of key: UniqueKey) -> UInt64? {
+        switch key.kind {
+        case .name:
+            key.bytes.text.flatMap(AccountName.init).flatMap(index(named:)).map {
+                user(at: $0).rawValue
+            }
+        case .externalUser: apps.externalUsers.id(of: key.bytes)?.rawValue
+        case .externalChat: apps.externalChats.id(of: key.bytes)?.rawValue
+        case .pushToken:
+            key.pushIdentity.flatMap { owner(of: $0) }.map { user(at: $0.index).rawValue }
+        case .serverKey: validKeys.first { $0.hash == key.bytes }?.key.bot.rawValue
+        }
+    }
+
+    /// The user or chat of another group that has the key.
+    func ownerElsewhere(of key: @autoclosure () -> UniqueKey) -> UInt64? {
+        isDivided ? pointers[key()].flatMap { $0 == .claim ? nil : $0.id } : nil
+    }
+
+    /// The answer to a query for a key that no user of this group has.
+    func answerElsewhere(_ key: @autoclosure () -> UniqueKey) -> MembershipAnswer {
+        ownerElsewhere(of: key()).map { .partition(.referred(.inAccounts(id: $0))) }
+            ?? .refused(.notFound)
+    }
+
+    mutating func point(_ key: UniqueKey, to pointer: Pointer) {
+        guard pointers[key] ?? .claim == .claim else { return }
+        pointers[key] = owner(of: key) == nil ? pointer : nil
+    }
+
+    mutating func release(_ key: UniqueKey, by id: UInt64) {
+        guard pointers[key]?.id == id else { return }
+        pointers[key] = nil
+        // The account was erased or deleted, so its key must leave the disks too.
+        if key.kind == .name || key.kind == .externalUser { erasuresCount += 1 }
+    }
+
+    /// The keys of a user, with the pointers that other groups have for them.
+    func forEachKey(of index: Int, _ body: (UniqueKey, Pointer) -> Void) {
+        let user = user(at: index)
+        let pointer = Pointer(to: user.rawValue)
+        if let name = AccountName(users[index].name) { body(UniqueKey(name), pointer) }
+        let external = apps.externalUsers[user]
+        if !external.isEmpty { body(UniqueKey(.externalUser, external), pointer) }
+        for device in users[index].devices.all {
+            guard let identity = device.push?.identity else { continue }
+            body(UniqueKey(identity), Pointer(to: user.rawValue, ticket: device.pushTicket))
+        }
+        guard apps.isBot(user) else { return }
+        for key in validKeys where key.key.bot == user {
+            body(UniqueKey(.serverKey, key.hash), pointer)
+        }
+    }
+
+    // MARK: Claims
+
+    /// A command of an app begins at the partition of its key. If another partition must create the
+    /// key's owner, this one claims the key and sends the command there in a note.
+    mutating func carryOut(
+        _ command: AppCommand, under key: UniqueKey, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard owner(of: key) == nil else { return carryOut(command, into: &effects) }
+        guard decides(key) else {
+            // The release is on its way, or a recovery has lost the owner.
+            if let id = context.referral?.id { enqueue(.release(key, by: id)) }
+            return .partition(.again)
+        }
+        if let pointer = pointers[key] {
+            return .partition(pointer == .claim ? .again : .referred(Referral(id: pointer.id)))
+        }
+        let reply = carryOut(command, into: &effects)
+        guard case .partition(.referred(let referral)) = reply else { return reply }
+        pointers[key] = .claim
+        return forward(command, by: referral)
+    }
+
+    mutating func carryOut(
+        claimed command: AppCommand, in context: CallContext, into effects: inout [MembershipEffect]
+    ) -> MembershipReply {
+        guard let key = command.uniqueKey else { return .refused(.undecodable) }
+        self.context = context
+        defer { self.context = CallContext() }
+        let reply = checkingFacts(of: .app(command), carryOut(command, into: &effects))
+        if case .partition(.referred(let referral)) = reply {
+            return forward(command, by: referral)
+        }
+        send(owner(of: key).map { .point(key, Pointer(to: $0)) } ?? .dropClaim(key), into: &effects)
+        return reply
+    }
+
+    private mutating func forward(_ command: AppCommand, by referral: Referral) -> MembershipReply {
+        var next = context
+        next.referral = referral
+        enqueue(.claimed(command, next))
+        return .partition(.claimed)
+    }
+}
+
+extension AppCommand {
+    /// What it finds its user, chat or key by, and what a new one gets.
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .logIn(let user, _), .createUser(let user, _, _):
+            UniqueKey(.externalUser, user.external)
+        case .createGroup(_, let external, _), .createDirect(_, _, let external, _):
+            UniqueKey(.externalChat, external)
+        case .createKey(_, let hash, _): UniqueKey(.serverKey, hash)
+        case .editProfile, .revokeKeys, .report, .moveHook, .audit: nil
+        }
+    }
+}

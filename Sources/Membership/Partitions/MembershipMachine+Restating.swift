@@ -1,0 +1,82 @@
+public import Base
+internal import ChatTypes
+
+// A recovered group has lost notes that it had applied, and facts that it had told. So afterwards
+// each side tells the other once more all that it decides, and asks about all that it was told.
+extension MembershipMachine {
+    private enum Part: UInt64 { case users = 1, chats, pointers }
+
+    /// One command stops when it has sent or looked at this many, and waits while as many wait.
+    private static let restatedMaximum = 4_096
+
+    /// Whether this group must restate its facts to another membership group in that timeline.
+    /// A restore begins all groups at one cut, and a shared timeline began before their split.
+    public func mustRestate(to group: ReplicaGroupID, in other: Timeline) -> Bool {
+        guard let own = restores.timeline, own.id != other.id,
+            own.cause == .recovery || other.cause == .recovery
+        else { return false }
+        return mustCompare(with: group, in: other)
+    }
+
+    /// Returns the next position; nil at the end. A position has a `Part`, and the number of its
+    /// rows that are left. They are read backwards, because a removed pointer moves the last one.
+    mutating func restate(towards receivers: PartitionRange, from position: UInt64) -> UInt64? {
+        let waiting = notes.queues.reduce(0) {
+            $0 + (receivers.contains($1.key) ? $1.value.count : 0)
+        }
+        guard waiting < Self.restatedMaximum else { return position }
+        let part = position == 0 ? .users : Part(rawValue: position >> 32)
+        guard let part else { return nil }
+        let count =
+            part == .users ? users.count : part == .chats ? chats.count : pointers.rows.count
+        var left = position == 0 ? count : min(count, Int(UInt32(truncatingIfNeeded: position)))
+        let (end, full) = (max(0, left - Self.restatedMaximum), notes.count + Self.restatedMaximum)
+        while left > end, notes.count < full {
+            left -= 1
+            for note in statements(of: part, at: left) where receivers.contains(note.ends.receiver)
+            {
+                enqueue(note)
+            }
+        }
+        guard left == 0 else { return part.rawValue << 32 | UInt64(left) }
+        return part == .pointers ? nil : (part.rawValue + 1) << 32 | UInt64(UInt32.max)
+    }
+
+    private mutating func statements(of part: Part, at place: Int) -> [Note] {
+        switch part {
+        case .users: return statements(ofUser: place)
+        case .chats:
+            let record = chats[place]
+            var found = record.members.map {
+                Note.list(record.chat, for: $0.user, peer: record.peer(of: $0.user), sender: nil)
+            }
+            let external = apps.externalChats[record.chat]
+            if !external.isEmpty {
+                let key = UniqueKey(.externalChat, external)
+                found.append(.point(key, Pointer(to: record.chat.rawValue)))
+            }
+            return found
+        case .pointers:
+            let (key, pointer) = pointers.rows[place]
+            guard pointer == .claim else { return [.checkKey(key, of: pointer.id)] }
+            // The note that settles it may be lost. If it still comes, it finds the key free.
+            pointers[key] = nil
+            return []
+        }
+    }
+
+    private func statements(ofUser index: Int) -> [Note] {
+        let (user, state) = (user(at: index), users[index])
+        var found: [Note] = []
+        forEachKey(of: index) { found.append(.point($0, $1)) }
+        found += state.chats.map { .listed($0, by: user, marks(of: index)) }
+        for other in state.friends.relations.keys {
+            found.append(
+                user < other
+                    ? statement(to: other, about: user) : .checkRelation(of: user, with: other))
+        }
+        found += state.friends.blocked.map { .endRelation(of: user, with: $0, .removed) }
+        found += partners(of: index).map { .right(right(of: $0, inChatWith: index, isNew: false)) }
+        return found
+    }
+}

@@ -1,0 +1,137 @@
+internal import Base
+
+// Which groups answer a query, and how their answers become one.
+extension MembershipQuery {
+    enum Reach: Sendable {
+        case one(PartitionID)
+        /// The groups of these users.
+        case users([UserID])
+        case all
+    }
+
+    var reach: Reach {
+        switch self {
+        case .account(let name): .one(MembershipCommand.partition(ofName: name))
+        case .user(let user), .chats(let user), .chatList(let user, _), .devices(let user),
+            .friends(let user), .blocked(let user), .data(let user, _), .updates(let user, _),
+            .settings(let user, _), .privacy(.choices(let user)), .partition(.chats(let user)),
+            .partition(.subject(let user, _)):
+            .one(.inAccounts(user))
+        case .chat(let chat), .privacy(.blockers(_, let chat)), .privacy(.bans(let chat, _)):
+            .one(.inAccounts(chat))
+        case .invites(let query): .one(.inAccounts(query.chat))
+        case .app(.user(let external)): .one(UniqueKey(.externalUser, external).partition)
+        case .app(.keys): .all
+        case .profiles(let users): .users(Array(users.prefix(MembershipBounds.profilesMaximum)))
+        case .people(let users): .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
+        case .visible(let users, _): .users(Array(users.prefix(LastSeen.usersMaximum)))
+        case .pushRecipients(let users, _):
+            .users(Array(users.prefix(PushRecipient.unfilteredUsersMaximum)))
+        case .filteringRecipients(let users, _):
+            .users(Array(users.prefix(PushRecipient.usersMaximum)))
+        case .privateReaders(let users), .partition(.blockers(_, let users)): .users(users)
+        case .blocks(let pairs), .privacy(.absencesHidden(let pairs)): .users(pairs.map(\.by))
+        case .privacy(.withheld(let signs)): .users(signs.flatMap { $0.audience + [$0.user] })
+        case .privacy(.profiles(let query, _)): query.plain.reach
+        case .privacy(.directory(let text, let position, _)):
+            .one(
+                DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
+        case .app, .outbox, .counts, .revocations, .partition: .one(.moderation)
+        }
+    }
+
+    /// The query for some of its users. A group leaves out the users of others by itself, so this
+    /// only saves bytes and keeps the bounds.
+    func part(for users: [UserID]) -> MembershipQuery {
+        switch self {
+        case .profiles: .profiles(users)
+        case .people: .people(users)
+        case .visible(_, let watcher): .visible(users, to: watcher)
+        case .privateReaders: .privateReaders(among: users)
+        case .pushRecipients(_, let time): .pushRecipients(among: users, at: time)
+        case .filteringRecipients(_, let time): .filteringRecipients(among: users, at: time)
+        case .partition(.blockers(let user, _)): .partition(.blockers(of: user, among: users))
+        case .privacy(.profiles(.profiles, let viewer)):
+            .privacy(.profiles(.profiles(users), for: viewer))
+        case .privacy(.profiles(.people, let viewer)):
+            .privacy(.profiles(.people(users), for: viewer))
+        default: self
+        }
+    }
+
+    /// The one who finds only those who share a chat, if the query does not have his chats yet.
+    var viewerWithoutChats: UserID? {
+        switch self {
+        case .privacy(.profiles(_, let viewer)), .privacy(.directory(_, _, let viewer)):
+            viewer.needsSharedChat && viewer.chats == nil ? viewer.user : nil
+        default: nil
+        }
+    }
+
+    func with(viewersChats chats: [ChatID]) -> MembershipQuery {
+        switch self {
+        case .privacy(.profiles(let query, var viewer)):
+            viewer.chats = chats
+            return .privacy(.profiles(query, for: viewer))
+        case .privacy(.directory(let text, let position, var viewer)):
+            viewer.chats = chats
+            return .privacy(.directory(text, position: position, for: viewer))
+        default: return self
+        }
+    }
+
+    /// The answer that one group with all users would give.
+    /// - Precondition: there is a part.
+    func merge(_ parts: [MembershipAnswer]) -> MembershipAnswer {
+        var whole = parts[0]
+        guard parts.count > 1 else { return whole }
+        for part in parts.dropFirst() {
+            guard let joined = whole.joined(with: part) else {
+                return if case .refused = part { part } else { whole }
+            }
+            whole = joined
+        }
+        guard case .users(let wanted) = reach else { return whole }
+        func ordered<Item>(_ items: [Item], by user: (Item) -> UserID) -> [Item] {
+            let found = Dictionary(items.map { (user($0), $0) }) { first, _ in first }
+            return wanted.compactMap { found[$0] }
+        }
+        switch (whole, self) {
+        case (.profiles(let all), _): return .profiles(ordered(all, by: \.user))
+        case (.visible(let all), _): return .visible(ordered(all, by: \.user))
+        case (.privateReaders(let all), _): return .privateReaders(ordered(all, by: \.self))
+        case (.users(let all), _): return .users(ordered(all, by: \.self))
+        case (.pushRecipients(let all), _): return .pushRecipients(ordered(all, by: \.user))
+        case (.filteringRecipients(let all), _):
+            return .filteringRecipients(ordered(all, by: \.recipient.user))
+        case (.blocks(let all), .blocks(let pairs)),
+            (.blocks(let all), .privacy(.absencesHidden(let pairs))):
+            return .blocks(pairs.filter(Set(all).contains))
+        case (.withheld(let lists, let readers), .privacy(.withheld(let signs))):
+            let excluded = zip(signs, lists).map { $0.audience.filter(Set($1).contains) }
+            return .withheld(excluded, privateReaders: readers.sorted())
+        default: return whole
+        }
+    }
+}
+
+extension MembershipAnswer {
+    /// Nil unless both are lists of the same kind.
+    fileprivate func joined(with other: MembershipAnswer) -> MembershipAnswer? {
+        switch (self, other) {
+        case (.profiles(let one), .profiles(let other)): .profiles(one + other)
+        case (.visible(let one), .visible(let other)): .visible(one + other)
+        case (.privateReaders(let one), .privateReaders(let other)): .privateReaders(one + other)
+        case (.users(let one), .users(let other)): .users(one + other)
+        case (.pushRecipients(let one), .pushRecipients(let other)): .pushRecipients(one + other)
+        case (.filteringRecipients(let one), .filteringRecipients(let other)):
+            .filteringRecipients(one + other)
+        case (.blocks(let one), .blocks(let other)): .blocks(one + other)
+        case (.withheld(let one, let readers), .withheld(let other, let more)):
+            .withheld(zip(one, other).map(+), privateReaders: readers + more)
+        case (.app(.keys(let one)), .app(.keys(let other))):
+            .app(.keys((one + other).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
+        default: nil
+        }
+    }
+}

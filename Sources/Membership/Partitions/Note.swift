@@ -1,0 +1,179 @@
+internal import Base
+
+/// What one partition tells another. Within a group it is applied in the same command.
+enum Note: Hashable, Sendable {
+    // From a chat to a member.
+
+    /// `peer` is the other member of a direct chat. With `sender`, the chat may be a request.
+    case list(ChatID, for: UserID, peer: UserID?, sender: UserID?)
+    case unlist(ChatID, for: UserID)
+    /// The message group has applied the member's removal.
+    case left(ChatID, by: UserID)
+    /// The member has written or read, which accepts a request.
+    case answered(ChatID, by: UserID)
+    case askAgain(ChatID, of: UserID, sender: UserID)
+
+    // From a user to a chat.
+
+    case leave(ChatID, by: UserID)
+    /// The user has the chat in her list.
+    case listed(ChatID, by: UserID, MemberMarks)
+
+    // From a user to a pair.
+
+    case right(WritingRight)
+    /// With `declined`, only a request of the other user ends.
+    case endRelation(of: UserID, with: UserID, FriendChange)
+    /// Asks for the relation again.
+    case checkRelation(of: UserID, with: UserID)
+
+    // From a pair to its direct chat, or to one of its users.
+
+    case mayWrite(ChatID, WritingRight)
+    case relation(of: UserID, with: UserID, FriendRelation?, FriendChange)
+    case declined(by: UserID, sender: UserID)
+
+    // From the owner of a key to its partition.
+
+    /// Counts unless the key has another owner.
+    case point(UniqueKey, Pointer)
+    /// Takes a push token from its last owner.
+    case take(UniqueKey, Pointer)
+    case release(UniqueKey, by: UInt64)
+    /// The claim has created nothing.
+    case dropClaim(UniqueKey)
+
+    // From the partition of a key.
+
+    /// The key is claimed for this command, which goes on where `context.referral` says.
+    indirect case claimed(AppCommand, CallContext)
+    /// Another user has registered the push token.
+    case dropPush(UniqueKey, Pointer)
+    /// Asks for a release if the key is not that of this user or chat.
+    case checkKey(UniqueKey, of: UInt64)
+
+    /// To the creator of a group chat: the answer to her `Idempotency-Key`.
+    case created(by: UserID, key: Bytes, FoundChat)
+    /// To the reports.
+    case erased(UserID)
+
+    /// Notes from one partition to another keep their order. The sender is nil where no order counts.
+    var ends: (sender: PartitionID?, receiver: PartitionID) {
+        switch self {
+        case .list(let chat, let user, _, _), .unlist(let chat, let user),
+            .left(let chat, let user), .answered(let chat, let user),
+            .askAgain(let chat, let user, _):
+            (.inAccounts(chat), .inAccounts(user))
+        case .leave(let chat, let user), .listed(let chat, let user, _):
+            (.inAccounts(user), .inAccounts(chat))
+        case .right(let right): (.inAccounts(right.giver), right.pair.partition)
+        case .endRelation(let user, let other, _), .checkRelation(let user, let other):
+            (.inAccounts(user), DirectPair(user, other).partition)
+        case .mayWrite(let chat, let right): (right.pair.partition, .inAccounts(chat))
+        case .relation(let user, let other, _, _), .declined(let user, let other):
+            (DirectPair(user, other).partition, .inAccounts(user))
+        case .point(let key, let pointer), .take(let key, let pointer):
+            (.inAccounts(id: pointer.id), key.partition)
+        case .release(let key, let id): (.inAccounts(id: id), key.partition)
+        case .dropClaim(let key): (nil, key.partition)
+        case .claimed(_, let context): (nil, context.referral?.partition ?? .moderation)
+        case .dropPush(let key, let pointer): (key.partition, .inAccounts(id: pointer.id))
+        case .checkKey(let key, let id): (key.partition, .inAccounts(id: id))
+        case .created(let user, _, _): (nil, .inAccounts(user))
+        case .erased(let user): (.inAccounts(user), .moderation)
+        }
+    }
+}
+
+/// Whether `giver` takes the messages of `writer` in their direct chat.
+struct WritingRight: Hashable, Sendable {
+    let giver: UserID
+    let writer: UserID
+    let mayWrite: Bool
+    /// False if the chat should know it already, as for a repeated call.
+    let isNew: Bool
+
+    var pair: DirectPair { DirectPair(giver, writer) }
+}
+
+/// What a chat must know of a member whose account is in another group.
+struct MemberMarks: OptionSet, Hashable, Sendable {
+    static let disabled = MemberMarks(rawValue: 1)
+    static let bot = MemberMarks(rawValue: 2)
+    /// The other member of the direct chat does not take this one's messages.
+    static let unheard = MemberMarks(rawValue: 4)
+
+    let rawValue: UInt8
+}
+
+extension WritingRight: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(giver, self.writer, mayWrite, isNew)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (giver, writer, mayWrite, isNew) = try reader.readFields()
+    }
+}
+
+extension MemberMarks: ByteCodable {}
+
+extension Note: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .list(let chat, let user, let peer, let sender):
+            writer.write(tag: 0, chat, user, peer, sender)
+        case .unlist(let chat, let user): writer.write(tag: 1, chat, user)
+        case .left(let chat, let user): writer.write(tag: 2, chat, user)
+        case .answered(let chat, let user): writer.write(tag: 3, chat, user)
+        case .askAgain(let chat, let user, let sender): writer.write(tag: 4, chat, user, sender)
+        case .leave(let chat, let user): writer.write(tag: 5, chat, user)
+        case .listed(let chat, let user, let marks): writer.write(tag: 6, chat, user, marks)
+        case .right(let right): writer.write(tag: 7, right)
+        case .endRelation(let user, let other, let change):
+            writer.write(tag: 8, user, other, change)
+        case .checkRelation(let user, let other): writer.write(tag: 9, user, other)
+        case .mayWrite(let chat, let right): writer.write(tag: 10, chat, right)
+        case .relation(let user, let other, let relation, let change):
+            writer.write(tag: 11, user, other, relation, change)
+        case .declined(let user, let sender): writer.write(tag: 12, user, sender)
+        case .point(let key, let pointer): writer.write(tag: 13, key, pointer)
+        case .take(let key, let pointer): writer.write(tag: 14, key, pointer)
+        case .release(let key, let id): writer.write(tag: 15, key, id)
+        case .dropClaim(let key): writer.write(tag: 16, key)
+        case .claimed(let command, let context): writer.write(tag: 17, command, context)
+        case .dropPush(let key, let pointer): writer.write(tag: 18, key, pointer)
+        case .checkKey(let key, let id): writer.write(tag: 19, key, id)
+        case .created(let user, let key, let chat): writer.write(tag: 20, user, key, chat)
+        case .erased(let user): writer.write(tag: 21, user)
+        }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = try reader.readCase(Self.list)
+        case 1: self = try reader.readCase(Self.unlist)
+        case 2: self = try reader.readCase(Self.left)
+        case 3: self = try reader.readCase(Self.answered)
+        case 4: self = try reader.readCase(Self.askAgain)
+        case 5: self = try reader.readCase(Self.leave)
+        case 6: self = try reader.readCase(Self.listed)
+        case 7: self = .right(try reader.read())
+        case 8: self = try reader.readCase(Self.endRelation)
+        case 9: self = try reader.readCase(Self.checkRelation)
+        case 10: self = try reader.readCase(Self.mayWrite)
+        case 11: self = try reader.readCase(Self.relation)
+        case 12: self = try reader.readCase(Self.declined)
+        case 13: self = try reader.readCase(Self.point)
+        case 14: self = try reader.readCase(Self.take)
+        case 15: self = try reader.readCase(Self.release)
+        case 16: self = .dropClaim(try reader.read())
+        case 17: self = try reader.readCase(Self.claimed)
+        case 18: self = try reader.readCase(Self.dropPush)
+        case 19: self = try reader.readCase(Self.checkKey)
+        case 20: self = try reader.readCase(Self.created)
+        case 21: self = .erased(try reader.read())
+        case let tag: throw reader.unknown("note", tag: tag)
+        }
+    }
+}

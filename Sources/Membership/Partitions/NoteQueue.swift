@@ -1,0 +1,174 @@
+public import Base
+
+/// A note on its way. Its number is higher than that of every earlier note of its sender.
+struct SentNote: Hashable, Sendable {
+    let sender: PartitionID
+    let number: UInt64
+    /// The encoded `Note`.
+    let body: Bytes
+}
+
+/// The oldest notes that one group has for another, in the order of their numbers.
+public struct NoteBatch: Hashable, Sendable {
+    let notes: [SentNote]
+
+    public var last: UInt64 { notes.last?.number ?? 0 }
+}
+
+/// The notes that a group has sent and not removed yet, and how far it has applied those of others.
+///
+/// Both ends of a note are partitions, and successors go on with their parent's numbers. So a split
+/// only divides the queues.
+struct NoteQueue: Sendable {
+    private static let batchNotesMaximum = 1_024
+    /// A batch ends with the note that reaches this.
+    private static let batchBytes = 128 << 10
+
+    /// By receiver. Each is ascending, and none is empty.
+    private(set) var queues: SortedMap<PartitionID, [SentNote]> = SortedMap()
+    private(set) var count = 0
+    private(set) var lastNumber: UInt64 = 0
+    /// The highest number that was applied, by sender. A batch has all earlier notes that wait for
+    /// this group, so one number serves all its partitions.
+    var applied: SortedMap<PartitionID, UInt64> = SortedMap()
+    /// The highest number that was removed, by sender, with its receiver.
+    private(set) var removed: SortedMap<PartitionID, (receiver: PartitionID, number: UInt64)> =
+        SortedMap()
+
+    init() {}
+
+    /// Returns the note's number.
+    mutating func append(_ note: Note, from sender: PartitionID, to receiver: PartitionID) -> UInt64
+    {
+        lastNumber &+= 1
+        count += 1
+        queues[receiver, default: []].append(
+            SentNote(sender: sender, number: lastNumber, body: note.encoded().detached()))
+        return lastNumber
+    }
+
+    func batch(for receivers: PartitionRange) -> NoteBatch? {
+        var oldest: [SentNote] = []
+        for place in places(of: receivers) {
+            oldest += queues.values[place].prefix(Self.batchNotesMaximum)
+        }
+        oldest.sort { $0.number < $1.number }
+        var bytes = 0
+        let taken = oldest.prefix(Self.batchNotesMaximum).prefix { note in
+            defer { bytes += note.body.count }
+            return bytes < Self.batchBytes
+        }
+        return taken.isEmpty ? nil : NoteBatch(notes: Array(taken))
+    }
+
+    mutating func remove(for receivers: PartitionRange, through last: UInt64) {
+        for receiver in Array(queues.keys[places(of: receivers)]) {
+            let queue = queues[receiver] ?? []
+            let end = queue.indices.lowerBound { queue[$0].number <= last }
+            for note in queue[..<end] where note.number > removed[note.sender]?.number ?? 0 {
+                removed[note.sender] = (receiver, note.number)
+            }
+            count -= end
+            queues[receiver] = end < queue.count ? Array(queue[end...]) : nil
+        }
+    }
+
+    private func places(of receivers: PartitionRange) -> Range<Int> {
+        let first = queues.lowerBound(of: PartitionID(receivers.lowerBound))
+        return first..<queues.lowerBound(of: PartitionID(receivers.upperBound))
+    }
+
+    /// A lost timeline has given out further numbers, which receivers would skip.
+    mutating func skip(to number: UInt64) {
+        lastNumber = max(min(lastNumber, 1 << 63) + 1 << 32, number)
+    }
+
+    /// What a successor with these partitions takes over.
+    func kept(by partitions: PartitionRange) -> NoteQueue {
+        var kept = NoteQueue()
+        (kept.lastNumber, kept.applied) = (lastNumber, applied)
+        for (receiver, queue) in queues {
+            let own = queue.filter { partitions.contains($0.sender) }
+            if !own.isEmpty { kept.queues[receiver] = own }
+            kept.count += own.count
+        }
+        for (sender, last) in removed where partitions.contains(sender) {
+            kept.removed[sender] = last
+        }
+        return kept
+    }
+}
+
+/// The numbers of a group's notes at one moment, for the check of a backup.
+public struct NoteCut: Sendable {
+    let partitions: PartitionRange
+    let notes: NoteQueue
+
+    /// Whether the receiver has no note that this group has not sent yet, and has the last one that
+    /// each of this group's partitions has removed.
+    public func agrees(with receiver: NoteCut) -> Bool {
+        receiver.notes.applied.allSatisfy {
+            !partitions.contains($0.key) || $0.value <= notes.lastNumber
+        }
+            && notes.removed.allSatisfy { sender, last in
+                !receiver.partitions.contains(last.receiver)
+                    || last.number <= receiver.notes.applied[sender] ?? 0
+            }
+    }
+}
+
+extension SentNote: ByteCodable {
+    func encode(into writer: inout ByteWriter) { writer.write(sender, number, body) }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            sender: try reader.readPartition(), number: try reader.read(),
+            body: try reader.readCounted())
+    }
+}
+
+extension NoteBatch: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(list: notes) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        notes = try reader.readList()
+    }
+}
+
+extension NoteQueue: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(lastNumber, queues.keys, queues.values, applied.keys, applied.values)
+        writer.writeList(removed.keys) { $0.write($1) }
+        for last in removed.values { writer.write(last.receiver, last.number) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let (receivers, waiting): ([PartitionID], [[SentNote]])
+        let (senders, numbers): ([PartitionID], [UInt64])
+        (lastNumber, receivers, waiting, senders, numbers) = try reader.readFields()
+        for (receiver, queue) in zip(receivers, waiting) where !queue.isEmpty {
+            queues[receiver] = queue.map {
+                SentNote(sender: $0.sender, number: $0.number, body: $0.body.detached())
+            }
+            count += queue.count
+        }
+        for (sender, number) in zip(senders, numbers) { applied[sender] = number }
+        for sender in try reader.readList(of: PartitionID.self) {
+            removed[sender] = (try reader.read(), try reader.read())
+        }
+    }
+}
+
+extension ByteReader {
+    mutating func readPartition() throws(DecodeFailure) -> PartitionID {
+        let partition: PartitionID = try read()
+        try expect(PartitionRange.allPartitions.contains(partition), "partition \(partition)")
+        return partition
+    }
+
+    mutating func readPartitions() throws(DecodeFailure) -> PartitionRange {
+        let (first, end): (UInt16, UInt16) = try readFields()
+        try expect(first < end && end <= Limits.partitionsCount, "a range of partitions")
+        return first..<end
+    }
+}

@@ -1,0 +1,89 @@
+internal import Base
+
+/// Says which user or chat of another group has a key.
+struct Pointer: Hashable, Sendable, ByteCodable {
+    /// Another group is creating the owner of the key.
+    static let claim = Pointer(to: 0)
+
+    let id: UInt64
+    /// Of a push token: the log index at which its owner registered it.
+    let ticket: LogIndex
+
+    init(to id: UInt64, ticket: LogIndex = .zero) {
+        self.id = id
+        self.ticket = ticket
+    }
+
+    func encode(into writer: inout ByteWriter) { writer.write(id, ticket) }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (id, ticket) = try reader.readFields()
+    }
+}
+
+/// The keys of a group's partitions whose owners are in other groups. The group finds its own users
+/// and chats without it.
+struct PointerTable: Sendable {
+    private(set) var rows = ChunkedArray<(key: UniqueKey, pointer: Pointer)>()
+    private(set) var serverKeysCount = 0
+    private var places = LookupTable<UniqueKey>()
+
+    init() {}
+
+    subscript(key: UniqueKey) -> Pointer? {
+        get { place(of: key).map { rows[$0].pointer } }
+        set {
+            switch (place(of: key), newValue) {
+            case (let place?, let pointer?): rows[place].pointer = pointer
+            case (let place?, nil): remove(at: place)
+            case (nil, let pointer?): append(UniqueKey(key.kind, key.bytes.detached()), pointer)
+            case (nil, nil): break
+            }
+        }
+    }
+
+    private func place(of key: UniqueKey) -> Int? {
+        rows.isEmpty ? nil : places.place(of: key, where: { rows[$0].key == key })
+    }
+
+    private mutating func append(_ key: UniqueKey, _ pointer: Pointer) {
+        places.add(rows.count, for: key)
+        rows.append((key, pointer))
+        if key.kind == .serverKey { serverKeysCount += 1 }
+    }
+
+    /// The last row takes its place.
+    private mutating func remove(at place: Int) {
+        let last = rows.count - 1
+        if rows[place].key.kind == .serverKey { serverKeysCount -= 1 }
+        places.remove(place, for: rows[place].key)
+        if place != last {
+            places.remove(last, for: rows[last].key)
+            places.add(place, for: rows[last].key)
+            rows[place] = rows[last]
+        }
+        rows.removeLast(1)
+    }
+}
+
+extension PointerTable: ByteCodable {
+    func encode(into writer: inout ByteWriter) { Self.encode(rows, into: &writer) }
+
+    /// A snapshot keeps only the rows, so that the next change does not copy the index.
+    static func encode(
+        _ rows: ChunkedArray<(key: UniqueKey, pointer: Pointer)>, into writer: inout ByteWriter
+    ) {
+        writer.write(UInt32(rows.count))
+        for place in 0..<rows.count { writer.write(rows[place].key, rows[place].pointer) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let count = try reader.read(UInt32.self)
+        places.reserve(min(Int(count), reader.left / 21))
+        for _ in 0..<count {
+            let (key, pointer): (UniqueKey, Pointer) = try reader.readFields()
+            try reader.expect(place(of: key) == nil, "second pointer of a key")
+            append(key, pointer)
+        }
+    }
+}

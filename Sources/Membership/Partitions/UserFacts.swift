@@ -1,0 +1,113 @@
+public import Base
+internal import Settings
+
+/// Asks what `sender` may do to `user`.
+public struct UserQuestion: Hashable, Sendable, ByteCodable {
+    let user: UserID
+    let sender: UserID
+
+    init(_ user: UserID, about sender: UserID) {
+        self.user = user
+        self.sender = sender
+    }
+
+    public func encode(into writer: inout ByteWriter) { writer.write(user, sender) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (user, sender) = try reader.readFields()
+    }
+}
+
+/// The answer to a `UserQuestion`. A command brings it along for each user of another group.
+public struct UserFacts: Hashable, Sendable, ByteCodable {
+    struct Marks: OptionSet, Hashable, Sendable, ByteCodable {
+        static let exists = Marks(rawValue: 1)
+        static let living = Marks(rawValue: 2)
+        static let blocking = Marks(rawValue: 4)
+        /// She has declined the sender lately.
+        static let declining = Marks(rawValue: 8)
+        /// She has declined their direct chat.
+        static let declinedChat = Marks(rawValue: 16)
+        static let fullOfChats = Marks(rawValue: 32)
+        static let fullOfFriends = Marks(rawValue: 64)
+        static let fullOfFriendRequests = Marks(rawValue: 128)
+
+        let rawValue: UInt8
+    }
+
+    let user: UserID
+    /// The last number that her group had given to a note.
+    let lastNote: UInt64
+    var marks: Marks = []
+    var needsConsent = false
+    var refusalOfRequest: MembershipRefusal?
+
+    init(_ user: UserID, lastNote: UInt64) {
+        self.user = user
+        self.lastNote = lastNote
+    }
+
+    /// Why she cannot get one more chat; nil if she can.
+    func refusal(asked isAsked: Bool) -> MembershipRefusal? {
+        if isAsked, needsConsent { return refusalOfRequest }
+        return marks.contains(.fullOfChats) ? .limitReached : nil
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user, lastNote, marks, needsConsent, refusalOfRequest)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (user, lastNote, marks, needsConsent, refusalOfRequest) = try reader.readFields()
+    }
+}
+
+// A command reads the users of this group from the state, and the others from its facts. A user
+// without facts counts as missing, so the command is refused. `apply` then asks for the facts.
+extension MembershipMachine {
+    func facts(for question: UserQuestion) -> UserFacts {
+        var facts = UserFacts(question.user, lastNote: notes.lastNumber)
+        guard let index = index(of: question.user) else { return facts }
+        let (sender, friends) = (question.sender, users[index].friends)
+        let chat = directChat(of: index, with: sender)
+        let found: [(UserFacts.Marks, Bool)] = [
+            (.exists, true), (.living, !users[index].isDeleted),
+            (.blocking, friends.hasBlocked(sender)),
+            (.declining, users[index].privacy.hasDeclined(sender, at: applied.time)),
+            (
+                .declinedChat,
+                chat.flatMap { users[index].settings[$0]?.request?.isDeclined } == true
+            ),
+            (.fullOfChats, !hasRoom(index)),
+            (.fullOfFriends, friends.isFull(countsIncoming: false)),
+            (.fullOfFriendRequests, friends.incomingCount >= RequestBound.friendships.maximum),
+        ]
+        for (mark, holds) in found where holds { facts.marks.insert(mark) }
+        facts.needsConsent = needsConsent(index, from: sender)
+        facts.refusalOfRequest = refusal(ofRequestTo: index, from: sender)
+        return facts
+    }
+
+    /// Of a user of any group.
+    func facts(of user: UserID, about sender: UserID) -> UserFacts {
+        holds(user)
+            ? facts(for: UserQuestion(user, about: sender))
+            : context.facts(of: user) ?? UserFacts(user, lastNote: 0)
+    }
+
+    func exists(_ user: UserID) -> Bool { index(of: user) != nil || isTold(.exists, of: user) }
+
+    func isLiving(_ user: UserID) -> Bool { living(user) != nil || isTold(.living, of: user) }
+
+    /// Whether the command says this of a user of another group.
+    func isTold(_ mark: UserFacts.Marks, of user: UserID) -> Bool {
+        context.facts(of: user)?.marks.contains(mark) == true && !holds(user)
+    }
+
+    /// Whether a block may have passed this pair since the facts about its larger user were read.
+    /// Each block sends a note to its pair, so that needs no copy of the block here.
+    func mayMissBlock(in pair: DirectPair) -> Bool {
+        guard !holds(pair.larger), let facts = context.facts(of: pair.larger) else { return false }
+        return notes.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastNote
+    }
+}
