@@ -25,6 +25,8 @@ public struct BackupRequest: AdminShape {
         case completed
     }
 
+    /// A node ends the hold by itself after this time. Calls wait during it, and give up after 10 s.
+    public static let holdMaximum: Duration = .seconds(5)
     /// Of a full part.
     public static let partBytes = 1 << 20
     /// The status of an empty answer that means: ask again.

@@ -5,7 +5,7 @@ import Placement
 import Replication
 
 /// Opens the states of a backup one after the other, and finds where they disagree in a way that
-/// neither the outboxes nor the queues of notes settle. It keeps only numbers of each state.
+/// neither the outboxes nor the queues of notes settle. It has one state in memory at a time.
 public struct CutCheck: Sendable {
     public struct Mismatch: Hashable, Sendable {
         public let chat: ChatID
@@ -15,10 +15,18 @@ public struct CutCheck: Sendable {
         public let applied: UInt64
     }
 
+    /// The receiver lacks a note that the sender has removed, or has one that it has not queued.
+    public struct NoteMismatch: Hashable, Sendable {
+        public let sender: ReplicaGroupID
+        public let receiver: ReplicaGroupID
+    }
+
     private let groups: BackupGroups
     private let previous: BackupManifest?
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
+    private var cuts: [(group: ReplicaGroupID, notes: NoteCut)] = []
     public private(set) var mismatches: [Mismatch] = []
+    public private(set) var noteMismatches: [NoteMismatch] = []
 
     /// - Parameter previous: the backup that the new one will replace. `add` refuses a state that
     ///   does not continue it.
@@ -55,6 +63,18 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
     }
 
+    private mutating func compare(_ notes: NoteCut, of group: ReplicaGroupID) {
+        for other in cuts {
+            if !other.notes.agrees(with: notes) {
+                noteMismatches.append(NoteMismatch(sender: other.group, receiver: group))
+            }
+            if !notes.agrees(with: other.notes) {
+                noteMismatches.append(NoteMismatch(sender: group, receiver: other.group))
+            }
+        }
+        cuts.append((group, notes))
+    }
+
     /// Nil for a membership group.
     private mutating func messages(
         of group: BackupManifest.Group, in image: StateImage
@@ -64,6 +84,7 @@ public struct CutCheck: Sendable {
             accounts.forEachChat { chat, versions in
                 expected[groups.messages.group(of: chat), default: []].append((chat, versions))
             }
+            compare(accounts.noteCut, of: group.id)
             return nil
         }
         let messages = try group.machine(MessageMachine.self, in: image)

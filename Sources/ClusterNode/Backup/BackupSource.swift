@@ -72,8 +72,7 @@ package struct BackupSource: Sendable {
         var content: Content
     }
 
-    /// Later changes of a chat wait during the hold, and their callers give up after 10 s.
-    package static let holdMaximum: Duration = .seconds(5)
+    package static let holdMaximum = BackupRequest.holdMaximum
     /// A backup without a request for this long was given up.
     package static let silenceMaximum: Duration = .seconds(300)
 

@@ -77,7 +77,7 @@ struct BackupFolder {
     }
 
     /// Reads every byte of the backup, and opens its states.
-    func check(_ manifest: BackupManifest) throws(ControlFailure) -> [CutCheck.Mismatch] {
+    func check(_ manifest: BackupManifest) throws(ControlFailure) -> GroupDifferences {
         try access {
             let present = Set(try folder.contents())
             if let file = manifest.files.first(where: { !present.contains($0.text) }) {
@@ -94,7 +94,7 @@ struct BackupFolder {
             if let part = manifest.parts.first(where: { $0.read(from: self) == nil }) {
                 throw BackupFailure.damaged(part.file, what: "its hash is wrong")
             }
-            return check.mismatches
+            return GroupDifferences(check)
         }
     }
 

@@ -33,6 +33,8 @@ struct BackupSession {
     private var groups: BackupGroups?
     /// Those of the last capture.
     private var captured: BackupGroups?
+    /// Whether the last capture ended before any node could end its hold.
+    private(set) var wasHeld = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
@@ -53,10 +55,12 @@ struct BackupSession {
         let deadline = SystemClock.instant() + Self.waitMaximum
         while true {
             try begin()
+            let begunAt = keptAt
             _ = try askAll(.captureMessages)
             let sources = try askAll(.captureAccounts).flatMap { node, status in
                 status.captures.map { Source(node: node, capture: $0) }
             }
+            wasHeld = !hasLostNode && SystemClock.instant() - begunAt < BackupRequest.holdMaximum
             // Only now may any membership group send notes again.
             _ = try askAll(.keep)
             // Two nodes have a group if its leader changed meanwhile.

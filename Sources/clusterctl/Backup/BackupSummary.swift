@@ -4,19 +4,14 @@ import Base
 /// What `backup` and `restore` print.
 struct BackupSummary {
     let manifest: BackupManifest
-    let mismatches: [CutCheck.Mismatch]
+    let differences: GroupDifferences
     /// Further rows of the table.
     var facts: [(String, String)] = []
     /// Further members of the JSON object.
     var members: [(String, JSONValue)] = []
 
     func write(_ options: GlobalOptions, _ console: inout some Console) {
-        if !mismatches.isEmpty {
-            let some = mismatches.prefix(10).map { "\($0.chat)" }.joined(separator: " ")
-            console.writeError(
-                "membership and message groups disagreed in the cluster itself on the members of"
-                    + " \(mismatches.count) chats, such as \(some), and do so in the backup")
-        }
+        for warning in differences.warnings { console.writeError(warning) }
         let time = manifest.time.iso8601
         guard options.printsJSON else {
             let common = [

@@ -29,8 +29,8 @@ struct BackupTransfer {
     var copiedRuns: [Run] { history.copiedRuns }
     /// Runs of the backup that only the folder had intact.
     var rescuedRuns: [Run] { history.rescuedRuns }
-    /// Chats that differ in the cluster itself.
-    private(set) var mismatches: [CutCheck.Mismatch] = []
+    /// Where the groups differ in the cluster itself.
+    private(set) var differences = GroupDifferences()
 
     init(from endpoints: AdminEndpoints, to target: BackupFolder, after previous: BackupManifest?) {
         configuration = endpoints.configuration
@@ -57,10 +57,11 @@ struct BackupTransfer {
             let time = SystemClock.now().wall
             let (layout, sources) = try session.capture()
             capturesCount += 1
-            let before = Set(mismatches)
+            let before = differences
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
             // A difference that two captures share does not come from their moments.
-            guard before.isSuperset(of: mismatches) else {
+            // Those of notes have no numbers, so two holds that failed could give the same.
+            guard before.include(differences), differences.notes.isEmpty || session.wasHeld else {
                 setback =
                     "the states of the groups did not fit together: nodes must answer within a"
                     + " second or two, see \"clusterctl status\""
@@ -111,7 +112,7 @@ struct BackupTransfer {
                 groups.append(group)
             }
         }
-        mismatches = check.mismatches
+        differences = GroupDifferences(check)
         return groups
     }
 

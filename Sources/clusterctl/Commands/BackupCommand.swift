@@ -52,7 +52,7 @@ struct BackupCommand: Command {
 
         let (count, bytes) = (transfer.copiedRuns.count, transfer.copiedRuns.map(\.bytes))
         let total = bytes.reduce(0, +)
-        var summary = BackupSummary(manifest: manifest, mismatches: transfer.mismatches)
+        var summary = BackupSummary(manifest: manifest, differences: transfer.differences)
         summary.facts = [("copied runs", "\(count), \(Quantity.bytes(UInt64(total)))")]
         summary.members = [
             ("copied_runs", .integer(Int64(count))), ("copied_run_bytes", .integer(Int64(total))),

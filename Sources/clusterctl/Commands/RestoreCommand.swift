@@ -55,7 +55,7 @@ struct RestoreCommand: Command {
             if !onlyChecks { folders = try directories(of: configuration) }
         }
         try expectEmpty(folders, source)
-        var summary = BackupSummary(manifest: manifest, mismatches: try source.check(manifest))
+        var summary = BackupSummary(manifest: manifest, differences: try source.check(manifest))
         if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
             defer { withExtendedLifetime(locks) {} }

@@ -1,0 +1,37 @@
+import Backup
+
+/// Where the states of a backup do not fit together.
+struct GroupDifferences {
+    private static let examplesMaximum = 10
+
+    private var chats: [CutCheck.Mismatch] = []
+    private(set) var notes: [CutCheck.NoteMismatch] = []
+
+    init() {}
+
+    init(_ check: CutCheck) { (chats, notes) = (check.mismatches, check.noteMismatches) }
+
+    func include(_ other: GroupDifferences) -> Bool {
+        Set(chats).isSuperset(of: other.chats) && Set(notes).isSuperset(of: other.notes)
+    }
+
+    /// For a backup that was kept, because its cluster had these differences too.
+    var warnings: [String] {
+        var warnings: [String] = []
+        if !chats.isEmpty {
+            let some = chats.prefix(Self.examplesMaximum).map { "\($0.chat)" }
+            warnings.append(
+                "membership and message groups disagreed in the cluster itself on the members of"
+                    + " \(chats.count) chats, such as \(some.joined(separator: " ")), and do so in"
+                    + " the backup")
+        }
+        if !notes.isEmpty {
+            let some = notes.prefix(Self.examplesMaximum).map { "\($0.sender) to \($0.receiver)" }
+            warnings.append(
+                "membership groups disagreed in the cluster itself on what they had told each other,"
+                    + " as after a recovery, and do so in the backup: "
+                    + some.joined(separator: ", "))
+        }
+        return warnings
+    }
+}
