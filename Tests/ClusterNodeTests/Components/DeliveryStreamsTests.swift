@@ -3,6 +3,7 @@ import ClusterNode
 import Membership
 import Messages
 import Peering
+import Placement
 import Replication
 import Settings
 import Testing
