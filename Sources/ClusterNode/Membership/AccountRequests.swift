@@ -38,8 +38,6 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
     private struct Step: Sendable {
         let group: ReplicaGroupID
         let kind: RoutedRequest.Kind
-        /// The reply of a group that has ended before its change was in force.
-        var unsettled: MembershipReply?
         var outcome: AccountCall.Outcome?
     }
 
@@ -51,13 +49,8 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
         var steps: [Step] = []
         var missingCount = 0
 
-        /// Whether the call may have changed something, apart from the step at `place`.
-        func mayHaveHappened(besides place: Int? = nil) -> Bool {
-            call.mayHaveHappened
-                || steps.indices.contains {
-                    steps[$0].unsettled != nil || $0 != place && steps[$0].kind != .query
-                }
-        }
+        /// Whether a command is under way, or has changed something.
+        var isInDoubt: Bool { call.mayHaveHappened || steps.contains { $0.kind != .query } }
     }
 
     private let timeout: Duration
@@ -115,7 +108,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
             for step in steps {
                 let sending = Self.sending(step.request, to: (step.group, step.partition))
                 if sending.kind == .decision, sending.payload.count > Limits.commandBytesMaximum {
-                    let response = open.mayHaveHappened() ? .failed(.timeout) : Self.tooLong
+                    let response = open.isInDoubt ? .failed(.timeout) : Self.tooLong
                     return end(id, with: response, for: open.purpose)
                 }
                 directives.append(
@@ -151,7 +144,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
     }
 
     private mutating func expire(_ open: Running, as id: RequestID) {
-        end(id, with: .failed(open.mayHaveHappened() ? .timeout : .noQuorum), for: open.purpose)
+        end(id, with: .failed(open.isInDoubt ? .timeout : .noQuorum), for: open.purpose)
     }
 
     // MARK: Steps
@@ -162,22 +155,9 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
     ) {
         guard var open = running.removeValue(forKey: step.call) else { return }
         shares.follow(accounts)
-        if open.steps[step.place].kind == .decision, case .membership(let reply) = response,
-            case .pending(let chat, let version, let isNew) = reply.decision
-        {
-            // The group has ended. The successor that has the chat goes on with its change.
-            let partition = PartitionID.inAccounts(chat)
-            let wait = PartitionCommand.awaitChange(chat, version: version, isNew: isNew)
-            let place = (shares.share(of: partition).group, partition)
-            directives.append(.send(Self.sending(.decide(.partition(wait)), to: place), for: step))
-            open.steps[step.place].unsettled = open.steps[step.place].unsettled ?? reply
-            timers.set(step.call, atNanoseconds: open.deadline.nanoseconds)
-            running[step.call] = open
-            return
-        }
         guard let outcome = outcome(of: open.steps[step.place], from: response) else {
             var failure = GatewayFailure.timeout
-            if !open.mayHaveHappened(besides: step.place), case .failed(let reason) = response {
+            if !open.call.mayHaveHappened, case .failed(let reason) = response {
                 failure = reason == .groupEnded ? .noQuorum : reason
             }
             return end(step.call, with: .failed(failure), for: open.purpose)
@@ -194,13 +174,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
 
     /// Nil if the step has failed.
     private func outcome(of step: Step, from response: ClusterResponse) -> AccountCall.Outcome? {
-        if let unsettled = step.unsettled {
-            guard case .membership(let reply) = response, case .settled = reply.decision else {
-                return nil
-            }
-            return .reply(unsettled.with(decision: reply.decision))
-        }
-        return switch response {
+        switch response {
         case .membership(let reply): .reply(reply)
         case .found(let answer): .answer(answer)
         // Only a new map leads to a new attempt, so the attempts come to an end.

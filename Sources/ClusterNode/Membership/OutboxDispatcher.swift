@@ -23,7 +23,7 @@ import Settings
 /// - Each message group has two `OutboxLane`s, each with a bounded number of changes in flight. So
 ///   neither a stuck group nor a long backlog delays the callers of other changes.
 /// - When the group ends, callers get the decision that is still pending. Their nodes ask the
-///   successor, see `AccountRequests`.
+///   successor, see `AccountCall`.
 package struct OutboxDispatcher: Sendable {
     /// What the dispatcher wants done, in array order.
     package enum Directive: Sendable {
