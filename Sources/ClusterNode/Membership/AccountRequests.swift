@@ -85,8 +85,8 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
             return directives.append(.answer(Self.tooLong, for: purpose))
         }
         lastCall += 1
-        let call = Running(call: AccountCall(request), purpose: purpose, deadline: now + timeout)
-        advance(call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
+        var call = Running(call: AccountCall(request), purpose: purpose, deadline: now + timeout)
+        advance(&call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
     }
 
     /// Only texts and lists that every rule forbids make a command too long.
@@ -94,7 +94,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
 
     /// - Parameter open: is not in `running`.
     private mutating func advance(
-        _ open: consuming Running, as id: RequestID, with outcomes: [AccountCall.Outcome],
+        _ open: inout Running, as id: RequestID, with outcomes: [AccountCall.Outcome],
         isFirst: Bool = false, at now: Instant
     ) {
         open.steps.removeAll(keepingCapacity: true)
@@ -104,7 +104,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
         case .pause(let duration):
             timers.set(id, atNanoseconds: min(now + duration, open.deadline).nanoseconds)
         case .send(let steps):
-            guard !steps.isEmpty else { return advance(open, as: id, with: [], at: now) }
+            guard !steps.isEmpty else { return advance(&open, as: id, with: [], at: now) }
             for step in steps {
                 let sending = Self.sending(step.request, to: (step.group, step.partition))
                 if sending.kind == .decision, sending.payload.count > Limits.commandBytesMaximum {
@@ -168,7 +168,7 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
             running[step.call] = open
         } else {
             let outcomes = open.steps.compactMap(\.outcome)
-            advance(open, as: step.call, with: outcomes, at: now)
+            advance(&open, as: step.call, with: outcomes, at: now)
         }
     }
 
@@ -191,12 +191,12 @@ package struct AccountRequests<Purpose: Sendable>: Sendable {
 
     package mutating func timeDidAdvance(to now: Instant, _ accounts: PartitionMap) {
         while let id = timers.popDue(atNanoseconds: now.nanoseconds) {
-            guard let open = running.removeValue(forKey: id) else { continue }
+            guard var open = running.removeValue(forKey: id) else { continue }
             if open.deadline <= now {
                 expire(open, as: id)
             } else {
                 shares.follow(accounts)
-                advance(open, as: id, with: [], at: now)
+                advance(&open, as: id, with: [], at: now)
             }
         }
     }

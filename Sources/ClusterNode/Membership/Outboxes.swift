@@ -4,6 +4,7 @@ import Gateway
 import Membership
 import Placement
 import Replication
+import Settings
 
 /// An `OutboxDispatcher` for each membership group that this node leads or has led. A turn visits
 /// only those that have work.
@@ -34,8 +35,8 @@ struct Outboxes: Sendable {
         return (group, taken ?? [])
     }
 
-    mutating func reuse(_ taken: [OutboxDispatcher.Directive], of group: ReplicaGroupID) {
-        dispatchers.update(group) { $0.reuse(taken) }
+    mutating func reuse(_ taken: consuming [OutboxDispatcher.Directive], of group: ReplicaGroupID) {
+        dispatchers[group]?.reuse(taken)
     }
 
     /// Calls the group's dispatcher, if it has one.

@@ -51,6 +51,21 @@ struct OutboxDispatcherTests {
         return outbox
     }
 
+    @Test("a settled reply still says what else its caller must wait for")
+    func keepsWrapping() {
+        var outbox = Self.leading(outbox: [])
+        let pending = MembershipReply.partition(
+            .after([], .pending(chat: Self.chat, version: 3, isNew: true)))
+        outbox.recordAdded(Self.record(3))
+        outbox.decided(.done(pending.encoded()), for: Self.caller)
+        outbox.changeApplied(Self.applied(at: 9), to: Self.chat, version: 3, at: Self.start)
+        var replies: [RequestResult] = []
+        for case .reply(let result, _) in outbox.takeDirectives() { replies.append(result) }
+        let settled = MembershipReply.partition(
+            .after([], .settled(chat: Self.chat, version: 3, seq: SequenceNumber(9), isNew: true)))
+        #expect(replies == [.done(settled.encoded())])
+    }
+
     @Test("when the group ends, callers get their pending decisions, and nothing is sent any more")
     func groupEnds() {
         var outbox = Self.waiting()
