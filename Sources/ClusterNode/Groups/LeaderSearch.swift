@@ -10,6 +10,9 @@ import Settings
 /// replica, and those that are not members any more or not yet. A former member may know only nodes
 /// that have left the group like itself.
 enum LeaderSearch {
+    /// In a larger cluster, the frequent questions of streams go to the voters only.
+    private static let askedNodesMaximum = 16
+
     /// Asks for the leader, or reports this node's replica to the one that others have named.
     static func check(_ group: GroupFacts) -> [GroupMessage] {
         guard let raft = group.raft else { return group.routedLeader == nil ? ask(group) : [] }
@@ -24,6 +27,15 @@ enum LeaderSearch {
         guard group.leader == nil else { return [] }
         return group.node.clusterNodes.filter { $0.id != group.node.id }
             .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }
+    }
+
+    /// A stream asks many times a second. All nodes asking all others would grow with their square.
+    static func askForStream(_ group: GroupFacts) -> [GroupMessage] {
+        guard group.node.clusterNodes.count > askedNodesMaximum, let assigned = group.plan?.voters
+        else { return ask(group) }
+        guard group.leader == nil else { return [] }
+        return Set(assigned + (group.writtenVoters ?? [])).subtracting([group.node.id]).sorted()
+            .map { GroupMessage(.whoLeads, of: group.id, to: $0) }
     }
 
     /// Names the leader to a node that asks, if this node reaches it.
