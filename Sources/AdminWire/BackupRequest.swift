@@ -25,7 +25,7 @@ public struct BackupRequest: AdminShape {
         case completed
     }
 
-    /// A node ends the hold by itself after this time. Calls wait during it, and give up after 10 s.
+    /// A node ends the hold by itself after this time. Calls that wait give up after 10 s.
     public static let holdMaximum: Duration = .seconds(5)
     /// Of a full part.
     public static let partBytes = 1 << 20

@@ -15,7 +15,7 @@ public struct CutCheck: Sendable {
         public let applied: UInt64
     }
 
-    /// The receiver lacks a note that the sender has removed, or has one that it has not queued.
+    /// The receiver lacks a note that the sender has removed, or has one from after its capture.
     public struct NoteMismatch: Hashable, Sendable {
         public let sender: ReplicaGroupID
         public let receiver: ReplicaGroupID

@@ -28,8 +28,8 @@ struct GroupDifferences {
         if !notes.isEmpty {
             let some = notes.prefix(Self.examplesMaximum).map { "\($0.sender) to \($0.receiver)" }
             warnings.append(
-                "membership groups disagreed in the cluster itself on what they had told each other,"
-                    + " as after a recovery, and do so in the backup: "
+                "membership groups disagreed in the cluster itself on what they had told each"
+                    + " other, as after a recovery, and do so in the backup: "
                     + some.joined(separator: ", "))
         }
         return warnings
