@@ -187,7 +187,7 @@ let modules: [Module] = [
             "FaultTesting", "ClusterNode", "Backup", "Gateway", "Replication", "HistoryStorage",
             "Peering", "CoordinationService", "ClientCore", "Configuration", "Coordination",
             "Messages", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire", "Placement", "Raft",
-            "LogStorage", "PushWire", "Base", "Settings",
+            "LogStorage", "PushWire", "ChatTypes", "Base", "Settings",
         ]),
     Module(
         name: "chaos", layer: .programs, kind: .test,

@@ -281,6 +281,14 @@ extension PlantedFault {
         case .sharedRunRemovedEarly: (.plan("splits"), "a shared run stays for all its readers")
         case .trimDropsAmendments: (.plan("splits"), "a trim keeps the amendments of its chats")
         case .hookPositionsLeftBehind: (.plan("splits"), "positions of hooks go with their chats")
+        case .updatesUnderSuccessor:
+            (.plan("split_accounts"), "a cursor keeps a user's position across a split")
+        case .noteAppliedTwice: (.plan("split_accounts"), "a repeated note is skipped")
+        case .answeredBeforeNotes:
+            (.plan("split_accounts"), "a call is answered when its notes are applied")
+        case .tokenAcceptedBeforeList:
+            (.plan("split_accounts"), "a token waits for the revocations of its user's group")
+        case .notesSentInHold: (.plan("split_backups"), "no note travels in a backup's hold")
         case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:
             (.plan("going_back"), "a backup replaces none of another timeline")

@@ -55,6 +55,15 @@ private struct Run: Sendable {
         probe(2, Double(20 + seconds)...Double(20 + seconds), .ok)
     }
 
+    /// At 10 s, g100000 with these voters takes the place of g1.
+    mutating func succeedAccounts(on voters: UInt16...) {
+        let voters = voters.map { NodeID($0) }
+        record.log.groupSightings += [
+            .init(ReplicaGroupID(100_000), at: at(10), leader: voters[0], voters: voters),
+            .init(ReplicaGroupID(1), at: at(11), leader: nil, voters: []),
+        ]
+    }
+
     /// A request that begins at 20 s and takes 6 s at each of these nodes.
     mutating func request(at indices: Int...) {
         for (place, index) in indices.enumerated() {
@@ -130,6 +139,16 @@ private struct ServiceCheckerTests {
         },
         Scenario(.violates, "a probe is never answered") { $0.probe(2, 20...31, .info) },
         Scenario(.violates, "another node is harmed") {
+            $0.failProbes(for: 11)
+            $0.fault(.isolate, on: 1, from: 19, to: 60)
+        },
+        Scenario(.violates, "a retired group needs no majority") {
+            $0.succeedAccounts(on: 1, 2, 3)
+            $0.failProbes(for: 11)
+            $0.fault(.isolate, on: 1, from: 19, to: 60)
+        },
+        Scenario(.passes, "a successor of the membership group has no majority") {
+            $0.succeedAccounts(on: 1)
             $0.failProbes(for: 11)
             $0.fault(.isolate, on: 1, from: 19, to: 60)
         },

@@ -25,6 +25,13 @@ public struct FaultPlan: Sendable {
     public var lateNodes = 0
     /// How many message groups the simulator's operator splits at most.
     public var splits = 0
+    /// How many membership groups it splits at most: the first one early, the others later.
+    public var accountSplits = 0
+    /// Further users, who act one after the other and check the effect of each answered call.
+    public var acquaintances = 0
+    /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
+    /// each node has a zone of its own.
+    public var zones = 0
     /// How often that operator drains or removes a node, or moves a replica. With it, the late
     /// nodes join from seeds.
     public var nodeChanges = 0

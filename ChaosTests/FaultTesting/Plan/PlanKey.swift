@@ -36,10 +36,15 @@ public struct PlanKey: Sendable {
         PlanKey("nodes", .count(\.nodes, 1...100), "nodes in all"),
         PlanKey("lateNodes", .count(\.lateNodes, 0...99), "those of them that join later"),
         PlanKey("splits", .count(\.splits, 0...64), "splits at random times"),
+        PlanKey("accountSplits", .count(\.accountSplits, 0...64), "splits of membership groups"),
+        PlanKey(
+            "acquaintances", .count(\.acquaintances, 0...16),
+            "further users, who check the effect of each call"),
+        PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
         PlanKey(
             "nodeChanges", .count(\.nodeChanges, 0...200),
             "drains, removals and moves at random times"),
-        PlanKey("shards", .count(\.shards, 1...64), "message groups"),
+        PlanKey("shards", .count(\.shards, 1...256), "message groups"),
         PlanKey(
             "replicaGraceSeconds", .number(\.replicaGraceSeconds, 0...3_600),
             "the absence until replicas move; 0 for the default"),

@@ -23,7 +23,7 @@ extension FaultPlan {
         self = reader.plan
     }
 
-    /// The coordination group, the membership group and the message groups.
+    /// The groups of the new cluster, before any split.
     public var groups: [ReplicaGroupID] {
         [GroupNumbers.coordination, GroupNumbers.membership]
             + (0..<shards).map { GroupNumbers.messages(of: ShardID(UInt16($0))) }
@@ -49,6 +49,10 @@ private struct PlanReader {
         // The coordination group must outlive the loss of two nodes.
         if plan.goesBack, plan.nodes != 5 { refuse("goesBack", "needs \"nodes\": 5") }
         if plan.hasBrokenLink, plan.nodes < 3 { refuse("brokenLink", "needs three nodes") }
+        if plan.zones > 0, plan.zones < 3 || plan.zones > plan.nodes - plan.lateNodes {
+            refuse("zones", "must be at least 3, with a node for each")
+        }
+        if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
     }

@@ -5,6 +5,8 @@ import Placement
 /// node waits longer than `pauseSecondsMaximum`.
 ///
 /// It must be the same majority: faults that hit one leader after the other may stop any cluster.
+/// A group counts from its first sighting until it is retired. A call may need the membership
+/// groups of a name, the actor, other users and the chat, so it counts as needing all of them.
 struct MajorityServes {
     /// One client waits for one answer.
     private struct Wait {
@@ -30,13 +32,25 @@ struct MajorityServes {
 
     private let record: RunRecord
     private let harms: Spans<NodeID>
+    /// Those of the plan and their successors, ascending.
+    private let allGroups: [ReplicaGroupID]
     private let groups: [ReplicaGroupID: Spans<FaultLog.GroupSighting>]
+    /// Only for lookups.
+    private let retirements: [ReplicaGroupID: WorldTime]
 
     private init(_ record: RunRecord) {
         self.record = record
         harms = record.harms
+        let seen = record.log.groupSightings
+        allGroups = Set(record.plan.groups + seen.map(\.group)).sorted()
         groups = Dictionary(
-            uniqueKeysWithValues: record.plan.groups.map { ($0, record.log.sightings(of: $0)) })
+            uniqueKeysWithValues: allGroups.map { ($0, record.log.sightings(of: $0)) })
+        var retirements: [ReplicaGroupID: WorldTime] = [:]
+        for sighting in seen {
+            let isGone = sighting.leader == nil && sighting.voters.isEmpty
+            retirements[sighting.group] = isGone ? sighting.at : nil
+        }
+        self.retirements = retirements
     }
 
     static func finding(in record: RunRecord) -> Finding {
@@ -57,7 +71,7 @@ struct MajorityServes {
             "\(sent.count.groupedDigits) probes, \((requests.count + sends.count).groupedDigits)"
             + " operations; longest wait \(Nanoseconds.inSeconds(longest))"
         // A refusal ends a wait, so a group that refuses everything would pass.
-        for group in record.plan.groups {
+        for group in checker.allGroups {
             let own = Probe.all(of: group, in: record.history)
             if !own.isEmpty, !own.contains(where: { $0.outcome == .ok }) {
                 finding.doubts.append("no node accepted a probe for \(group)")
@@ -69,14 +83,17 @@ struct MajorityServes {
     // MARK: Waits
 
     private var probes: [Wait] {
-        let common = [GroupNumbers.coordination, GroupNumbers.membership]
-        return record.plan.groups.flatMap { group in
+        let common = allGroups.filter { !GroupNumbers.storesMessages($0) }
+        let successors = allGroups.filter(GroupNumbers.isSuccessor)
+        return allGroups.flatMap { group in
+            // A probe keeps the name of its group when its chat passes to a successor.
+            let needed = common + [group] + (retirements[group] == nil ? [] : successors)
             let all = Probe.all(of: group, in: record.history)
             return record.plan.nodeIDs.enumerated().flatMap { index, node in
                 Probe.waits(of: all.filter { $0.node == index }).map { wait in
                     Wait(
                         subject: "a client of \(node) with a chat in \(group)",
-                        groups: common + [group], stays: [Stay(node: node, times: wait.times)],
+                        groups: needed, stays: [Stay(node: node, times: wait.times)],
                         operations: { wait.probes.map { Self.sentence($0, node) } })
                 }
             }
@@ -97,7 +114,7 @@ struct MajorityServes {
         }
         return all.map { attempts in
             Wait(
-                subject: "a request of client\(attempts[0].client + 1)", groups: record.plan.groups,
+                subject: "a request of client\(attempts[0].client + 1)", groups: allGroups,
                 stays: attempts.map { Stay(node: Self.node(at: $0.node), times: $0.times) },
                 operations: { attempts.map(Self.sentence) })
         }
@@ -108,7 +125,7 @@ struct MajorityServes {
             guard let completed = send.completed, completed >= send.invoked else { return nil }
             let times = send.invoked...completed
             return Wait(
-                subject: "a message of client\(send.client + 1)", groups: record.plan.groups,
+                subject: "a message of client\(send.client + 1)", groups: allGroups,
                 stays: [Stay(node: nil, times: times)],
                 operations: {
                     ["\(send.user) sent '\(send.text)' to \(send.chat) \(times.inWords)"]
@@ -186,12 +203,13 @@ struct MajorityServes {
     private func hasMajority(
         _ group: ReplicaGroupID, without harmed: Set<NodeID>, _ times: ClosedRange<WorldTime>
     ) -> Bool {
-        let sightings = groups[group]?.overlapping(times) ?? []
         guard !harmed.isEmpty else { return true }
-        return !sightings.isEmpty
-            && sightings.allSatisfy {
-                $0.value.voters.count(where: harmed.contains) * 2 < $0.value.voters.count
-            }
+        let sightings = groups[group]?.overlapping(times) ?? []
+        guard !sightings.isEmpty else { return GroupNumbers.isSuccessor(group) }
+        return sightings.allSatisfy {
+            $0.value.at == retirements[group]
+                || $0.value.voters.count(where: harmed.contains) * 2 < $0.value.voters.count
+        }
     }
 
     /// Leaves out the time at harmed nodes, and that in which the run itself was held up.

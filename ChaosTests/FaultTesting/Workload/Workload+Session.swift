@@ -65,7 +65,9 @@ extension Workload {
     private mutating func watchEverybody(_ client: Int, _ world: inout some ClientWorld) {
         guard peoplePercent > 0 else { return }
         var directives: [ChatClientDirective] = []
-        let everybody = clients.indices.map { UserID(UInt64($0) + 1) }
+        // One membership group gives the first ids, so those who register later are watched, too.
+        var everybody = clients.indices.map { UserID(UInt64($0) + 1) }
+        everybody += users.compactMap(\.self).filter { !everybody.contains($0) }
         clients[client].session?.watch(everybody, into: &directives)
         perform(directives, client, &world)
     }

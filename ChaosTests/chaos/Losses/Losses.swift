@@ -24,8 +24,12 @@ final class Losses: RunPart {
                 PlanFailure.Problem(line: step.line, "\"\(step.kind)\" \($0)")
             }
         }
-        for (key, count) in [("splits", plan.splits), ("nodeChanges", plan.nodeChanges)]
-        where count > 0 {
+        let simulated = [
+            ("splits", plan.splits), ("accountSplits", plan.accountSplits),
+            ("nodeChanges", plan.nodeChanges), ("acquaintances", plan.acquaintances),
+            ("zones", plan.zones),
+        ]
+        for (key, count) in simulated where count > 0 {
             found.append(plan.problem(with: key, "only the simulator has \"\(key)\": use steps"))
         }
         if plan.goesBack, let obstacle = obstacle(in: plan) {

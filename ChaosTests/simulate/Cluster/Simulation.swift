@@ -20,6 +20,8 @@ public struct Simulation: Sendable {
     var nemesis: Nemesis
     private var growth: GrowthOperator
     var phase = Phase.faults
+    /// Keeps the run from reading and checking while acquaintances are in a call.
+    var isHeld = false
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
     private var phaseBegan = WorldTime.start
@@ -70,11 +72,21 @@ public struct Simulation: Sendable {
             cluster.events.schedule(.step(index), at: time)
         }
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
-        while phase != .done, step() {
-            if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
-            if !cluster.violations.isEmpty || !workload.violations.isEmpty { return result }
+        var people: [Person] = []
+        var gone: [UserID] = []
+        if plan.acquaintances > 0 {
+            let circle = perform(Acquaintances(self))
+            (people, gone) = (circle.people, circle.gone)
         }
-        guard phase == .done, plan.goesBack else { return result }
+        while phase != .done, !hasViolations, step() {
+            if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
+        }
+        guard phase == .done, !hasViolations else { return result }
+        if plan.splitsAccounts || plan.acquaintances > 0, !cluster.isRestored {
+            perform(FinalAudit(simulation: self, people: people, gone: gone))
+        }
+        if plan.zones > 0, !hasViolations { perform(ZoneLoss(self)) }
+        guard plan.goesBack, !hasViolations else { return result }
         var rewind = Rewind(self)
         var found: [Violation] = []
         do throws(Violation) { try rewind.run() } catch { found = [error] }
@@ -84,6 +96,20 @@ public struct Simulation: Sendable {
         }
         (cluster.violations, workload.violations) = (stillValid + found, [])
         return result
+    }
+
+    var hasViolations: Bool { !cluster.violations.isEmpty || !workload.violations.isEmpty }
+
+    /// Goes on from where the caller has left the run.
+    @discardableResult
+    private mutating func perform<Part: Caller>(_ part: Part) -> Part {
+        var part = part
+        var found: [Violation] = []
+        do throws(Violation) { try part.run() } catch { found = [error] }
+        self = part.simulation
+        // A violation of the run ends the caller's wait, too.
+        if !hasViolations { cluster.violations = found }
+        return part
     }
 
     /// Handles the next event. Returns false if the run counts as stuck.
@@ -142,6 +168,7 @@ public struct Simulation: Sendable {
             cluster.sweep()
             BadDayChecks.sweep(&cluster, workload)
         }
+        cluster.checkRevokedTokens()
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
         if plan.isLive, cluster.hook.record.since == nil, cluster.busyReadersCount() != nil {
             cluster.hook.record.since = cluster.now
@@ -218,7 +245,7 @@ public struct Simulation: Sendable {
 
     /// Whether all requests have responses and all replicas have applied the same entries.
     private var isQuiet: Bool {
-        workload.isIdle && stage.isIdle && coordination.isIdle && cluster.second == nil
+        !isHeld && workload.isIdle && stage.isIdle && coordination.isIdle && cluster.second == nil
             && cluster.hasConverged && cluster.unfinishedChange == nil
     }
 

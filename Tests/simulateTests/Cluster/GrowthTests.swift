@@ -22,6 +22,21 @@ struct GrowthTests {
         #expect(result.growth.contains(.splitAgain))
     }
 
+    @Test("acquaintances see the effects of their calls while membership groups are split")
+    func accounts() {
+        let result = Self.run {
+            ($0.shards, $0.accountSplits, $0.acquaintances, $0.faultSeconds) = (1, 2, 4, 8)
+        }
+        #expect(result.violations.isEmpty, "\(result.violations)")
+        #expect(result.growth.count { $0 == .accountsSplit } == 1)
+    }
+
+    @Test("a cluster serves without one of three zones")
+    func zones() {
+        let result = Self.run { ($0.nodes, $0.zones, $0.faultSeconds) = (6, 3, 2) }
+        #expect(result.violations.isEmpty, "\(result.violations)")
+    }
+
     @Test("late nodes join from seeds")
     func joins() {
         let result = Self.run { ($0.nodes, $0.lateNodes, $0.nodeChanges) = (5, 2, 1) }

@@ -1,3 +1,6 @@
+import Base
+import Placement
+
 /// A moment of a change at which the simulator aims a fault.
 public enum CrashPoint: String, CaseIterable, Sendable {
     /// The controller has just proposed a step of a change.
@@ -21,6 +24,8 @@ public enum CrashPoint: String, CaseIterable, Sendable {
     case noSpaceForSuccessors
     /// A node writes a trimmed run.
     case inTrim
+    /// The leader of a membership group has notes that it has not removed yet.
+    case notesInFlight
 
     static let ofJoins: [CrashPoint] = [.seed, .newNode, .newNodeForGood]
     static let ofSplits: [CrashPoint] = [
@@ -42,6 +47,10 @@ public enum GrowthCase: Hashable, Sendable {
     case split
     /// The parent was a successor itself.
     case splitAgain
+    case accountsSplit
+    case accountsSplitAgain
+    /// A membership group had no majority, and the users of another one were served.
+    case accountsAway
     /// The coordination group was recovered from a replica that lacked a split.
     case planLost
     case crash(CrashPoint)
@@ -49,8 +58,14 @@ public enum GrowthCase: Hashable, Sendable {
     static let all: [GrowthCase] =
         [
             .joined, .drained, .removed, .removedLost, .oldDiskRefused, .moved, .split, .splitAgain,
-            .planLost,
+            .accountsSplit, .accountsSplitAgain, .accountsAway, .planLost,
         ] + CrashPoint.allCases.map(GrowthCase.crash)
+
+    static func ofSplit(of group: ReplicaGroupID) -> GrowthCase {
+        let isAgain = GroupNumbers.isSuccessor(group)
+        if GroupNumbers.storesMessages(group) { return isAgain ? .splitAgain : .split }
+        return isAgain ? .accountsSplitAgain : .accountsSplit
+    }
 
     var name: String {
         if case .crash(let point) = self { "crash.\(point)" } else { "\(self)" }

@@ -1,3 +1,4 @@
+import Configuration
 import Settings
 import Base
 import ClusterNode
@@ -8,8 +9,14 @@ import Raft
 import ZooKeeperWire
 
 extension FaultPlan {
-    /// Whether an operator changes the cluster's nodes or groups during the run.
-    var grows: Bool { splits > 0 || nodeChanges > 0 }
+    /// Whether the cluster's nodes or groups change during the run.
+    var grows: Bool { splits > 0 || nodeChanges > 0 || splitsAccounts }
+
+    var splitsAccounts: Bool { accountSplits > 0 || splitsBySize }
+
+    private var splitsBySize: Bool {
+        settings.contains { $0.key.name.hasPrefix("split") && $0.value > 0 }
+    }
 }
 
 /// The nodes and groups of the cluster, as the newest replica of the tree has them.
@@ -33,17 +40,28 @@ struct GrowthLedger: Sendable {
         guard !assignments.isEmpty else { return founded }
         return assignments.map { id, assignment in
             GroupPlan(
-                id: id, kind: founded.first { $0.id == id }?.kind ?? .messages,
+                id: id,
+                kind: founded.first { $0.id == id }?.kind
+                    ?? (GroupNumbers.storesAccounts(id) ? .membership : .messages),
                 shard: GroupNumbers.shard(of: id), voters: assignment.voters,
                 preferredLeader: assignment.preferredLeader)
         }
     }
 
-    /// The message groups that have not been told to end.
+    /// The groups of messages and of accounts that have not been told to end.
     var servingGroups: [ReplicaGroupID] {
         groups.map(\.id).filter {
-            GroupNumbers.storesMessages($0) && assignments[$0]?.successors.isEmpty != false
+            $0 != GroupNumbers.coordination && assignments[$0]?.successors.isEmpty != false
         }
+    }
+
+    var messageGroups: [ReplicaGroupID] { servingGroups.filter(GroupNumbers.storesMessages) }
+    var membershipGroups: [ReplicaGroupID] { servingGroups.filter(GroupNumbers.storesAccounts) }
+
+    /// The group that serves a partition of accounts.
+    func membershipGroup(of partition: PartitionID) -> ReplicaGroupID {
+        membershipGroups.first { assignments[$0]?.partitions?.contains(partition.rawValue) == true }
+            ?? GroupNumbers.membership
     }
 
     var isSplitting: Bool { assignments.values.contains { !$0.successors.isEmpty } }

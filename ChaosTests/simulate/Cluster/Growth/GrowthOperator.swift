@@ -12,7 +12,10 @@ struct GrowthOperator: Sendable {
     private enum Task: Equatable {
         case join(Int)
         case split
+        case splitAccounts
         case changeNode
+
+        var isSplit: Bool { self == .split || self == .splitAccounts }
     }
 
     private enum Order {
@@ -40,12 +43,17 @@ struct GrowthOperator: Sendable {
         let span = max(0, plan.faultSeconds * 1_000 - first)
         for task in joiners.map(Task.join) + repeatElement(.split, count: plan.splits)
             + repeatElement(.changeNode, count: plan.nodeChanges)
+            + repeatElement(.splitAccounts, count: max(0, plan.accountSplits - 1))
         {
             // Early joins leave time to use the new nodes.
             let last = if case .join = task { span / 2 } else { span }
             let time = (first + random.within(0...last)) * Nanoseconds.millisecond
             tasks.append((WorldTime(nanoseconds: time), task))
         }
+        // Most of the run has several membership groups. Some seeds split before anybody registers.
+        guard plan.accountSplits > 0 else { return }
+        let early = random.within(0...first) * Nanoseconds.millisecond
+        tasks.insert((WorldTime(nanoseconds: early), .splitAccounts), at: 0)
     }
 
     // MARK: During the faults
@@ -55,7 +63,7 @@ struct GrowthOperator: Sendable {
 
         let isSplitDue = orders.contains { if case .split = $0.order { true } else { false } }
         let isBusy = isSplitDue || cluster.growth.isSplitting || cluster.growth.assignments.isEmpty
-        let due = tasks.firstIndex { $0.at <= cluster.now && !($0.task == .split && isBusy) }
+        let due = tasks.firstIndex { $0.at <= cluster.now && !($0.task.isSplit && isBusy) }
         if let due { begin(tasks.remove(at: due).task, &cluster) }
         for node in cluster.nodes.indices where cluster.nodes[node].status == .outside {
             let state = cluster.growth.state(of: node)
@@ -64,7 +72,13 @@ struct GrowthOperator: Sendable {
         }
         for (until, order) in exchange(&orders, with: []) {
             guard isTaken(order, cluster.growth) else {
-                guard cluster.now < until else { continue }
+                guard cluster.now < until else {
+                    // Much of a run depends on this split, so it is ordered again.
+                    if case .split(GroupNumbers.membership) = order {
+                        tasks.insert((cluster.now, .splitAccounts), at: 0)
+                    }
+                    continue
+                }
                 orders.append((until, order))
                 send(order, &cluster)
                 continue
@@ -78,10 +92,11 @@ struct GrowthOperator: Sendable {
         case .join(let node):
             arm(CrashPoint.ofJoins, &cluster)
             cluster.admit(node)
-        case .split:
+        case .split, .splitAccounts:
             arm(CrashPoint.ofSplits, &cluster)
             // The newest groups make further generations.
-            let groups = cluster.growth.servingGroups
+            let groups =
+                task == .split ? cluster.growth.messageGroups : cluster.growth.membershipGroups
             let group = random.choice(of: random.chance(0.5) ? groups : Array(groups.suffix(2)))
             give(.split(group), at: cluster.now)
         case .changeNode: changeNode(&cluster)

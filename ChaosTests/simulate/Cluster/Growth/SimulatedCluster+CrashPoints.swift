@@ -69,6 +69,10 @@ extension SimulatedCluster {
             }
             return isDue && aim.random.chance(point == .afterSuccessors ? 0.02 : 0.1) ? node : nil
         case .inTrim: return nil
+        case .notesInFlight:
+            // A note waits for several turns, so this meets each step of its way.
+            let isDue = groupsWithNotes(on: node).contains { leads(node, $0) }
+            return isDue && aim.random.chance(0.15) ? node : nil
         }
     }
 

@@ -20,10 +20,11 @@ extension SimulatedCluster {
         guard !isRestored else { return }
         for end in ends(on: node) where growth.ends[end.parent.group] == nil {
             growth.ends[end.parent.group] = end
-            growth.cases.append(GroupNumbers.isSuccessor(end.parent.group) ? .splitAgain : .split)
+            growth.cases.append(.ofSplit(of: end.parent.group))
             for successor in end.successors { raft.begin(successor.group, after: end.index) }
         }
         checkSuccessors(on: node)
+        tryRevokedTokens(on: node)
         if nodes[node].startedGone, nodes[node].process.readFirst({ $0.isReadyForClients }) == true
         {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is gone, and serves again"))
@@ -35,6 +36,14 @@ extension SimulatedCluster {
         nodes[node].process.readFirst { process in
             process.groups.compactMap { process.rules(of: $0)?.end }
         } ?? []
+    }
+
+    /// The node's membership groups whose notes wait for their receivers.
+    func groupsWithNotes(on node: Int) -> [ReplicaGroupID] {
+        guard nodes[node].isUp else { return [] }
+        return nodes[node].process.read(at: 0) { process in
+            process.groups.filter { process.notesCount(of: $0) > 0 }
+        }
     }
 
     /// After a loss of data a lower index can be the newer one, so then the leader's tree counts.
@@ -145,7 +154,7 @@ extension SimulatedCluster {
         return nodes.indices.lazy.compactMap(leftover).first
     }
 
-    /// Names a replica, a run or a part that the node should have given up.
+    /// Names a replica, a run or a note that the node should have given up.
     private func leftover(on node: Int) -> String? {
         guard let process = nodes[node].process.first else { return nil }
         var needed: Set<FileName> = []
@@ -165,5 +174,6 @@ extension SimulatedCluster {
                 && !needed.contains(file)
         }
         return stray.map { "n\(node + 1) keeps \($0)" }
+            ?? groupsWithNotes(on: node).first.map { "notes of \($0) wait on n\(node + 1)" }
     }
 }

@@ -19,7 +19,9 @@ extension SimulatedCluster {
         if ends(on: request.receiver).contains(where: { $0.parent.group == request.group }) {
             growth.lateRequests.insert(request)
         }
-        guard GroupNumbers.isSuccessor(request.group), routed.kind == .command else { return }
+        guard GroupNumbers.isSuccessor(request.group), GroupNumbers.storesMessages(request.group),
+            routed.kind == .command
+        else { return }
         let command = try MessageCommand(decoding: routed.payload)
         guard case .post = command, let chat = command.chat,
             let owner = nodes[request.sender].process.readFirst({ $0.partitions.group(of: chat) }),

@@ -78,7 +78,8 @@ struct ClusterBlueprint: Sendable {
             NodeDescription(
                 id: $0,
                 clientURL: "http://\(SimulatedCluster.address(ofNode: $0.index))",
-                peerAddress: peerAddress(of: $0))
+                peerAddress: peerAddress(of: $0), host: plan.zones > 0 ? "h\($0)" : "",
+                zone: plan.zones > 0 ? plan.zone(of: $0) : "")
         }
         let groups = groups(plan, ids)
         return ids.map { id in
@@ -110,7 +111,7 @@ struct ClusterBlueprint: Sendable {
             + shards.map { GroupNumbers.messages(of: $0) }
         let placement = ReplicaPlacement(
             groups: numbers,
-            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: "z\($0)") },
+            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: plan.zone(of: $0)) },
             replicas: min(3, ids.count))
         return numbers.map { number in
             let shard = GroupNumbers.shard(of: number)

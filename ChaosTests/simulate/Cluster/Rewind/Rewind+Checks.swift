@@ -1,3 +1,4 @@
+import Placement
 import AdminWire
 import Base
 import ChatWire
@@ -26,7 +27,7 @@ extension Rewind {
     }
 
     mutating func remember() throws(Violation) -> Memory {
-        let response = try call(.chats(cursor: nil, limit: 100), token: people[0].session.token)
+        let response = try call(Request(.chats(cursor: nil, limit: 100)), as: people[0])
         let page = try decode(response, ConversationPage.init(decoding:))
         return Memory(people: people, chats: chats, messages: messages, cursor: page.cursor)
     }
@@ -50,27 +51,25 @@ extension Rewind {
         people += try checkTokens(of: old.people.dropFirst())
         if isAnyLost { try expectReset(of: old.cursor) }
         for chat in old.chats { try checkMembers(of: chat) }
+        if cluster.plan.splitsAccounts { try checkAccounts(after: old) }
     }
 
     /// A new cluster gives the same ids, to as many people as the old one had.
     mutating func checkNewCluster(after old: Memory) throws(Violation) {
         (people, chats) = ([], [])
-        while people.last?.session.user ?? UserID(0) < old.people[old.people.count - 1].session.user
-        {
+        while people.last?.user ?? UserID(0) < old.people[old.people.count - 1].user {
             try live(steps: 10)
         }
         _ = try checkTokens(of: old.people[...])
-        guard let same = people.first(where: { $0.session.user == old.people[0].session.user })
+        guard let same = people.first(where: { $0.user == old.people[0].user })
         else { return }
         people[0] = same
         try expectReset(of: old.cursor)
     }
 
     mutating func checkVoidedTokens() throws(Violation) {
-        let (began, request) = (cluster.now, AdminRoutes.voidTokens().request)
-        let route = APIRoute("POST", Bytes(request.target))
-        let token = Bytes(ClusterBlueprint.adminToken)
-        let response = try call(route, body: request.body, token: token, on: .admin)
+        let began = cluster.now
+        let response = try call(Request(AdminRoutes.voidTokens()))
         _ = try decode(response) { $0 }
         if let person = try checkTokens(of: people[...]).first {
             throw Violation("VoidTokensAreRefused", "the token of \(person.name) still works")
@@ -106,18 +105,25 @@ extension Rewind {
         }
     }
 
-    /// The clients of the run's first part are still connected.
+    /// The clients of the run's first part are still connected. A membership group concerns only
+    /// its own users.
     func expectNoSession(
-        from time: WorldTime, _ what: String, rule: String = "StaleCursorsAreReset"
+        from time: WorldTime, _ what: String, of group: ReplicaGroupID? = nil,
+        rule: String = "StaleCursorsAreReset"
     ) throws(Violation) {
         for client in simulation.workload.clients(connectedBefore: time) {
+            if let group, GroupNumbers.storesAccounts(group),
+                simulation.workload.user(of: client).map(membershipGroup(of:)) != group
+            {
+                continue
+            }
             throw Violation(rule, "the session of client\(client + 1) outlives \(what)")
         }
     }
 
     mutating func isThere(_ message: Message) throws(Violation) -> Bool {
         let before = SequenceNumber(message.seq.rawValue - 1)
-        let response = try call(.read(message.chat, after: before), as: people[0])
+        let response = try call(Request(.read(message.chat, after: before)), as: people[0])
         guard response.status != 404 else { return false }
         return try decode(response, EntryPage.init(decoding:)).entries.first?.text == message.text
     }
@@ -126,7 +132,7 @@ extension Rewind {
     private mutating func checkTokens(of old: ArraySlice<Person>) throws(Violation) -> [Person] {
         var living: [Person] = []
         for person in old {
-            let response = try call(APIRoute("GET", "/v1/users/me"), token: person.session.token)
+            let response = try call(Request(.ownUser), as: person)
             if response.status == 401 || response.status == 404 { continue }
             let account = response.body.text ?? ""
             guard account.contains("\"\(person.name)\"") else {
@@ -138,7 +144,7 @@ extension Rewind {
     }
 
     private mutating func expectReset(of cursor: Bytes) throws(Violation) {
-        let response = try call(.chats(cursor: cursor, limit: 100), token: people[0].session.token)
+        let response = try call(Request(.chats(cursor: cursor, limit: 100)), as: people[0])
         guard !(try decode(response, ConversationPage.init(decoding:)).isReset) else { return }
         throw Violation("StaleCursorsAreReset", "a cursor from before the loss gets no reset")
     }
@@ -147,11 +153,11 @@ extension Rewind {
     /// first finds needless shows whether the second agrees.
     private mutating func checkMembers(of chat: ChatID) throws(Violation) {
         for person in others {
-            let (user, adds) = (person.session.user, random.chance(0.5))
+            let (user, adds) = (person.user, random.chance(0.5))
             let change: ChatRequest =
                 adds ? .add(user, to: chat, change: 0) : .remove(user, from: chat, change: 0)
-            let status = try call(change, as: people[0]).status
-            let reads = try call(.read(chat, after: nil), as: person).status == 200
+            let status = try call(Request(change), as: people[0]).status
+            let reads = try call(Request(.read(chat, after: nil)), as: person).status == 200
             guard reads != (adds && status < 300) else { continue }
             throw Violation(
                 "GroupsAgreeOnChats",

@@ -9,7 +9,7 @@ import Raft
 extension Rewind {
     /// The newest successor, or the first group if there is none.
     var lostMessageGroup: ReplicaGroupID {
-        let groups = cluster.growth.servingGroups
+        let groups = cluster.growth.messageGroups
         return groups.last(where: GroupNumbers.isSuccessor) ?? groups[0]
     }
 

@@ -10,24 +10,17 @@ import Settings
 /// The last part of a run that goes back in time. People register and write, all that is lost, and
 /// the operator brings the cluster back. The usual checkers assume that nothing is ever lost, so
 /// this part has its own: see `Rewind+Checks`.
-///
-/// It reads from top to bottom: each call runs the simulation until its answer is there.
-struct Rewind {
+struct Rewind: Caller {
     enum Kind: CaseIterable {
         /// From a backup, with one call on each machine.
         case restore
-        /// Two of three disks of the membership group are lost.
+        /// Two of three disks of a membership group are lost.
         case recoverAccounts
         case recoverMessages
         /// All disks are lost, and the secrets are kept.
         case beginAnew
         /// The coordination group goes on from a replica that has missed a split.
         case recoverCoordination
-    }
-
-    struct Person {
-        let name: String
-        var session: SessionAnswer
     }
 
     /// A message that was acknowledged.
@@ -44,27 +37,23 @@ struct Rewind {
     var chats: [ChatID] = []
     var messages: [Message] = []
 
-    var cluster: SimulatedCluster {
-        _read { yield simulation.cluster }
-        _modify { yield &simulation.cluster }
-    }
-
     init(_ simulation: consuming Simulation) {
         random = Chance(seed: simulation.seed).stream(.nemesis, member: 1)
         self.simulation = simulation
     }
 
     mutating func run() throws(Violation) {
-        let skipped: Kind = cluster.plan.splits > 0 ? .beginAnew : .recoverCoordination
+        let skipped: Kind = cluster.plan.grows ? .beginAnew : .recoverCoordination
         let kind = random.choice(of: Kind.allCases.filter { $0 != skipped })
         cluster.isRestored = true
         cluster.transcript.note(cluster.now, "going back in time: \(kind)")
         try live(steps: 6)
+        if cluster.plan.splitsAccounts, random.chance(0.5) { try checkAccountsAway() }
         if random.chance(0.3) { try checkVoidedTokens() }
         if random.chance(0.3) { try checkCrash() }
         switch kind {
         case .restore: try restore()
-        case .recoverAccounts: try recover(GroupNumbers.membership)
+        case .recoverAccounts: try recover(lostMembershipGroup())
         case .recoverMessages: try recover(lostMessageGroup)
         case .beginAnew: try beginAnew()
         case .recoverCoordination: try recoverCoordination()
@@ -79,12 +68,27 @@ struct Rewind {
             let (chat, other) = (random.choice(of: chats), random.choice(of: others))
             switch random.below(5) {
             case 0: chats.append(try createChat())
-            case 1: _ = try call(.add(other.session.user, to: chat, change: 0), as: people[0])
-            case 2: _ = try call(.remove(other.session.user, from: chat, change: 0), as: people[0])
+            case 1: _ = try call(Request(.add(other.user, to: chat, change: 0)), as: people[0])
+            case 2: _ = try call(Request(.removeMember(chat, other.user)), as: people[0])
             default: try write(to: chat)
             }
         }
         try write(to: random.choice(of: chats))
+        if cluster.plan.splitsAccounts { try makeFriends() }
+    }
+
+    mutating func createChat() throws(Violation) -> ChatID {
+        let members = random.shuffled(others).prefix(2).map(\.user)
+        return try decode(
+            try call(.createGroup(with: members), as: people[0]), ConversationAnswer.init(decoding:)
+        ).chat
+    }
+
+    mutating func write(to chat: ChatID) throws(Violation) {
+        let text = Bytes("at \(cluster.now) " + String(repeating: "x", count: 300))
+        let response = try call(post(text, to: chat), as: people[0])
+        let receipt = try decode(response, SendReceipt.init(decoding:))
+        messages.append(Message(chat: chat, seq: receipt.seq, text: text))
     }
 
     var others: [Person] { Array(people.dropFirst()) }
@@ -117,9 +121,7 @@ struct Rewind {
     private mutating func recover(_ group: ReplicaGroupID) throws(Violation) {
         var planned = cluster.growth.groups.first { $0.id == group }?.voters ?? []
         // The controller may have assigned a move that the group has not made yet.
-        if cluster.plan.grows, let present = cluster.configurations[group]?.configuration {
-            planned = present.voters.map(\.node).sorted()
-        }
+        if cluster.plan.grows, let present = cluster.voters(of: group) { planned = present }
         let voters = random.shuffled(planned).map { Int($0.rawValue) - 1 }
         stop([voters[0]])
         try live(steps: 12)
@@ -131,7 +133,7 @@ struct Rewind {
         let began = cluster.now
         try recoverAllGroups()
         try startAll()
-        try expectNoSession(from: began, "the recovery")
+        try expectNoSession(from: began, "the recovery", of: group)
         try check(after: lost)
     }
 
@@ -159,40 +161,5 @@ struct Rewind {
             pass(seconds: 3)
         }
         throw Violation("WorkCompletes", "groups cannot be recovered:" + cluster.unfinished)
-    }
-
-    // MARK: Processes
-
-    mutating func stop(_ nodes: [Int]) {
-        for node in nodes {
-            cluster.nodes[node].awayUntil = cluster.now.advanced(by: 3_600 * Nanoseconds.second)
-            cluster.end(node, by: .kill)
-        }
-    }
-
-    mutating func start(_ node: Int, after nanoseconds: Int64) {
-        cluster.nodes[node].awayUntil = cluster.now
-        cluster.scheduleStart(node, after: nanoseconds)
-    }
-
-    mutating func startAll() throws(Violation) {
-        for node in cluster.nodes.indices { start(node, after: 1) }
-        try settle()
-        // The groups compare their chats.
-        pass(seconds: 5)
-    }
-
-    /// Waits until all nodes are ready, and all groups have their leaders and voters.
-    mutating func settle() throws(Violation) {
-        for _ in 0..<120 {
-            pass(nanoseconds: 500 * Nanoseconds.millisecond)
-            let groups = cluster.survey().groups
-            if cluster.isSound, groups.allSatisfy({ $0.leader != nil && $0.voters.count >= 3 }),
-                cluster.unfinishedChange == nil
-            {
-                return
-            }
-        }
-        throw Violation("WorkCompletes", "the cluster does not come back:" + cluster.unfinished)
     }
 }

@@ -1,3 +1,5 @@
+import HTTPWire
+import AdminWire
 import Placement
 import Backup
 import Base
@@ -65,32 +67,85 @@ extension VirtualDisk {
 }
 
 extension Rewind {
-    /// Takes each group from its leader, while nobody writes.
+    /// One group as its leader had it.
+    private struct Capture {
+        let index: LogIndex
+        let state: Bytes
+        let runs: [Run]
+        let files: SortedMap<FileName, Bytes>
+    }
+
+    /// Takes each group from its leader. One membership group is taken while nobody writes. Several
+    /// are taken one after the other in the nodes' hold, while calls send notes between them.
     mutating func backUp() throws(Violation) -> SimulatedBackup {
         try settle()
-        let shares = cluster.nodes[0].process.first?.partitions.shares ?? []
-        guard let layout = BackupGroups(shares) else {
-            throw Violation("BackupsOpen", "n1 routes by \(shares)")
+        let process = cluster.nodes[0].process.first
+        let (shares, accounts) = (process?.partitions.shares ?? [], process?.accounts.shares ?? [])
+        let isBusy = accounts.count > 1
+        guard let layout = BackupGroups(shares, accounts: isBusy ? accounts : []) else {
+            throw Violation("BackupsOpen", "n1 routes by \(shares) and \(accounts)")
         }
+        if isBusy { try askAll(.begin) }
+        var captures = SortedMap<ReplicaGroupID, Capture>()
+        for id in layout.ids.filter(GroupNumbers.storesMessages) { captures[id] = try capture(id) }
+        for id in layout.ids.filter(GroupNumbers.storesAccounts) {
+            if isBusy {
+                for _ in 0..<6 { send(friendlyRequest()) }
+                pass(nanoseconds: 100 * Nanoseconds.millisecond)
+            }
+            captures[id] = try capture(id)
+        }
+        if isBusy {
+            try askAll(.end)
+            try settle()
+        }
+        return try backup(of: layout, from: captures)
+    }
+
+    private mutating func askAll(_ step: BackupRequest.Step) throws(Violation) {
+        let request = Request(AdminRoutes.backup(BackupRequest(step, of: 1)))
+        let statuses = attempt(cluster.nodes.indices.map { (request, $0) }).map { $0?.status ?? 0 }
+        guard statuses.contains(where: { $0 != 200 }) else { return }
+        throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")
+    }
+
+    /// The controller may be moving the group's leadership.
+    private mutating func capture(_ id: ReplicaGroupID) throws(Violation) -> Capture {
+        for _ in 0..<20 {
+            if let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
+                let process = leader.process.first, let captured = process.captured(id)
+            {
+                return Capture(
+                    index: captured.index, state: captured.encode(), runs: process.runs(of: id),
+                    files: leader.disk.contents)
+            }
+            pass(nanoseconds: 50 * Nanoseconds.millisecond)
+        }
+        throw Violation("BackupsOpen", "\(id) has no leader with a state")
+    }
+
+    private func backup(
+        of layout: BackupGroups, from captures: SortedMap<ReplicaGroupID, Capture>
+    ) throws(Violation) -> SimulatedBackup {
         var cut = CutCheck(of: layout)
         var (groups, states) = ([BackupManifest.Group](), [Bytes]())
         var files = SortedMap<FileName, Bytes>()
         for id in layout.ids {
-            guard let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
-                let process = leader.process.first, let captured = process.captured(id)
-            else { throw Violation("BackupsOpen", "\(id) has no leader with a state") }
-            let (state, contents) = (captured.encode(), leader.disk.contents)
+            guard let capture = captures[id] else { continue }
             do throws(BackupFailure) {
-                var group = try cut.add(id, at: captured.index, state: state)
-                group.runs = process.runs(of: id)
+                var group = try cut.add(id, at: capture.index, state: capture.state)
+                group.runs = capture.runs
                 for name in group.runs.map(\.name.file) + group.parts.map(\.file) {
-                    files[name] = contents[name]
+                    files[name] = capture.files[name]
                 }
                 groups.append(group)
-                states.append(state)
+                states.append(capture.state)
             } catch {
                 throw Violation("BackupsOpen", "\(error)")
             }
+        }
+        guard cut.noteMismatches.isEmpty else {
+            throw Violation("BackupsFitTogether", "notes passed the cut: \(cut.noteMismatches)")
         }
         let time = VirtualClock.wall(at: cluster.now)
         let manifest = BackupManifest(cluster: cluster.plans[0].cluster, time: time, groups: groups)

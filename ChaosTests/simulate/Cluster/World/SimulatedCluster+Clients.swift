@@ -41,20 +41,20 @@ extension SimulatedCluster: ClientWorld {
         network.close(Endpoint(connection), at: now, into: &events)
     }
 
-    /// The latest time whose commits all running replicas of the membership group have applied.
+    /// The latest time whose commits all running replicas of membership groups have applied.
     private mutating func accountsApplied() -> WorldTime {
-        var applied = raft.commits[GroupNumbers.membership] ?? .zero
-        accountCommits.append((now, applied))
-        for node in nodes.indices {
-            nodes[node].process.readFirst { process in
-                process.forEachReplica {
-                    if $0.group == GroupNumbers.membership {
-                        applied = min(applied, $0.appliedIndex)
-                    }
-                }
-            }
+        var commits = SortedMap<ReplicaGroupID, LogIndex>()
+        for (group, commit) in raft.commits where GroupNumbers.storesAccounts(group) {
+            commits[group] = commit
         }
-        return accountCommits.last { $0.index <= applied }?.at ?? .start
+        accountCommits.append((now, commits))
+        var applied: [(group: ReplicaGroupID, index: LogIndex)] = []
+        for node in nodes.indices {
+            nodes[node].forEachReplica { applied.append(($0.group, $0.appliedIndex)) }
+        }
+        return accountCommits.last { _, commits in
+            applied.allSatisfy { commits[$0.group] ?? .zero <= $0.index }
+        }?.at ?? .start
     }
 
     /// Passes on what the network has delivered to chat clients, and what the hook has got.

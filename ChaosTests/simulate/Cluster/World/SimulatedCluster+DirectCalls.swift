@@ -1,3 +1,4 @@
+import Gateway
 import AdminWire
 import Base
 import ClusterNode
@@ -6,7 +7,6 @@ import HTTPWire
 
 /// An HTTP request that reaches a node without the network, and its response so far.
 struct DirectCall: Sendable {
-    let connection: ConnectionID
     var decoder = HTTPResponseDecoder()
     var response: HTTPResponse?
 
@@ -24,35 +24,36 @@ struct DirectCall: Sendable {
 }
 
 extension SimulatedCluster {
-    /// Sends an operator's request on its own connection.
+    /// Sends an operator's request on its own connection, and ignores the response.
     mutating func sendAdminRequest<Answer>(_ call: AdminCall<Answer>, to node: Int) {
         let request = DirectCall.request(
             call.request.method.rawValue, call.request.target, token: ClusterBlueprint.adminToken,
             body: call.request.body)
-        _ = beginDirectCall(request, on: .admin, of: node)
+        guard let connection = beginDirectCall(request, isAdmin: true, to: node) else { return }
+        directCalls[connection] = nil
     }
 
-    /// Only the latest call gets its response. Returns false if the node is down.
-    mutating func beginDirectCall(_ request: Bytes, on listener: ClientListener, of node: Int)
-        -> Bool
-    {
-        guard nodes[node].isUp else { return false }
+    /// The caller removes the call from `directCalls`. Returns nil if the node is down.
+    mutating func beginDirectCall(_ request: Bytes, isAdmin: Bool, to node: Int) -> ConnectionID? {
+        guard nodes[node].isUp else { return nil }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)
-        directCall = DirectCall(connection: connection)
-        notify(node, .clientConnected(connection, listener))
+        directCalls[connection] = DirectCall()
+        // Each call has its own address, so that no limit of an address applies.
+        let address = ClientAddress(host: "caller\(operatorsCount)")
+        notify(node, .clientConnected(connection, isAdmin ? .admin : .chat(from: address)))
         notify(node, .clientReceived(connection, request))
-        return true
+        return connection
     }
 
-    mutating func receiveForDirectCall(_ bytes: Bytes) {
-        guard var call = directCall, call.response == nil else { return }
+    mutating func receiveForDirectCall(_ bytes: Bytes, over connection: ConnectionID) {
+        guard var call = directCalls[connection], call.response == nil else { return }
         call.decoder.append(bytes)
         do throws(HTTPFailure) {
             call.response = try call.decoder.next()
         } catch {
             violations.append(Violation("AnswersAreWellFormed", "HTTP: \(error)"))
         }
-        directCall = call
+        directCalls[connection] = call
     }
 }

@@ -45,7 +45,9 @@ public struct SimulatedCluster: Sendable {
     var configurations = SortedMap<ReplicaGroupID, CommittedConfiguration>()
     /// Number of operators' connections so far.
     var operatorsCount: UInt64 = 0
-    var directCall: DirectCall?
+    /// Those whose responses somebody waits for.
+    var directCalls = SortedMap<ConnectionID, DirectCall>()
+    var revoked = RevokedTokens()
     var noChangesBefore = WorldTime.start
     /// No fault begins before then.
     var quietUntil = WorldTime.start
@@ -60,8 +62,8 @@ public struct SimulatedCluster: Sendable {
     var aim: CrashAim
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
-    /// How far the membership group had committed when scenes connected, the earliest first.
-    var accountCommits: [(at: WorldTime, index: LogIndex)] = []
+    /// How far the membership groups had committed when scenes connected, the earliest first.
+    var accountCommits: [(at: WorldTime, indexes: SortedMap<ReplicaGroupID, LogIndex>)] = []
     /// Whether the cluster may have gone back in time, which ends the checks of Raft.
     var isRestored = false
 
@@ -286,7 +288,7 @@ public struct SimulatedCluster: Sendable {
     private mutating func perform(_ directive: NodeDirective, _ node: Int) {
         switch directive {
         case .sendToClient(let connection, let bytes):
-            if connection == directCall?.connection { receiveForDirectCall(bytes) }
+            receiveForDirectCall(bytes, over: connection)
             send(bytes, node, connection)
         case .sendToPeer(let connection, let bytes):
             send(bytes, node, connection)

@@ -1,0 +1,186 @@
+import Base
+import ChatWire
+import ClusterNode
+import FaultTesting
+import HTTPWire
+
+/// Users who make friends, block each other, share chats and log out while the faults last. Only
+/// one of them acts at a time, so each answered call has one right effect, which the others look
+/// for at once. They lie in different membership groups, so most effects travel as notes.
+///
+/// - *AnsweredIsInForce*: all users and nodes see the effect of a call that is answered.
+/// - *KeysAreUnique*: of two calls at one moment, one gets a name, and both get one direct chat.
+/// - *CursorsMissNothing*: a list tells each change of the user since its cursor.
+/// - *UpdatesAreToldOnce*: a session hears of no more changes of a friendship than there were.
+/// - *RevokedTokensAreRefused*: see `RevokedTokens`.
+struct Acquaintances: Caller {
+    /// Two users in either order, or a user and a group chat.
+    enum Subject: Hashable {
+        case users(UserID, UserID)
+        case member(UserID, ChatID)
+
+        static func pair(_ one: Person, _ other: Person) -> Subject {
+            .users(min(one.user, other.user), max(one.user, other.user))
+        }
+    }
+
+    var simulation: Simulation
+    var random: SeededRandom
+    var people: [Person] = []
+    /// Those whose accounts are deleted.
+    var gone: [UserID] = []
+    var groups: [(chat: ChatID, owner: UserID)] = []
+    /// These four are only for lookups.
+    var cursors: [UserID: Bytes] = [:]
+    var directs: [Subject: ChatID] = [:]
+    /// How many calls have tried to change each subject.
+    var callsCounts: [Subject: Int] = [:]
+    /// An attempt without an answer may still change these, at any time.
+    var uncertain: Set<Subject> = []
+
+    /// Shorter than that of other clients: all acquaintances wait for one call.
+    let answerTimeout = 2 * Nanoseconds.second
+
+    init(_ simulation: consuming Simulation) {
+        random = Chance(seed: simulation.seed).stream(.nemesis, member: 4)
+        self.simulation = simulation
+    }
+
+    mutating func run() throws(Violation) {
+        simulation.isHeld = true
+        defer { simulation.isHeld = false }
+        // The workload's users get the first ids, if one group gives them.
+        while simulation.phase == .faults, !simulation.workload.hasAllUsers, step() {}
+        while simulation.phase == .faults, step() {
+            if people.count < max(2, cluster.plan.acquaintances) {
+                try welcome()
+                continue
+            }
+            aimAtNotes()
+            people = random.shuffled(people)
+            try act()
+            pass(nanoseconds: random.delay(around: 30 * Nanoseconds.millisecond))
+        }
+    }
+
+    /// Prefers nodes that serve, since each failed attempt leaves something uncertain.
+    mutating func chooseNode() -> Int {
+        let serving = cluster.nodes.indices.filter { node in
+            cluster.nodes[node].status == .running
+                && cluster.nodes[node].process.readFirst { $0.acceptsClients } == true
+        }
+        return serving.isEmpty ? random.below(cluster.nodes.count) : random.choice(of: serving)
+    }
+
+    private mutating func aimAtNotes() {
+        guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,
+            !cluster.aim.armed.contains(.notesInFlight), random.chance(0.06)
+        else { return }
+        cluster.aim.armed.append(.notesInFlight)
+    }
+
+    /// The first of `people` acts, and the second is the other user.
+    private mutating func act() throws(Violation) {
+        switch random.below(40) {
+        case 0..<6: try changeFriendship(begins: true)
+        case 6..<9: try waver()
+        case 9..<12: try changeFriendship(begins: false)
+        case 12..<15: try block()
+        case 15..<20: try openDirectChat()
+        case 20..<22: try createGroup()
+        case 22..<28: try changeMember()
+        case 28..<35: try synchronize()
+        case 35..<39: try logOut()
+        default: try deleteAccount()
+        }
+    }
+
+    /// Calls as `people[index]`, who logs in again if her token has expired.
+    ///
+    /// - Parameter subject: what the call changes.
+    mutating func call(
+        _ request: Request, by index: Int, changing subject: Subject? = nil
+    ) throws(Violation) -> HTTPResponse {
+        var (response, isUncertain) = try callUntilAnswered(
+            request.with(people[index].session.token))
+        for _ in 0..<3 where response.status == 401 {
+            people[index] = try logIn(people[index].name)
+            let next = try callUntilAnswered(request.with(people[index].session.token))
+            (response, isUncertain) = (next.response, isUncertain || next.isUncertain)
+        }
+        if isUncertain, let subject { uncertain.insert(subject) }
+        return response
+    }
+
+    mutating func read<Answer: Body>(_ request: Request, by index: Int) throws(Violation) -> Answer
+    {
+        try decode(try call(request, by: index), Answer.init(decoding:))
+    }
+
+    // MARK: Accounts
+
+    /// Two nodes get the same name at once.
+    private mutating func welcome() throws(Violation) {
+        let name = "acquaintance-\(cluster.operatorsCount)"
+        let request = Request(.register, name: name)
+        let statuses = attempt([(request, chooseNode()), (request, chooseNode())]).map {
+            $0?.status
+        }
+        if statuses == [201, 201] {
+            throw Violation("KeysAreUnique", "two accounts get the name \(name)")
+        }
+        people.append(statuses.contains(201) ? try logIn(name) : try register(name))
+        _ = try list(of: people.count - 1, continuing: true)
+    }
+
+    private mutating func logOut() throws(Violation) {
+        let old = people[0]
+        if try call(Request(.logOut), as: old).status == 204 {
+            cluster.revoked.add(old.session)
+            cluster.offerRevokedTokens(to: chooseNode())
+        }
+        people[0] = try logIn(old.name)
+    }
+
+    /// The final audit looks for what is left of the account.
+    private mutating func deleteAccount() throws(Violation) {
+        let old = people.removeFirst()
+        groups.removeAll { $0.owner == old.user }
+        guard try call(Request(.deleteOwnUser), as: old).status < 300 else { return }
+        gone.append(old.user)
+    }
+
+    // MARK: Lists
+
+    /// Reads a list to its end. `chats` is nil if a message group did not answer.
+    ///
+    /// - Parameter continuing: whether it begins at the user's cursor, and moves that.
+    mutating func list(
+        of index: Int, continuing: Bool = false
+    ) throws(Violation) -> (chats: [ChatID]?, changes: [UserChange], isReset: Bool) {
+        var cursor = continuing ? cursors[people[index].user] : nil
+        var pages: [ConversationPage] = []
+        while pages.last?.isDone != true {
+            pages.append(try read(Request(.chats(cursor: cursor, limit: 100)), by: index))
+            cursor = pages.last?.cursor
+        }
+        if continuing { cursors[people[index].user] = cursor }
+        let isWhole = pages.count == 1 && pages[0].unreadTotal != nil
+        return (
+            isWhole ? pages[0].chats.map(\.chat) : nil, pages.flatMap(\.changes),
+            pages.contains(where: \.isReset)
+        )
+    }
+
+    /// The cursor may be older than the user's membership group.
+    private mutating func synchronize() throws(Violation) {
+        let (user, key) = (people[0].user, "k\(random.below(8))")
+        let value = Request(.putValue(key: key, cluster.now.nanoseconds / 1_000))
+        guard try call(value, by: 0).status < 300 else { return }
+        let (_, changes, isReset) = try list(of: 0, continuing: true)
+        let isTold = changes.contains { if case .data(key, _) = $0 { true } else { false } }
+        guard isTold || isReset else {
+            throw Violation("CursorsMissNothing", "the list of \(user) lacks the change of \(key)")
+        }
+    }
+}

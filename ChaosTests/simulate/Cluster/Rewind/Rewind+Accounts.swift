@@ -1,0 +1,107 @@
+import Settings
+import AdminWire
+import Base
+import ChatWire
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import Placement
+
+/// Losses in a cluster with several membership groups.
+///
+/// - *AccountsAgree* holds after a restore or a recovery.
+/// - *MajorityServes*: a membership group without a majority costs no call that needs only others.
+extension Rewind {
+    /// Most often the group that has the chats of this part of the run.
+    mutating func lostMembershipGroup() -> ReplicaGroupID {
+        let groups = cluster.growth.membershipGroups
+        guard groups.count > 1, random.chance(0.4) else {
+            return membershipGroup(of: people[0].user)
+        }
+        return random.choice(of: groups)
+    }
+
+    /// Facts that two groups share, and of which a loss may leave one half.
+    mutating func makeFriends() throws(Violation) {
+        for _ in 0..<6 { _ = try call(friendlyRequest()) }
+    }
+
+    /// A call of one person that sends notes to others.
+    mutating func friendlyRequest() -> Request {
+        let users = random.shuffled(people)
+        let request: Request =
+            switch random.below(5) {
+            case 0: .unfriend(users[1].user)
+            case 1: .openChat(with: users[1].user)
+            case 2: .createGroup(with: users.dropFirst().map(\.user))
+            default: .befriend(users[1].user)
+            }
+        return request.with(users[0].session.token)
+    }
+
+    /// `people` has all whose tokens work.
+    mutating func checkAccounts(after old: Memory) throws(Violation) {
+        var gone: [UserID] = []
+        for person in old.people where !people.contains(where: { $0.user == person.user }) {
+            let response = try call(Request(.openSession, name: person.name))
+            guard response.status < 300 else {
+                gone.append(person.user)
+                continue
+            }
+            let session = try decode(response, SessionAnswer.init(decoding:))
+            people.append(Person(name: person.name, session: session))
+        }
+        try settle()
+        try checkAccounts(of: people.map { ($0.user, $0.session.token) }, gone: gone)
+    }
+
+    /// Stops two voters of one membership group. Two users of other groups must still be served.
+    mutating func checkAccountsAway() throws(Violation) {
+        for _ in 0..<3 { people.append(try register("person-\(cluster.operatorsCount)")) }
+        try settle()
+        guard let (victims, served) = outage() else { return }
+        let groups = cluster.growth.membershipGroups
+        let users = people.filter { served.contains(membershipGroup(of: $0.user)) }
+        guard users.count >= 2 else { return }
+        let opened = try call(.openChat(with: users[1].user), as: users[0])
+        let chat = try decode(opened, ConversationAnswer.init(decoding:)).chat
+        var requests = [Request(.ownUser), Request(.putValue(key: "away", 1)), .blocks]
+        if served.contains(cluster.growth.membershipGroup(of: PartitionID.inAccounts(chat))) {
+            requests += [Request(.members(chat)), .befriend(users[1].user)]
+        }
+        if let group = cluster.nodes[0].process.first?.partitions.group(of: chat),
+            served.contains(group)
+        {
+            requests.append(post("away", to: chat))
+        }
+        stop(victims)
+        cluster.transcript.note(cluster.now, "of \(groups) and others, \(served) have a majority")
+        do throws(Violation) {
+            for request in requests { _ = try call(request, as: users[0]) }
+        } catch {
+            throw Violation("MajorityServes", "\(served) have a majority, but \(error)")
+        }
+        cluster.growth.cases.append(.accountsAway)
+        try startAll()
+    }
+
+    /// Two nodes that take the majority from some membership groups, and the groups that keep it.
+    /// Nil until the controller has moved the successors apart.
+    private mutating func outage() -> (victims: [Int], served: [ReplicaGroupID])? {
+        let groups = cluster.growth.groups
+        guard groups.allSatisfy({ cluster.voters(of: $0.id) == $0.voters }) else { return nil }
+        let nodes = random.shuffled(Array(cluster.nodes.indices))
+        for victims in nodes.flatMap({ one in nodes.filter { $0 > one }.map { [one, $0] } }) {
+            let served = groups.filter { group in
+                group.voters.count { victims.contains($0.index) } * 2 < group.voters.count
+            }.map(\.id)
+            let count = served.count(where: GroupNumbers.storesAccounts)
+            if served.contains(GroupNumbers.coordination),
+                (1..<cluster.growth.membershipGroups.count).contains(count)
+            {
+                return (victims, served)
+            }
+        }
+        return nil
+    }
+}
