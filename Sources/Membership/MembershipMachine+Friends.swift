@@ -1,6 +1,5 @@
 internal import Base
 internal import ChatTypes
-internal import Settings
 
 // Friendships. The pair decides them, in the state of its smaller user. Notes tell both users.
 extension MembershipMachine {
@@ -38,11 +37,10 @@ extension MembershipMachine {
         _ other: UserID, by user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard !mayMissBlock(in: DirectPair(user, other)) else { return .partition(.again) }
-        let (own, theirs) = (
-            facts(of: user, about: other).marks, facts(of: other, about: user).marks
-        )
+        let recipient = facts(of: other, about: user)
+        let (own, theirs) = (facts(of: user, about: other).marks, recipient.marks)
         guard own.union(theirs).isDisjoint(with: .blocking),
-            !theirs.contains(.declining) || isPlanted(.declinedSenderAsksAgain)
+            !recipient.hasDeclined(at: applied.time)
         else { return .refused(.notAllowed) }
         if !isThirdFormat {
             let both = [user, other].compactMap(index(of:))

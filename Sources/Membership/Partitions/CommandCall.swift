@@ -52,7 +52,8 @@ struct CommandCall: Sendable {
             return follow(shares)
         case .parts where isAnswered:
             guard case .reply(let first) = outcomes[0] else { return .finish(outcomes[0]) }
-            return .finish(outcomes.first(where: \.isRefusal) ?? .reply(first.decision))
+            let whole = command == .partition(.countErasure) ? reply : first.decision
+            return .finish(outcomes.first(where: \.isRefusal) ?? .reply(whole))
         case .search(let candidates):
             guard isAnswered else { return search(candidates, shares) }
             var found: [FoundChat] = []
@@ -129,6 +130,9 @@ struct CommandCall: Sendable {
                 .awaitChange(FoundChat(chat: chat, version: version, isNew: isNew)))
             context = CallContext()
             return send(shares)
+        case .revoked where shares.count > 1 && command.isErasure:
+            command = .partition(.countErasure)
+            return divide(shares)
         default: return .finish(.reply(reply))
         }
     }

@@ -81,6 +81,10 @@ extension MembershipCommand {
         ]
     }
 
+    var isErasure: Bool {
+        if case .account(let command) = self { command.change == .erase } else { false }
+    }
+
     /// The members for which `reuses` looks; none for other commands.
     var wantedMembers: [UserID] {
         switch self {

@@ -58,6 +58,9 @@ extension MembershipMachine {
             self.context = context
             defer { self.context = CallContext() }
             return call(command, into: &effects)
+        case .countErasure:
+            erasuresCount += 1
+            return .recorded
         case .awaitChange(let change):
             guard let index = index(of: change.chat) else { return .refused(.notFound) }
             return chats[index].reply(version: change.version, isNew: change.isNew)
@@ -97,9 +100,7 @@ extension MembershipMachine {
         if case .pending(let chat, _, _) = reply { senders.append(.inAccounts(chat)) }
         if case .settled(let chat, _, _, _) = reply { senders.append(.inAccounts(chat)) }
         var receivers = command.questions.map { PartitionID.inAccounts($0.user) }
-        if case .account(let account) = command, account.change == .erase {
-            receivers = noteReceivers
-        }
+        if command.isErasure { receivers = noteReceivers }
         for receiver in receivers {
             let queue = notes.queues[receiver] ?? []
             for sender in senders {
@@ -200,7 +201,6 @@ extension MembershipMachine {
         case .checkKey(let key, let id): if owner(of: key) != id { enqueue(.release(key, by: id)) }
         case .created(let user, let key, let chat): remember(chat, under: key, for: user)
         case .erased(let user):
-            erasuresCount += 1
             apps.reports.removeMessages(of: user)
         }
         return .recorded

@@ -37,10 +37,7 @@ extension MembershipMachine {
     }
 
     mutating func release(_ key: UniqueKey, by id: UInt64) {
-        guard pointers[key]?.id == id else { return }
-        pointers[key] = nil
-        // The account was erased or deleted, so its key must leave the disks too.
-        if key.kind == .name || key.kind == .externalUser { erasuresCount += 1 }
+        if pointers[key]?.id == id { pointers[key] = nil }
     }
 
     /// The keys of a user, with the pointers that other groups have for them.

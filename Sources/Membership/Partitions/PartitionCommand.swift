@@ -11,6 +11,8 @@ public enum PartitionCommand: Hashable, Sendable {
     case informed(MembershipCommand, CallContext)
     /// Changes nothing. The reply names this change, so that its caller waits for it.
     case awaitChange(FoundChat)
+    /// An account was erased. Any group may have had its name or a token in its log and snapshots.
+    case countErasure
 
     /// Whether a second execution would change nothing.
     var isRepeatable: Bool {
@@ -59,6 +61,7 @@ extension PartitionCommand: ByteCodable {
             writer.write(tag: 2, range.lowerBound, range.upperBound, position)
         case .informed(let command, let context): writer.write(tag: 3, command, context)
         case .awaitChange(let chat): writer.write(tag: 4, chat)
+        case .countErasure: writer.write(tag: 5)
         }
     }
 
@@ -71,6 +74,7 @@ extension PartitionCommand: ByteCodable {
             try reader.refuseNesting(of: MembershipCommand.partitionTag)
             self = try reader.readCase(Self.informed)
         case 4: self = .awaitChange(try reader.read())
+        case 5: self = .countErasure
         case let tag: throw reader.unknown("command of partitions", tag: tag)
         }
     }

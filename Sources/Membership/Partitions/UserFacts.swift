@@ -24,13 +24,11 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
         static let exists = Marks(rawValue: 1)
         static let living = Marks(rawValue: 2)
         static let blocking = Marks(rawValue: 4)
-        /// She has declined the sender lately.
-        static let declining = Marks(rawValue: 8)
         /// She has declined their direct chat.
-        static let declinedChat = Marks(rawValue: 16)
-        static let fullOfChats = Marks(rawValue: 32)
-        static let fullOfFriends = Marks(rawValue: 64)
-        static let fullOfFriendRequests = Marks(rawValue: 128)
+        static let declinedChat = Marks(rawValue: 8)
+        static let fullOfChats = Marks(rawValue: 16)
+        static let fullOfFriends = Marks(rawValue: 32)
+        static let fullOfFriendRequests = Marks(rawValue: 64)
 
         let rawValue: UInt8
     }
@@ -40,25 +38,38 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
     let lastNote: UInt64
     var marks: Marks = []
     var needsConsent = false
+    /// By her choices and bounds.
     var refusalOfRequest: MembershipRefusal?
+    /// When she declined the sender. The command's group judges it, because the log time of hers
+    /// stands still without commands.
+    var declined: WallTime?
 
     init(_ user: UserID, lastNote: UInt64) {
         self.user = user
         self.lastNote = lastNote
     }
 
+    func hasDeclined(at now: WallTime) -> Bool {
+        declined.map { UserPrivacy.counts($0, at: now) } == true
+            && !isPlanted(.declinedSenderAsksAgain)
+    }
+
+    func refusalOfRequest(at now: WallTime) -> MembershipRefusal? {
+        hasDeclined(at: now) ? .notAllowed : refusalOfRequest
+    }
+
     /// Why she cannot get one more chat; nil if she can.
-    func refusal(asked isAsked: Bool) -> MembershipRefusal? {
-        if isAsked, needsConsent { return refusalOfRequest }
+    func refusal(asked isAsked: Bool, at now: WallTime) -> MembershipRefusal? {
+        if isAsked, needsConsent { return refusalOfRequest(at: now) }
         return marks.contains(.fullOfChats) ? .limitReached : nil
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user, lastNote, marks, needsConsent, refusalOfRequest)
+        writer.write(user, lastNote, marks, needsConsent, refusalOfRequest, declined)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (user, lastNote, marks, needsConsent, refusalOfRequest) = try reader.readFields()
+        (user, lastNote, marks, needsConsent, refusalOfRequest, declined) = try reader.readFields()
     }
 }
 
@@ -73,7 +84,6 @@ extension MembershipMachine {
         let found: [(UserFacts.Marks, Bool)] = [
             (.exists, true), (.living, !users[index].isDeleted),
             (.blocking, friends.hasBlocked(sender)),
-            (.declining, users[index].privacy.hasDeclined(sender, at: applied.time)),
             (
                 .declinedChat,
                 chat.flatMap { users[index].settings[$0]?.request?.isDeclined } == true
@@ -84,7 +94,8 @@ extension MembershipMachine {
         ]
         for (mark, holds) in found where holds { facts.marks.insert(mark) }
         facts.needsConsent = needsConsent(index, from: sender)
-        facts.refusalOfRequest = refusal(ofRequestTo: index, from: sender)
+        facts.refusalOfRequest = lastingRefusal(ofRequestTo: index, from: sender)
+        facts.declined = users[index].privacy.timeOfDecline(sender)
         return facts
     }
 

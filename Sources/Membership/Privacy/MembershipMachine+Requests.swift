@@ -62,7 +62,9 @@ extension MembershipMachine {
     func refusal(ofChatFor members: [UserID], from sender: UserID?) -> MembershipRefusal? {
         for user in members {
             guard let index = index(of: user) else {
-                if let refusal = context.facts(of: user)?.refusal(asked: sender != nil) {
+                if let refusal = context.facts(of: user)?.refusal(
+                    asked: sender != nil, at: applied.time)
+                {
                     return refusal
                 }
                 continue
@@ -77,10 +79,15 @@ extension MembershipMachine {
     }
 
     /// A choice and a decline are answered like a block, so the sender cannot tell them apart.
-    func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
-        let privacy = users[index].privacy
-        guard privacy.choices.reach == .everybody || isPlanted(.reachChoiceIgnored),
-            !privacy.hasDeclined(sender, at: applied.time) || isPlanted(.declinedSenderAsksAgain)
+    private func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
+        let hasDeclined = users[index].privacy.hasDeclined(sender, at: applied.time)
+        guard !hasDeclined || isPlanted(.declinedSenderAsksAgain) else { return .notAllowed }
+        return lastingRefusal(ofRequestTo: index, from: sender)
+    }
+
+    /// One that time does not end.
+    func lastingRefusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
+        guard users[index].privacy.choices.reach == .everybody || isPlanted(.reachChoiceIgnored)
         else { return .notAllowed }
         let open = users[index].settings.values.compactMap(\.request).filter { !$0.isDeclined }
         if open.count(where: { $0.from == sender }) >= RequestBound.chatsOfOneSender.maximum {
@@ -101,7 +108,7 @@ extension MembershipMachine {
         guard isDeclined ?? isTold(.declinedChat, of: user) else { return known }
         let facts = facts(of: user, about: sender)
         guard !facts.marks.contains(.blocking) else { return .refused(.notAllowed) }
-        if let refusal = facts.refusalOfRequest { return .refused(refusal) }
+        if let refusal = facts.refusalOfRequest(at: applied.time) { return .refused(refusal) }
         let reply = send(.askAgain(chat, of: user, sender: sender), into: &effects)
         return reply == .recorded ? known : reply
     }
@@ -112,7 +119,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         guard let index = living(user), users[index].settings[chat]?.request?.isDeclined == true,
             !users[index].friends.hasBlocked(sender),
-            refusal(ofRequestTo: index, from: sender) == nil
+            lastingRefusal(ofRequestTo: index, from: sender) == nil
         else { return .recorded }
         return set(ChatRequest(from: sender), for: chat, of: index, into: &effects)
     }

@@ -56,6 +56,8 @@ struct UserPrivacy: Hashable, Sendable {
         declined[sender].map { Self.counts($0, at: now) } ?? false
     }
 
+    func timeOfDecline(_ sender: UserID) -> WallTime? { declined[sender] }
+
     mutating func decline(_ sender: UserID, at now: WallTime) {
         declined.removeAll { !Self.counts($1, at: now) }
         if declined.count >= Self.declinedMaximum,
@@ -69,7 +71,7 @@ struct UserPrivacy: Hashable, Sendable {
     mutating func admit(_ sender: UserID) { declined[sender] = nil }
 
     /// In both directions, because log time goes back after a clock was far ahead.
-    private static func counts(_ time: WallTime, at now: WallTime) -> Bool {
+    static func counts(_ time: WallTime, at now: WallTime) -> Bool {
         let (age, overflows) = now.milliseconds.subtractingReportingOverflow(time.milliseconds)
         return !overflows && age.magnitude < declinedMilliseconds
     }
