@@ -6,6 +6,10 @@ import Membership
 /// huge.
 struct RandomValues {
     var random: SeededRandom
+    /// If it is set, most ids come from here.
+    var known: KnownIDs?
+    /// The place in `known` of the last user that was drawn.
+    private var lastUser = 0
 
     init(seed: UInt64) { random = SeededRandom(seed: seed) }
 
@@ -13,8 +17,29 @@ struct RandomValues {
         random.chance(0.05) ? [0, .max, .max - 1, 1 << 63][random.below(4)] : random.below(7)
     }
 
-    mutating func user() -> UserID { UserID(number()) }
-    mutating func chat() -> ChatID { ChatID(number()) }
+    mutating func user() -> UserID {
+        guard let known else { return UserID(number()) }
+        guard !random.chance(0.02) else { return UserID(KnownIDs.nobody + random.below(9)) }
+        lastUser = random.below(known.users.count)
+        return known.users[lastUser]
+    }
+
+    /// Mostly one of the last user's.
+    mutating func chat() -> ChatID {
+        guard let known else { return ChatID(number()) }
+        let owner = random.chance(0.9) ? lastUser : random.below(known.users.count)
+        return element(of: known.chats[owner]) ?? ChatID(KnownIDs.nobody + random.below(9))
+    }
+
+    mutating func device() -> DeviceID {
+        guard let known else { return DeviceID(number()) }
+        return element(of: known.devices[lastUser]) ?? DeviceID(KnownIDs.nobody)
+    }
+
+    mutating func element<Value>(of values: [Value]) -> Value? {
+        values.isEmpty ? nil : values[random.below(values.count)]
+    }
+
     mutating func role() -> ChatRole { [.member, .admin, .owner][random.below(3)] }
     mutating func member() -> ChatMember { ChatMember(user: user(), role: role()) }
     mutating func text() -> String { ["", "a", "Anna", "世界", "b.c"][random.below(5)] }
@@ -41,7 +66,7 @@ struct RandomValues {
                 name: "user\(random.below(9))", displayName: text(), email: text(),
                 hash: Bytes(text()))
         case 1:
-            .openDevice(user: user(), device: optional { DeviceID($0.number()) }, label: text())
+            .openDevice(user: user(), device: optional { $0.device() }, label: text())
         case 2: .createDirect(actor: user(), other: user())
         case 3:
             .createGroup(
@@ -57,7 +82,6 @@ struct RandomValues {
         }
     }
 
-    mutating func device() -> DeviceID { DeviceID(number()) }
     mutating func flag() -> Bool { random.chance(0.5) }
     mutating func index() -> LogIndex { LogIndex(number()) }
     mutating func time() -> WallTime { WallTime(milliseconds: Int64(bitPattern: number())) }

@@ -1,0 +1,59 @@
+import Base
+import ChatTypes
+import Membership
+import Testing
+
+@Suite("A membership group that loses entries")
+struct LostEntriesTests {
+    /// Each group tells each other one its facts, where that is due. Returns how many did.
+    private func restate(in cluster: inout SplitRegistry) throws -> Int {
+        var count = 0
+        for sender in cluster.groups.indices {
+            for other in cluster.groups where other.share != cluster.shares[sender] {
+                let answer = try other.registry.ask(.partition(.timeline))
+                guard case .timeline(let timeline?) = answer,
+                    cluster.machines[sender].mustRestate(to: other.share.group, in: timeline)
+                else { continue }
+                var position: UInt64? = 0
+                while let from = position {
+                    let command = PartitionCommand.restate(
+                        towards: other.share.partitions, from: from)
+                    let reply = try cluster.apply(.partition(command), at: sender).decision
+                    guard case .restated(let next) = reply else {
+                        throw SplitRegistry.Unexpected(outcome: .reply(reply))
+                    }
+                    position = next
+                    try cluster.settle()
+                }
+                try cluster.apply(.timeline(.agree(other.share.group, timeline)), at: sender)
+                count += 1
+            }
+        }
+        return count
+    }
+
+    @Test("agrees with the others again when they have restated", arguments: partitionSeeds)
+    func restated(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed)
+        crowd.groupsMaximum = 3
+        try crowd.run(100) { $0.call() }
+        #expect(try restate(in: &crowd.cluster) == 0)
+        let place = crowd.values.random.below(3)
+        var older = crowd.cluster.groups[place].registry
+        try crowd.run(80) { $0.call() }
+        crowd.cluster.now += 60_000
+        older.rules.timelines.begin(
+            Timeline(
+                id: TimelineID(2), cause: .recovery, era: Era(1), shared: LogIndex(older.index),
+                time: WallTime(milliseconds: crowd.cluster.now)))
+        older.machine.follow(older.rules)
+        crowd.cluster.groups[place].registry = older
+        crowd.cluster.delivered = nil
+        #expect(try restate(in: &crowd.cluster) == 4)
+        #expect(try restate(in: &crowd.cluster) == 0)
+        try crowd.cluster.expectInvariants(among: crowd.newUsers)
+        // `Crowd` would notice a lost id that is given again.
+        try crowd.run(60) { $0.call() }
+        try crowd.cluster.expectInvariants(among: crowd.newUsers)
+    }
+}

@@ -1,0 +1,69 @@
+import Base
+import ChatTypes
+import Membership
+import Testing
+
+@Suite("Calls that overlap in several groups")
+struct OverlappingCallTests {
+    @Test("of all kinds leave the invariants intact", arguments: partitionSeeds)
+    func allKinds(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed)
+        for _ in 0..<3 {
+            try crowd.run(80) { $0.call() }
+            try crowd.cluster.expectInvariants(among: crowd.newUsers)
+        }
+        #expect(crowd.cluster.delivered?.isEmpty == false)
+    }
+
+    @Test("of three users with each other keep blocks in force", arguments: partitionSeeds)
+    func pairs(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed, usersCount: 3)
+        for _ in 0..<8 {
+            try crowd.run(16) { values in
+                let (user, chat, other) = (values.user(), values.chat(), values.user())
+                let changes: [AccountCommand.Change] = [
+                    .block(other), .block(other), .unblock(other), .unblock(other), .unblock(other),
+                    .requestFriend(other), .requestFriend(other), .removeFriend(other),
+                ]
+                let others: [PrivacyCommand] = [
+                    .createDirect(actor: user, other: other), .decline(chat, by: user),
+                    .accept(chat, by: user), .declineAll(of: other, by: user),
+                ]
+                let all: [MembershipCommand] =
+                    changes.map { .account(AccountCommand(user, $0)) } + others.map { .privacy($0) }
+                return all[values.random.below(all.count)]
+            }
+            try crowd.cluster.expectInvariants(among: crowd.newUsers)
+        }
+        #expect(crowd.finishedBlocksCount > 0)
+    }
+
+    @Test("with deletions leave no deleted member or friend", arguments: partitionSeeds)
+    func deletions(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed, usersCount: 9)
+        try crowd.run(120) { values in
+            guard values.random.chance(0.05) else { return values.call() }
+            return .account(AccountCommand(values.user(), values.flag() ? .delete : .erase))
+        }
+        try crowd.cluster.expectInvariants(among: crowd.newUsers)
+    }
+
+    @Test("give each name and external id to one account", arguments: partitionSeeds)
+    func keys(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed, usersCount: 1)
+        try crowd.run(40) { values in
+            let name = RandomValues.names[values.random.below(6)]
+            let user = AppUser(external: RandomValues.externals[values.random.below(6)])
+            guard values.random.chance(0.2) else {
+                return .app(.createUser(user, name: name, hash: "x"))
+            }
+            return .register(name: name, displayName: "", email: "", hash: "x")
+        }
+        try crowd.cluster.expectInvariants(among: crowd.newUsers)
+        var count: UInt64 = 0
+        for group in crowd.cluster.groups {
+            if case .counts(let users, _, _) = try group.registry.ask(.counts) { count += users }
+        }
+        #expect(count == crowd.newUsers.count, "an account that no reply has named")
+    }
+}

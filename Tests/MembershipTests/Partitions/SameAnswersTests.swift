@@ -1,0 +1,149 @@
+import Base
+import ChatTypes
+import Membership
+import Testing
+
+/// One undivided machine is the model. Calls run one at a time, so nothing may differ but ids.
+@Suite("Groups that split, beside one that does not")
+struct SameAnswersTests {
+    private struct Run {
+        var values: RandomValues
+        var whole = Registry()
+        var cluster = SplitRegistry()
+        var wholeNaming = Naming()
+        var naming = Naming()
+        /// Those who call, by their ids in `whole`. They have the same order in `cluster`, because
+        /// that order chooses among heirs.
+        var users: [UserID] = []
+        var history: [String] = []
+
+        init(seed: UInt64) throws {
+            values = RandomValues(seed: seed)
+            whole.upgrade()
+            for _ in 0..<seed % 3 { try split() }
+            let ids = try cluster.register(0..<7)
+            for (number, user) in ids.enumerated().sorted(by: { $0.element < $1.element }) {
+                _ = try whole.apply(
+                    .register(name: "first\(number)", displayName: "", email: "", hash: "x"))
+                users.append(UserID(UInt64(users.count + 1)))
+                _ = (naming.text(user), wholeNaming.text(users[users.count - 1]))
+            }
+        }
+
+        mutating func split() throws {
+            try cluster.split(values.random.below(cluster.groups.count))
+        }
+
+        /// The same random value, with the ids of each side.
+        mutating func draw<Value>(_ body: (inout RandomValues) -> Value) throws -> (Value, Value) {
+            let known = try KnownIDs(users) { try whole.ask($1) }
+            var twin = values
+            (values.known, twin.known) = (known, wholeNaming.translate(known, to: naming))
+            return (body(&values), body(&twin))
+        }
+
+        mutating func expectSame(_ model: Any, _ found: Any, after cause: Any) throws {
+            let (expected, actual) = (wholeNaming.text(model), naming.text(found))
+            guard expected != actual else { return }
+            throw Difference(
+                description: history.suffix(12).joined(separator: "\n")
+                    + "\n\(wholeNaming.text(cause))\n  whole: \(expected)\n  split: \(actual)")
+        }
+
+        mutating func call() throws {
+            let (plain, command) = try draw { $0.call() }
+            let expected = try whole.apply(plain)
+            var effects = whole.effects
+            while let change = whole.announced.popLast() {
+                let (chat, version) = (change.chat.rawValue, change.version)
+                _ = try whole.deliver(chat, version: version, seq: version * 10)
+                effects += whole.effects
+            }
+            cluster.effects = []
+            let reply = try cluster.decide(command)
+            try cluster.settle()
+            try expectSame(expected.settled, reply.settled, after: plain)
+            try expectSame(effects.forUsers, cluster.effects.forUsers, after: plain)
+            history.append("\(wholeNaming.text(plain)) -> \(wholeNaming.text(expected))")
+            admitNewUser()
+        }
+
+        private mutating func admitNewUser() {
+            guard let (model, user) = Array(zip(wholeNaming.users, naming.users)).last,
+                !users.contains(model), users.count < 10
+            else { return }
+            let others = wholeNaming.translate(KnownIDs(users: users), to: naming).users
+            if others.allSatisfy({ $0 < user }) { users.append(model) }
+        }
+
+        mutating func ask() throws {
+            let now = WallTime(milliseconds: whole.now)
+            let (plain, queries) = try draw { $0.questions(at: now) }
+            for (plain, query) in zip(plain, queries) {
+                guard case .privacy(.directory) = query else {
+                    try expectSame(try whole.ask(plain), try cluster.lookUp(query), after: plain)
+                    continue
+                }
+                let expected = try Self.search(plain) { try whole.ask($0) }
+                let found = try Self.search(query) { try cluster.lookUp($0) }
+                try expectSame(expected, found, after: plain)
+            }
+        }
+
+        /// The names on all pages of a search in the directory.
+        private static func search(
+            _ query: MembershipQuery, ask: (MembershipQuery) throws -> MembershipAnswer
+        ) rethrows -> [String] {
+            guard case .privacy(.directory(let text, _, let viewer)) = query,
+                case .directory(let profiles, let next) = try ask(query)
+            else { return ["refused"] }
+            let rest = try next.map {
+                try search(.privacy(.directory(text, position: $0, for: viewer)), ask: ask)
+            }
+            return (profiles.map { $0.name.hasPrefix("~") ? "~" : $0.name } + (rest ?? [])).sorted()
+        }
+
+        mutating func step() throws {
+            switch values.random.below(100) {
+            case 0..<3 where cluster.groups.count < 8: try split()
+            case 3: try cluster.restart(values.random.below(cluster.groups.count))
+            case 4:
+                whole.now += Int64(values.random.below(90_000_000))
+                cluster.now = whole.now
+            case 5..<13: try ask()
+            default: try call()
+            }
+        }
+    }
+
+    private struct Difference: Error, CustomStringConvertible { let description: String }
+
+    @Test("give the same replies, answers and updates", arguments: partitionSeeds)
+    func same(seed: UInt64) throws {
+        var run = try Run(seed: seed)
+        for _ in 0..<400 { try run.step() }
+        #expect(run.cluster.groups.count > 1 && run.naming.chats.count > 5)
+        var counts: [UInt64] = [0, 0]
+        for group in run.cluster.groups {
+            guard case .counts(let users, let chats, _) = try group.registry.ask(.counts) else {
+                continue
+            }
+            counts = [counts[0] + users, counts[1] + chats]
+        }
+        #expect(
+            try run.whole.ask(.counts) == .counts(users: counts[0], chats: counts[1], outbox: 0))
+    }
+}
+
+extension [MembershipEffect] {
+    /// Those that devices and message groups see, and that do not depend on the number of groups.
+    fileprivate var forUsers: [MembershipEffect] {
+        filter { effect in
+            switch effect {
+            case .updated(_, let update): !update.tellsOfRequest
+            case .outbox, .listChanged: true
+            default: false
+            }
+        }
+    }
+}
