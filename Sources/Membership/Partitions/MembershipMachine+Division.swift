@@ -74,9 +74,8 @@ extension MembershipMachine {
         partitions = try rest.readPartitions()
         try rest.expect(isDivided, "a successor with all partitions")
         let ids = (try Numbering(&rest, in: partitions), try Numbering(&rest, in: partitions))
-        let hasErased: Bool
-        (pointers, notes, trails, hasErased) = try rest.readFields()
-        erasuresCount = hasErased ? 1 : 0
+        (pointers, notes, trails, knowsOfErasure) = try rest.readFields()
+        erasuresCount = knowsOfErasure ? 1 : 0
         reader = rest
         return ids
     }
@@ -122,7 +121,7 @@ struct DividedSnapshot: MachineSnapshot {
     init(_ machine: MembershipMachine, around state: any MachineSnapshot) {
         (partitions, ids) = (machine.partitions, (machine.restores.users, machine.restores.chats))
         (pointers, notes, trails) = (machine.pointers.rows, machine.notes, machine.trails)
-        (hasErased, users, chats) = (machine.erasuresCount > 0, machine.users, machine.chats)
+        (hasErased, users, chats) = (machine.knowsOfErasure, machine.users, machine.chats)
         self.state = state
     }
 

@@ -60,6 +60,7 @@ extension MembershipMachine {
             return call(command, into: &effects)
         case .countErasure:
             erasuresCount += 1
+            knowsOfErasure = isDivided
             return .recorded
         case .awaitChange(let change):
             guard let index = index(of: change.chat) else { return .refused(.notFound) }
@@ -198,7 +199,7 @@ extension MembershipMachine {
         case .claimed(let command, let context):
             return carryOut(claimed: command, in: context, into: &effects)
         case .dropPush(let key, let pointer): dropPush(key, of: pointer)
-        case .checkKey(let key, let id): if owner(of: key) != id { enqueue(.release(key, by: id)) }
+        case .checkKey(let key, let id, let rival): check(key, of: id, against: rival)
         case .created(let user, let key, let chat): remember(chat, under: key, for: user)
         case .erased(let user):
             apps.reports.removeMessages(of: user)

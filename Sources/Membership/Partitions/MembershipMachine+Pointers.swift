@@ -31,9 +31,26 @@ extension MembershipMachine {
             ?? .refused(.notFound)
     }
 
+    /// Only after a loss can the key seem to have another owner. That one is asked, and keeps it.
     mutating func point(_ key: UniqueKey, to pointer: Pointer) {
-        guard pointers[key] ?? .claim == .claim else { return }
-        pointers[key] = owner(of: key) == nil ? pointer : nil
+        if let present = ownerElsewhere(of: key) {
+            if present != pointer.id { enqueue(.checkKey(key, of: present, rival: pointer)) }
+        } else if let present = owner(of: key) {
+            pointers[key] = nil
+            if present != pointer.id { check(key, of: present, against: pointer) }
+        } else {
+            pointers[key] = holds(UserID(pointer.id)) ? nil : pointer
+        }
+    }
+
+    /// In the group of the user or chat to which the key points.
+    mutating func check(_ key: UniqueKey, of id: UInt64, against rival: Pointer?) {
+        guard owner(of: key) == id else {
+            enqueue(.release(key, by: id))
+            if let rival { enqueue(.point(key, rival)) }
+            return
+        }
+        if let rival, key.kind == .pushToken { enqueue(.dropPush(key, rival)) }
     }
 
     mutating func release(_ key: UniqueKey, by id: UInt64) {

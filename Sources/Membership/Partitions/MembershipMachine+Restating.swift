@@ -25,6 +25,7 @@ extension MembershipMachine {
             $0 + (receivers.contains($1.key) ? $1.value.count : 0)
         }
         guard waiting < Self.restatedMaximum else { return position }
+        if position == 0 { notes.forgetRemoved(for: receivers) }
         let part = position == 0 ? .users : Part(rawValue: position >> 32)
         guard let part else { return nil }
         let count =
@@ -58,7 +59,7 @@ extension MembershipMachine {
             return found
         case .pointers:
             let (key, pointer) = pointers.rows[place]
-            guard pointer == .claim else { return [.checkKey(key, of: pointer.id)] }
+            guard pointer == .claim else { return [.checkKey(key, of: pointer.id, rival: nil)] }
             // The note that settles it may be lost. If it still comes, it finds the key free.
             pointers[key] = nil
             return []

@@ -49,8 +49,8 @@ enum Note: Hashable, Sendable {
     indirect case claimed(AppCommand, CallContext)
     /// Another user has registered the push token.
     case dropPush(UniqueKey, Pointer)
-    /// Asks for a release if the key is not that of this user or chat.
-    case checkKey(UniqueKey, of: UInt64)
+    /// Asks for a release if the key is not that of this user or chat. Then `rival` gets it.
+    case checkKey(UniqueKey, of: UInt64, rival: Pointer?)
 
     /// To the creator of a group chat: the answer to her `Idempotency-Key`.
     case created(by: UserID, key: Bytes, FoundChat)
@@ -78,7 +78,7 @@ enum Note: Hashable, Sendable {
         case .dropClaim(let key): (nil, key.partition)
         case .claimed(_, let context): (nil, context.referral?.partition ?? .moderation)
         case .dropPush(let key, let pointer): (key.partition, .inAccounts(id: pointer.id))
-        case .checkKey(let key, let id): (key.partition, .inAccounts(id: id))
+        case .checkKey(let key, let id, _): (key.partition, .inAccounts(id: id))
         case .created(let user, _, _): (nil, .inAccounts(user))
         case .erased(let user): (.inAccounts(user), .moderation)
         }
@@ -143,7 +143,7 @@ extension Note: ByteCodable {
         case .dropClaim(let key): writer.write(tag: 16, key)
         case .claimed(let command, let context): writer.write(tag: 17, command, context)
         case .dropPush(let key, let pointer): writer.write(tag: 18, key, pointer)
-        case .checkKey(let key, let id): writer.write(tag: 19, key, id)
+        case .checkKey(let key, let id, let rival): writer.write(tag: 19, key, id, rival)
         case .created(let user, let key, let chat): writer.write(tag: 20, user, key, chat)
         case .erased(let user): writer.write(tag: 21, user)
         }

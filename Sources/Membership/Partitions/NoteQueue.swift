@@ -78,6 +78,13 @@ struct NoteQueue: Sendable {
         return first..<queues.lowerBound(of: PartitionID(receivers.upperBound))
     }
 
+    /// These receivers may have lost the notes that they had applied. No cut must ask for those.
+    mutating func forgetRemoved(for receivers: PartitionRange) {
+        for sender in removed.filter({ receivers.contains($0.value.receiver) }).map(\.key) {
+            removed[sender] = nil
+        }
+    }
+
     /// A lost timeline has given out further numbers, which receivers would skip.
     mutating func skip(to number: UInt64) {
         lastNumber = max(min(lastNumber, 1 << 63) + 1 << 32, number)

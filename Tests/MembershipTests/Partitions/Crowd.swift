@@ -51,6 +51,14 @@ struct Crowd {
         throw SplitRegistry.Endless(what: "\(calls.map(\.request))")
     }
 
+    /// Commits some calls whose nodes then give up, and leaves their notes waiting.
+    mutating func abandonCalls(_ count: Int) throws {
+        for _ in 0..<count {
+            var call = RunningCall(.record(values.call()), among: cluster.shares)
+            while try call.proceed(in: &cluster) == nil, !call.isPaused {}
+        }
+    }
+
     private mutating func rest() throws {
         try cluster.settle()
         let digests = try cluster.facts(of: newUsers)

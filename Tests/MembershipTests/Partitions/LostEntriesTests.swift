@@ -39,21 +39,51 @@ struct LostEntriesTests {
         try crowd.run(100) { $0.call() }
         #expect(try restate(in: &crowd.cluster) == 0)
         let place = crowd.values.random.below(3)
-        var older = crowd.cluster.groups[place].registry
+        if seed.isMultiple(of: 2) { try crowd.abandonCalls(10) }
+        let older = crowd.cluster.groups[place].registry
         try crowd.run(80) { $0.call() }
-        crowd.cluster.now += 60_000
-        older.rules.timelines.begin(
-            Timeline(
-                id: TimelineID(2), cause: .recovery, era: Era(1), shared: LogIndex(older.index),
-                time: WallTime(milliseconds: crowd.cluster.now)))
-        older.machine.follow(older.rules)
-        crowd.cluster.groups[place].registry = older
-        crowd.cluster.delivered = nil
+        recover(older, at: place, in: &crowd.cluster)
         #expect(try restate(in: &crowd.cluster) == 4)
         #expect(try restate(in: &crowd.cluster) == 0)
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
         // `Crowd` would notice a lost id that is given again.
         try crowd.run(60) { $0.call() }
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
+    }
+
+    @Test("learns of more chats than one batch or one command carries")
+    func many() throws {
+        var cluster = SplitRegistry()
+        let users = try cluster.register(0..<200)
+        try cluster.split(0)
+        let older = cluster.groups[1].registry
+        let creator = try #require(users.first(where: cluster.machines[0].holds))
+        for _ in 0..<50 {
+            let group = CreateGroup(actor: creator, title: "", members: users)
+            _ = try cluster.run(.record(.createGroup(group)))
+        }
+        #expect(cluster.notesCount > 4_096)
+        try cluster.settle()
+        recover(older, at: 1, in: &cluster)
+        #expect(try restate(in: &cluster) == 2)
+        for user in users {
+            let answer = try cluster.lookUp(.chatList(user: user, since: .zero))
+            guard case .chatList(let list) = answer else {
+                throw SplitRegistry.Unexpected(outcome: .answer(answer))
+            }
+            #expect(list.count == 50)
+        }
+    }
+
+    private func recover(_ state: Registry, at place: Int, in cluster: inout SplitRegistry) {
+        var older = state
+        cluster.now += 60_000
+        older.rules.timelines.begin(
+            Timeline(
+                id: TimelineID(2), cause: .recovery, era: Era(1), shared: LogIndex(older.index),
+                time: WallTime(milliseconds: cluster.now)))
+        older.machine.follow(older.rules)
+        cluster.groups[place].registry = older
+        cluster.delivered = nil
     }
 }

@@ -9,10 +9,7 @@ struct PartitionBytesTests {
     private func crowd(seed: UInt64) throws -> Crowd {
         var crowd = try Crowd(seed: seed)
         try crowd.run(100) { $0.call() }
-        for _ in 0..<20 {
-            var call = RunningCall(.record(crowd.values.call()), among: crowd.cluster.shares)
-            while try call.proceed(in: &crowd.cluster) == nil, !call.isPaused {}
-        }
+        try crowd.abandonCalls(20)
         return crowd
     }
 

@@ -52,6 +52,7 @@ struct SameAnswersTests {
 
         mutating func call() throws {
             let (plain, command) = try draw { $0.call() }
+            guard try !isDirectChatOfDeleted(plain) else { return }
             let expected = try whole.apply(plain)
             var effects = whole.effects
             while let change = whole.announced.popLast() {
@@ -62,10 +63,23 @@ struct SameAnswersTests {
             cluster.effects = []
             let reply = try cluster.decide(command)
             try cluster.settle()
-            try expectSame(expected.settled, reply.settled, after: plain)
-            try expectSame(effects.forUsers, cluster.effects.forUsers, after: plain)
+            try expectSame(expected.settled.seen(by: plain), reply.seen(by: plain), after: plain)
+            try expectSame(
+                effects.forUsers(after: plain), cluster.effects.forUsers(after: command),
+                after: plain)
             history.append("\(wholeNaming.text(plain)) -> \(wholeNaming.text(expected))")
             admitNewUser()
+        }
+
+        /// Nodes refuse that before. Only a split group would close the chat.
+        private func isDirectChatOfDeleted(_ command: MembershipCommand) throws -> Bool {
+            switch command {
+            case .createDirect(let actor, _), .privacy(.createDirect(let actor, _)),
+                .app(.createDirect(let actor, _, _, _)):
+                guard case .account(let account) = try whole.ask(.user(actor)) else { return false }
+                return account.isDeleted
+            default: return false
+            }
         }
 
         private mutating func admitNewUser() {
@@ -135,12 +149,27 @@ struct SameAnswersTests {
     }
 }
 
+extension MembershipReply {
+    /// These calls answer clients without a chat, and only wait for its change.
+    fileprivate func seen(by command: MembershipCommand) -> MembershipReply {
+        switch (self, command) {
+        case (.settled, .account), (.settled, .privacy(.accept)), (.settled, .privacy(.decline)):
+            .recorded
+        default: self
+        }
+    }
+}
+
 extension [MembershipEffect] {
     /// Those that devices and message groups see, and that do not depend on the number of groups.
-    fileprivate var forUsers: [MembershipEffect] {
-        filter { effect in
+    fileprivate func forUsers(after command: MembershipCommand) -> [MembershipEffect] {
+        var deleted: UserID?
+        if case .account(let own) = command, [.delete, .erase].contains(own.change) {
+            deleted = own.user
+        }
+        return filter { effect in
             switch effect {
-            case .updated(_, let update): !update.tellsOfRequest
+            case .updated(let user, let update): user != deleted && !update.tellsOfRequest
             case .outbox, .listChanged: true
             default: false
             }

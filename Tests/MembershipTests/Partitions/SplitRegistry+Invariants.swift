@@ -35,7 +35,8 @@ extension SplitRegistry {
         try expectListsOfMembers(accounts)
         for account in accounts.values { try expectFriends(of: account, accounts) }
         for sender in machines {
-            for receiver in machines { #expect(sender.noteCut.agrees(with: receiver.noteCut)) }
+            let fits = machines.allSatisfy { sender.noteCut.agrees(with: $0.noteCut) }
+            #expect(fits, "a backup would refuse these states")
         }
     }
 
