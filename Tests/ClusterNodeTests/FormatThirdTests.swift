@@ -17,6 +17,11 @@ struct FormatThirdTests {
     }
     private static let digest = ChatDigest(chat: FormatValues.chat, version: 44, image: image)
 
+    /// `partition-history.txt` has those that only groups and calls can make.
+    private static let partitionCommands: [PartitionCommand] = [
+        .remove(128..<256, through: 60), .restate(towards: 256..<512, from: 61), .countErasure,
+    ]
+
     @Test("cases are read and written the same")
     func cases() throws {
         var recording = FormatRecording()
@@ -30,6 +35,7 @@ struct FormatThirdTests {
         (list.timeline, list.lastRecovery) = (id, LogIndex(47))
         let accountAnswers: [MembershipAnswer] = [
             .chatList(list), .lastRevocations(through: index, TokenEpoch(48), []),
+            .partition(.chats([FormatValues.chat])), .timeline(Self.timeline),
         ]
         let surveys: [ChatSurvey] = [.all(after: FormatValues.chat), .missing(among: [ChatID(49)])]
         let answers: [MessageAnswer] = [
@@ -38,8 +44,12 @@ struct FormatThirdTests {
         ]
         try recording.add(
             cases: "command",
-            commands.map(MembershipCommand.timeline) + FormatValues.consentCommands)
-        try recording.add(cases: "accountQuery", FormatValues.consentQueries)
+            commands.map(MembershipCommand.timeline) + FormatValues.consentCommands
+                + Self.partitionCommands.map(MembershipCommand.partition))
+        try recording.add(
+            cases: "accountQuery", FormatValues.consentQueries + [.partition(.timeline)])
+        try recording.add(
+            cases: "accountReply", [MembershipReply.partition(.again), .restated(next: 62)])
         try recording.add(cases: "messageCommand", FormatValues.presentCommands)
         try recording.add(cases: "entryDetail", FormatValues.presentDetails)
         try recording.add(

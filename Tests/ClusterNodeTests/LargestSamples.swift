@@ -43,7 +43,36 @@ enum LargestSamples {
     private static let digests = [ChatDigest](
         repeating: ChatDigest(missing: chat), count: ChatSurvey.chatsMaximum)
 
+    /// Only groups make facts and consequences, so these samples begin as bytes.
+    private static func decoded<Value: ByteCodable>(_ write: (inout ByteWriter) -> Void) -> Value {
+        var writer = ByteWriter()
+        write(&writer)
+        do throws(DecodeFailure) {
+            return try Value(decoding: writer.take())
+        } catch {
+            unreachable("a sample of \(Value.self) does not decode: \(error)")
+        }
+    }
+
+    private static let facts: UserFacts = decoded { writer in
+        let refusal: MembershipRefusal? = .tooManyRequests(to: user, .chats)
+        writer.write(user, UInt64.max, UInt8.max, true, refusal, WallTime?(FormatValues.time))
+    }
+    private static let context: CallContext = decoded { writer in
+        writer.write(members.map { _ in facts }, Referral?.none, UInt8?.none)
+    }
+    /// Notes from two partitions to all others.
+    private static let consequences = [Consequence](
+        repeating: .notes(from: PartitionID(1), to: PartitionID(2), first: .max, last: .max),
+        count: 2 * Int(Limits.partitionsCount))
+
     static let accounts: [MembershipCommand] = [
+        .partition(
+            .informed(
+                .createGroup(
+                    CreateGroup(
+                        actor: user, title: title, members: members.map(\.user), key: bytes(64))),
+                context)),
         .timeline(.repair(digests)),
         .privacy(
             .createGroup(
@@ -109,6 +138,7 @@ enum LargestSamples {
         count: 32)
 
     static let accountQueries: [MembershipQuery] = [
+        .partition(.group(among: chats, of: members.map(\.user))),
         .app(.user(external: bytes(8 << 10))),
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
@@ -128,6 +158,7 @@ enum LargestSamples {
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
+        .partition(.facts(members.map { _ in facts })), .timeline(nil),
         .chatList(
             FormatValues.with(UserChatList(position: 1, count: 1, partitions: [], updates: updates))
             {
@@ -200,6 +231,7 @@ enum LargestSamples {
     ]
 
     static let accountReplies: [MembershipReply] = [
+        .partition(.after(consequences, .partition(.search(chats)))), .restated(next: .max),
         .app(.loggedIn(user, DeviceID(.max), generation: .max, revokedAt: LogIndex(.max))),
         .registered(user), .deviceOpened(DeviceID(.max)),
         .pending(chat: chat, version: .max, isNew: true), .invited(invite.secret),

@@ -21,7 +21,7 @@ public struct NoteBatch: Hashable, Sendable {
 /// only divides the queues.
 struct NoteQueue: Sendable {
     private static let batchNotesMaximum = 1_024
-    /// A batch ends with the note that reaches this.
+    /// Only a single note may be larger: one that carries a command can nearly fill another.
     private static let batchBytes = 128 << 10
 
     /// By receiver. Each is ascending, and none is empty.
@@ -56,7 +56,7 @@ struct NoteQueue: Sendable {
         var bytes = 0
         let taken = oldest.prefix(Self.batchNotesMaximum).prefix { note in
             defer { bytes += note.body.count }
-            return bytes < Self.batchBytes
+            return bytes == 0 || bytes + note.body.count <= Self.batchBytes
         }
         return taken.isEmpty ? nil : NoteBatch(notes: Array(taken))
     }

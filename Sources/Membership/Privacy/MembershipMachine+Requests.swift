@@ -62,8 +62,8 @@ extension MembershipMachine {
     func refusal(ofChatFor members: [UserID], from sender: UserID?) -> MembershipRefusal? {
         for user in members {
             guard let index = index(of: user) else {
-                if let refusal = context.facts(of: user)?.refusal(
-                    asked: sender != nil, at: applied.time)
+                let isAsked = sender != nil && sender != user
+                if let refusal = context.facts(of: user)?.refusal(asked: isAsked, at: applied.time)
                 {
                     return refusal
                 }

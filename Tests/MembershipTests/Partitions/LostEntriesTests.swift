@@ -54,11 +54,11 @@ struct LostEntriesTests {
     @Test("learns of more chats than one batch or one command carries")
     func many() throws {
         var cluster = SplitRegistry()
-        let users = try cluster.register(0..<200)
+        let users = try cluster.register(0..<100)
         try cluster.split(0)
         let older = cluster.groups[1].registry
         let creator = try #require(users.first(where: cluster.machines[0].holds))
-        for _ in 0..<50 {
+        for _ in 0..<110 {
             let group = CreateGroup(actor: creator, title: "", members: users)
             _ = try cluster.run(.record(.createGroup(group)))
         }
@@ -71,7 +71,7 @@ struct LostEntriesTests {
             guard case .chatList(let list) = answer else {
                 throw SplitRegistry.Unexpected(outcome: .answer(answer))
             }
-            #expect(list.count == 50)
+            #expect(list.count == 110)
         }
     }
 

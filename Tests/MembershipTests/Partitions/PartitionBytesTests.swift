@@ -10,21 +10,22 @@ struct PartitionBytesTests {
         var crowd = try Crowd(seed: seed)
         try crowd.run(100) { $0.call() }
         try crowd.abandonCalls(20)
+        var seen: Set<SplitRegistry.Exchange> = []
+        crowd.cluster.exchanges.removeAll { !seen.insert($0).inserted }
         return crowd
     }
 
     private func disturb(_ registry: inout Registry, with crowd: inout Crowd, count: Int) throws {
-        let (commands, queries) = (crowd.cluster.commands, crowd.cluster.queries)
+        let exchanges = crowd.cluster.exchanges
         for _ in 0..<count {
-            let command = commands[crowd.values.random.below(commands.count)].encoded()
-            for bytes in [
-                crowd.values.damaged(command), command, Bytes([100] + crowd.values.bytes().array),
-            ] {
-                _ = try MembershipReply(decoding: registry.apply(bytes: bytes))
-            }
-            let query = queries[crowd.values.random.below(queries.count)].encoded()
-            for bytes in [query, crowd.values.damaged(query)] {
-                _ = try MembershipAnswer(decoding: registry.machine.answer(bytes))
+            let exchange = exchanges[crowd.values.random.below(exchanges.count)]
+            let noise = Bytes([exchange.request[0]] + crowd.values.bytes().array)
+            for bytes in [crowd.values.damaged(exchange.request), exchange.request, noise] {
+                if exchange.isCommand {
+                    _ = try MembershipReply(decoding: registry.apply(bytes: bytes))
+                } else {
+                    _ = try MembershipAnswer(decoding: registry.machine.answer(bytes))
+                }
             }
         }
     }
@@ -35,7 +36,7 @@ struct PartitionBytesTests {
         // A whole group gets them too, and each group gets those of the others.
         var cluster = seed % 4 == 0 ? SplitRegistry() : crowd.cluster
         for place in cluster.groups.indices.prefix(3).reversed() {
-            try disturb(&cluster.groups[place].registry, with: &crowd, count: 150)
+            try disturb(&cluster.groups[place].registry, with: &crowd, count: 400)
             try cluster.restart(place)
             try cluster.split(place)
         }
@@ -54,7 +55,7 @@ struct PartitionBytesTests {
                     == nil)
             guard let machine = TotalityTests.restore(crowd.values.damaged(bytes)) else { continue }
             registry.machine = machine
-            try disturb(&registry, with: &crowd, count: 8)
+            try disturb(&registry, with: &crowd, count: 20)
         }
     }
 }

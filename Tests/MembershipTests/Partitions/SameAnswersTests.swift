@@ -150,11 +150,13 @@ struct SameAnswersTests {
 }
 
 extension MembershipReply {
-    /// These calls answer clients without a chat, and only wait for its change.
+    /// These calls only wait for a change of rights. A split group does so without naming it.
     fileprivate func seen(by command: MembershipCommand) -> MembershipReply {
         switch (self, command) {
         case (.settled, .account), (.settled, .privacy(.accept)), (.settled, .privacy(.decline)):
             .recorded
+        case (.settled(let chat, _, _, isNew: false), .privacy(.createDirect)):
+            .pending(chat: chat, version: 1, isNew: false)
         default: self
         }
     }

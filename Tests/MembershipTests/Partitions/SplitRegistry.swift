@@ -18,6 +18,13 @@ struct SplitRegistry {
         let receiver: GroupShare
     }
 
+    struct Exchange: Hashable {
+        let group: ReplicaGroupID
+        let isCommand: Bool
+        let request: Bytes
+        let response: Bytes
+    }
+
     /// What a message group knows of a chat.
     struct DeliveredChat {
         var state = RandomHistoryTests.MessageGroupChat()
@@ -32,9 +39,8 @@ struct SplitRegistry {
     /// Of all groups, since the test cleared them.
     var effects: [MembershipEffect] = []
     var parcels: [Parcel] = []
-    /// All that the groups were told and asked.
-    private(set) var commands: [MembershipCommand] = []
-    private(set) var queries: [MembershipQuery] = []
+    /// All that the groups were told and asked, since the test cleared it.
+    var exchanges: [Exchange] = []
     /// Nil after a loss, which only a repair would mend.
     var delivered: [ChatID: DeliveredChat]? = [:]
     private var nextGroup = UInt32(100_000)
@@ -65,8 +71,9 @@ struct SplitRegistry {
     @discardableResult
     mutating func apply(_ command: MembershipCommand, at place: Int) throws -> MembershipReply {
         groups[place].registry.now = now
-        commands.append(command)
-        let reply = groups[place].registry.apply(bytes: command.encoded())
+        let (group, request) = (groups[place].share.group, command.encoded())
+        let reply = groups[place].registry.apply(bytes: request)
+        exchanges.append(Exchange(group: group, isCommand: true, request: request, response: reply))
         effects += groups[place].registry.effects
         return try MembershipReply(decoding: reply)
     }
@@ -161,8 +168,11 @@ struct SplitRegistry {
         case .decide(let command), .record(let command):
             return .reply(try apply(command, at: place))
         case .lookUp(let query):
-            queries.append(query)
-            return .answer(try groups[place].registry.ask(query))
+            let request = query.encoded()
+            let answer = groups[place].registry.machine.answer(request)
+            exchanges.append(
+                Exchange(group: step.group, isCommand: false, request: request, response: answer))
+            return .answer(try MembershipAnswer(decoding: answer))
         }
     }
 
