@@ -17,6 +17,7 @@ struct Crowd {
     /// All ids that replies have called new.
     private(set) var newUsers: [UserID] = []
     private(set) var finishedBlocksCount = 0
+    private(set) var replies: [(command: MembershipCommand, reply: MembershipReply)] = []
     var groupsMaximum = 8
     /// Who has begun to unblock whom, since the oldest running call began.
     private var unblocks: Set<UserBlock> = []
@@ -51,12 +52,24 @@ struct Crowd {
         throw SplitRegistry.Endless(what: "\(calls.map(\.request))")
     }
 
-    /// Commits some calls whose nodes then give up, and leaves their notes waiting.
-    mutating func abandonCalls(_ count: Int) throws {
-        for _ in 0..<count {
-            var call = RunningCall(.record(values.call()), among: cluster.shares)
-            while try call.proceed(in: &cluster) == nil, !call.isPaused {}
+    /// Runs one call, and returns at its answer, however many notes wait then.
+    mutating func runAlone(_ command: MembershipCommand) throws {
+        begin(command)
+        for _ in 0..<20_000 {
+            try step()
+            if calls.isEmpty { return }
         }
+        throw SplitRegistry.Endless(what: "\(command)")
+    }
+
+    /// Commits a call whose node then gives up, and leaves its notes waiting.
+    mutating func abandon(_ command: MembershipCommand) throws {
+        var call = RunningCall(.record(command), among: cluster.shares)
+        while try call.proceed(in: &cluster) == nil, !call.isPaused {}
+    }
+
+    mutating func abandonCalls(_ count: Int) throws {
+        for _ in 0..<count { try abandon(values.call()) }
     }
 
     private mutating func rest() throws {
@@ -94,6 +107,7 @@ struct Crowd {
             guard case .decide(let command) = calls.remove(at: chosen).request,
                 case .reply(let reply) = outcome
             else { throw SplitRegistry.Unexpected(outcome: outcome) }
+            replies.append((command, reply.decision))
             try finished(command, with: reply.decision)
         }
     }

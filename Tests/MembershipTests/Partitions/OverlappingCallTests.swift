@@ -48,6 +48,30 @@ struct OverlappingCallTests {
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
     }
 
+    @Test("that reuse a group, or name it, get one chat", arguments: partitionSeeds)
+    func reuse(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed, usersCount: 4)
+        try crowd.run(40) { values in
+            let (actor, number) = (values.user(), values.random.below(4))
+            var group = CreateGroup(actor: actor, title: "", members: [values.user()], reuses: true)
+            if number == 0 { group.key = Bytes("\(group.members)") }
+            guard number == 1 else { return .createGroup(group) }
+            (group.members, group.reuses) = (values.known?.users ?? [], false)
+            return .app(
+                .createGroup(group, external: RandomValues.externals[values.random.below(3)]))
+        }
+        var chats: [String: Set<ChatID>] = [:]
+        for (command, reply) in crowd.replies {
+            guard case .settled(let chat, _, _, _) = reply else { continue }
+            if case .createGroup(let group) = command {
+                chats["\(Set(group.members + [group.actor]).sorted())", default: []].insert(chat)
+            } else if case .app(.createGroup(_, let external, _)) = command {
+                chats["\(external.array)", default: []].insert(chat)
+            }
+        }
+        #expect(chats.count > 5 && chats.values.allSatisfy { $0.count == 1 }, "\(chats)")
+    }
+
     @Test("give each name and external id to one account", arguments: partitionSeeds)
     func keys(seed: UInt64) throws {
         var crowd = try Crowd(seed: seed, usersCount: 1)

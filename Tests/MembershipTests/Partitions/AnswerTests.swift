@@ -1,0 +1,74 @@
+import Base
+import ChatTypes
+import Membership
+import Testing
+
+@Suite("The answer to a call across groups")
+struct AnswerTests {
+    /// What users and message groups can see.
+    private struct Sight {
+        let facts: [MembershipAnswer]
+        let barred: [ChatID: Set<UserID>]?
+        let versions: [ChatID: UInt64]?
+
+        init(_ crowd: Crowd) throws {
+            var cluster = crowd.cluster
+            let now = WallTime(milliseconds: cluster.now)
+            let devices = try cluster.lookUp(.pushRecipients(among: crowd.users, at: now))
+            facts = try cluster.facts(of: crowd.users) + [devices]
+            barred = cluster.delivered?.mapValues(\.barred)
+            versions = cluster.delivered?.mapValues(\.state.version)
+        }
+    }
+
+    private func check(seed: UInt64, isRepeat: Bool) throws {
+        var crowd = try Crowd(seed: seed)
+        for _ in 0..<150 {
+            crowd.values.known = try KnownIDs(crowd.users, ask: crowd.cluster.ask)
+            let command = crowd.values.call()
+            if isRepeat, !command.createsEachTime { try crowd.abandon(command) }
+            try crowd.runAlone(command)
+            let atAnswer = try Sight(crowd)
+            try crowd.cluster.settle()
+            if case .refused? = crowd.replies.last?.reply { continue }
+            // Nobody waits for the notes of `answered`.
+            if case .answered = command { continue }
+            let atRest = try Sight(crowd)
+            #expect(atRest.facts == atAnswer.facts, "\(command)")
+            // As in a whole group, a repeat need not wait for every change, such as that of an heir.
+            if !isRepeat { #expect(atRest.versions == atAnswer.versions, "\(command)") }
+            if command.setsRight { #expect(atRest.barred == atAnswer.barred, "\(command)") }
+        }
+    }
+
+    @Test("comes when all that it changes is in force", arguments: partitionSeeds)
+    func first(seed: UInt64) throws { try check(seed: seed, isRepeat: false) }
+
+    @Test("waits for the same if it repeats a call that was given up", arguments: partitionSeeds)
+    func repeated(seed: UInt64) throws { try check(seed: seed, isRepeat: true) }
+}
+
+extension MembershipCommand {
+    fileprivate var createsEachTime: Bool {
+        switch self {
+        case .createGroup(let group), .privacy(.createGroup(let group)):
+            group.key.isEmpty && !group.reuses
+        default: false
+        }
+    }
+
+    fileprivate var setsRight: Bool {
+        switch self {
+        case .account(let own):
+            if case .block = own.change {
+                true
+            } else if case .unblock = own.change {
+                true
+            } else {
+                false
+            }
+        case .privacy(.accept), .privacy(.decline): true
+        default: false
+        }
+    }
+}
