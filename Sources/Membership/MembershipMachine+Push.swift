@@ -97,12 +97,25 @@ extension MembershipMachine {
     /// At the token's partition. The owner before loses it, in whichever group she is.
     mutating func handOver(_ key: UniqueKey, to pointer: Pointer) {
         guard let identity = key.pushIdentity, !isPlanted(.tokenKeepsTwoOwners) else { return }
+        awaitDrops(of: key)
         if let earlier = pointers[key], earlier.id != pointer.id {
             enqueue(.dropPush(key, earlier))
         }
         let isHere = holds(UserID(pointer.id))
         if !isHere { takeFromOwner(identity) }
         pointers[key] = isHere ? nil : pointer
+    }
+
+    /// A repeated registration finds no other owner, though the last one may not know it yet.
+    private mutating func awaitDrops(of key: UniqueKey) {
+        guard notes.count > 0 else { return }
+        let (sender, start) = (key.partition, Note.startOfDrop(of: key))
+        for (receiver, queue) in notes.queues {
+            for note in queue where note.sender == sender && note.body.array.starts(with: start) {
+                consequences.append(
+                    .notes(from: sender, to: receiver, first: note.number, last: note.number))
+            }
+        }
     }
 
     /// The token stays if its owner has registered it again since. That note is on its way.

@@ -119,6 +119,12 @@ extension WritingRight: ByteCodable {
 extension MemberMarks: ByteCodable {}
 
 extension Note: ByteCodable {
+    /// The first bytes of each `dropPush` of this key.
+    static func startOfDrop(of key: UniqueKey) -> [UInt8] {
+        let pointer = Pointer.claim
+        return dropPush(key, pointer).encoded().array.dropLast(pointer.encoded().count)
+    }
+
     func encode(into writer: inout ByteWriter) {
         switch self {
         case .list(let chat, let user, let peer, let sender):

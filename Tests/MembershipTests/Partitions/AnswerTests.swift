@@ -44,6 +44,27 @@ struct AnswerTests {
     @Test("comes when all that it changes is in force", arguments: partitionSeeds)
     func first(seed: UInt64) throws { try check(seed: seed, isRepeat: false) }
 
+    @Test("to a repeated registration comes when the token's last owner has lost it")
+    func repeatedPush() throws {
+        var crowd = try Crowd(seed: 1, usersCount: 9)
+        let target = PushTarget(provider: "apns", token: "a1")
+        let now = WallTime(milliseconds: crowd.cluster.now)
+        for user in crowd.users + crowd.users.reversed() + crowd.users {
+            let reply = try crowd.cluster.decide(.openDevice(user: user, device: nil, label: ""))
+            guard case .deviceOpened(let device) = reply else {
+                throw SplitRegistry.Unexpected(outcome: .reply(reply))
+            }
+            let command = MembershipCommand.account(AccountCommand(user, .setPush(device, target)))
+            try crowd.abandon(command)
+            try crowd.runAlone(command)
+            let owners = try crowd.cluster.lookUp(.pushRecipients(among: crowd.users, at: now))
+            let owner = PushRecipient(
+                user: user, devices: [PushDevice(device: device, target: target)], muted: [],
+                mentionsOnly: [], uncounted: [])
+            #expect(owners == .pushRecipients([owner]))
+        }
+    }
+
     @Test("waits for the same if it repeats a call that was given up", arguments: partitionSeeds)
     func repeated(seed: UInt64) throws { try check(seed: seed, isRepeat: true) }
 }

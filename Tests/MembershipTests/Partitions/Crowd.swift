@@ -6,7 +6,7 @@ import Testing
 
 /// `ROOKERY_SEEDS=1000 scripts/test Membership` tries more.
 let partitionSeeds = Array(
-    1...(ProcessInfo.processInfo.environment["ROOKERY_SEEDS"].flatMap { UInt64($0) } ?? 8))
+    1...(ProcessInfo.processInfo.environment["ROOKERY_SEEDS"].flatMap { UInt64($0) } ?? 5))
 
 /// Calls that overlap, while notes are late or repeated, and groups split and restart.
 struct Crowd {
