@@ -33,8 +33,8 @@ struct FriendList: Sendable {
     /// Whether no relation fits any more. Only calls that overlap in several groups get so far.
     var isOverfull: Bool { relations.count >= Self.relationsMaximum }
 
-    /// The users in the order in which an answer gives them profiles. If not all profiles fit, those
-    /// of strangers who ask are left out.
+    /// The users in the order in which an answer gives them profiles. If not all profiles fit,
+    /// those of strangers who ask are left out.
     static func named(_ users: [UserID], _ relations: [FriendRelation]) -> [UserID] {
         guard users.count > MembershipBounds.peopleMaximum else { return users }
         return zip(users, relations).sorted { $0.1 != .incoming && $1.1 == .incoming }.map(\.0)

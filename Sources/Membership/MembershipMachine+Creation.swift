@@ -79,7 +79,7 @@ extension MembershipMachine {
         return chats[index].reply(version: found.version, isNew: found.isNew)
     }
 
-    /// Nil if the creator's `Idempotency-Key` lets the creation go on. Her group decides that first.
+    /// Nil if the creator's `Idempotency-Key` lets the creation go on. Her group says so first.
     private mutating func replyToKey(of group: CreateGroup) -> MembershipReply? {
         guard !group.key.isEmpty else { return nil }
         guard let actor = index(of: group.actor) else {

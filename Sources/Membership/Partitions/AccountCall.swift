@@ -56,7 +56,7 @@ public struct AccountCall: Sendable {
     }
 
     /// - Parameters:
-    ///   - outcomes: of all steps of the last round, in their order. None at first and after a pause.
+    ///   - outcomes: of all steps of the last round, in order. None at first and after a pause.
     ///   - shares: the membership groups, in the order of their partitions.
     public mutating func advance(_ outcomes: [Outcome], among shares: [GroupShare]) -> Next {
         switch kind {

@@ -57,7 +57,7 @@ enum Note: Hashable, Sendable {
     /// To the reports.
     case erased(UserID)
 
-    /// Notes from one partition to another keep their order. The sender is nil where no order counts.
+    /// Notes from one partition to another keep their order. No sender: no order counts.
     var ends: (sender: PartitionID?, receiver: PartitionID) {
         switch self {
         case .list(let chat, let user, _, _), .unlist(let chat, let user),

@@ -55,7 +55,8 @@ export function changeRows({ nodes = [], groups = [] } = {}) {
   return [
     ...nodes.filter(({ state }) => state === "draining" || state === "leaving").flatMap((node) => [
       row("", `n${node.node}`, node.state, `has ${plural(node.arcs, "arc")} and `
-        + `${plural(node.replicas.length, "replica")}, leads ${plural(node.leads.length, "group")}`),
+        + `${plural(node.replicas.length, "replica")}, `
+        + `leads ${plural(node.leads.length, "group")}`),
       ...node.waits_for.filter((text) => !ofGroups.has(text)).map((text) => row("", "", "", text)),
     ]),
     // Each sentence begins with the group and what it does, as in "g1 moves from n3 to n4".

@@ -35,7 +35,7 @@ struct AnswerTests {
             if case .answered = command { continue }
             let atRest = try Sight(crowd)
             #expect(atRest.facts == atAnswer.facts, "\(command)")
-            // As in a whole group, a repeat need not wait for every change, such as that of an heir.
+            // As in a whole group, a repeat need not wait for each change, such as an heir's.
             if !isRepeat { #expect(atRest.versions == atAnswer.versions, "\(command)") }
             if command.setsRight { #expect(atRest.barred == atAnswer.barred, "\(command)") }
         }
