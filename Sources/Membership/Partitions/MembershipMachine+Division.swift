@@ -12,7 +12,7 @@ extension MembershipMachine {
         var next = self
         next.partitions = range
         (next.version, next.apps) = (MembershipSnapshot.accountsVersion, apps.kept(by: range))
-        (next.notes, next.trails) = (notes.kept(by: range), trails.kept(by: range))
+        (next.notes, next.trails) = (notes.kept(by: range, of: partitions), trails.kept(by: range))
         (next.users, next.chats, next.pointers) = (ChunkedArray(), ChunkedArray(), PointerTable())
         for place in 0..<pointers.rows.count
         where range.contains(pointers.rows[place].key.partition) {

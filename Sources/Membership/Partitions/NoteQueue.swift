@@ -90,10 +90,14 @@ struct NoteQueue: Sendable {
         lastNumber = max(min(lastNumber, 1 << 63) + 1 << 32, number)
     }
 
-    /// What a successor with these partitions takes over.
-    func kept(by partitions: PartitionRange) -> NoteQueue {
+    /// What a successor with these partitions takes over. The split counts as a note from each of
+    /// the parent's other partitions, so facts that the parent has told are too old for a block.
+    func kept(by partitions: PartitionRange, of parent: PartitionRange) -> NoteQueue {
         var kept = NoteQueue()
-        (kept.lastNumber, kept.applied) = (lastNumber, applied)
+        (kept.lastNumber, kept.applied) = (lastNumber &+ 1, applied)
+        for sibling in parent where !partitions.contains(sibling) {
+            kept.applied[PartitionID(sibling)] = kept.lastNumber
+        }
         for (receiver, queue) in queues {
             let own = queue.filter { partitions.contains($0.sender) }
             if !own.isEmpty { kept.queues[receiver] = own }
