@@ -84,7 +84,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
 
     // Inlined, or `pulse` copies the whole replica for the call.
-    @inline(__always) public var nextDeadline: Instant? {
+    public var nextDeadline: Instant? {
         guard !isStopped else { return nil }
         guard let deadline = snapshots.nextDeadline else { return raft.nextDeadline }
         return raft.nextDeadline.map { min($0, deadline) } ?? deadline
@@ -110,11 +110,16 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.
     public var pulse: ReplicaPulse {
         mutating get {
-            ReplicaPulse(
+            // A call of `raft.nextDeadline` would copy all of `self` first.
+            let deadline = Instant.earliest(Self.deadline(of: &raft), snapshots.nextDeadline)
+            return ReplicaPulse(
                 isLeader: isLeader, leader: leader, isBackedUp: isBackedUp, hasQueued: hasQueued,
-                endIndex: loggedRules?.end?.index,
-                nextDeadline: nextDeadline)
+                endIndex: loggedRules?.end?.index, nextDeadline: isStopped ? nil : deadline)
         }
+    }
+
+    @inline(never) private static func deadline(of raft: inout RaftInstance) -> Instant? {
+        raft.nextDeadline
     }
 
     /// What a read that came before `now` must see; nil where a quorum has to be asked first.
