@@ -32,7 +32,8 @@ struct Gatherings: Sendable {
     ) -> [Directive] {
         guard waiting.count < Self.countMaximum else { return [.refuse(new.connection)] }
         var gathering = new
-        lastRequest += 1
+        // Peers may still answer an earlier process of this node, so the numbers follow the clock.
+        lastRequest = max(lastRequest + 1, UInt64(clamping: now.nanoseconds))
         let question = RoutedRequest(
             request: RequestID(lastRequest), group: Gathering.group, stream: 0,
             kind: .query, payload: Bytes(gathering.question.target))
