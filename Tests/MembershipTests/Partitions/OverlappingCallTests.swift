@@ -38,6 +38,34 @@ struct OverlappingCallTests {
         #expect(crowd.finishedBlocksCount > 0)
     }
 
+    @Test("read facts again if a block and a split have come since", arguments: [false, true])
+    func factsOfParent(isBlocked: Bool) throws {
+        var cluster = SplitRegistry()
+        let users = try cluster.register(0..<32)
+        let quarter = { (user: UserID) in PartitionID.inAccounts(user).rawValue / 256 }
+        let one = try #require(users.first { quarter($0) == 0 })
+        let other = try #require(users.first { quarter($0) == 1 })
+        let (smaller, larger) = (min(one, other), max(one, other))
+        let command = MembershipCommand.createDirect(actor: smaller, other: larger)
+        try cluster.split(0)
+
+        // After `again` a call reads all facts, also those of the command's own group.
+        var call = AccountCall(.decide(command))
+        var outcomes: [AccountCall.Outcome] = [.reply(.partition(.again))]
+        _ = call.advance([], among: cluster.shares)
+        if case .send(let reads) = call.advance(outcomes, among: cluster.shares) {
+            outcomes = try reads.map { try cluster.perform($0) }
+        }
+        if isBlocked { try cluster.decide(.account(AccountCommand(larger, .block(smaller)))) }
+        try cluster.split(0)
+        if case .send(let steps) = call.advance(outcomes, among: cluster.shares) {
+            outcomes = try steps.map { try cluster.perform($0) }
+        }
+        #expect(outcomes == [.reply(.partition(.again))] && !call.mayHaveHappened)
+        let repeated = try cluster.decide(command)
+        #expect((repeated == .refused(.notAllowed)) == isBlocked)
+    }
+
     @Test("with deletions leave no deleted member or friend", arguments: partitionSeeds)
     func deletions(seed: UInt64) throws {
         var crowd = try Crowd(seed: seed, usersCount: 9)
