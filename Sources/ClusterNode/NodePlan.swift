@@ -17,7 +17,12 @@ public struct NodePlan: Sendable {
     public var groups: [GroupPlan]
     public var ring: Ring
     public var partitions: PartitionMap
-    public var secrets: NodeSecrets
+    public var secrets: NodeSecrets {
+        get { storedSecrets[0] }
+        set { storedSecrets[0] = newValue }
+    }
+    /// One element. The array keeps it on the heap, so that the node stays small.
+    private var storedSecrets: [NodeSecrets]
     public var settings: NodeSettings
     /// The cluster formats that the node reads. Tests narrow them, to run older programs.
     public var formats = ClusterFormat.supported
@@ -44,7 +49,7 @@ public struct NodePlan: Sendable {
         self.groups = groups
         self.ring = ring
         self.partitions = partitions
-        self.secrets = secrets
+        storedSecrets = [secrets]
         self.settings = settings
     }
 

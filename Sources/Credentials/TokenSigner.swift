@@ -118,7 +118,7 @@ public struct TokenSigner: Sendable {
             issued: claims.issued, expires: claims.expires, epoch: epoch)
     }
 
-    /// The user that a token names, whoever made it. It only says in which epoch to verify it.
+    /// The user that a token names, also a forged one. It only says in which epoch to verify it.
     public static func uncheckedUser(of text: String) -> UserID? {
         guard text.utf8.count == textBytes, let bytes = Base64URL.decode(text),
             bytes.count == tokenBytes

@@ -83,7 +83,6 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         machine.follow(rules)
     }
 
-    // Inlined, or `pulse` copies the whole replica for the call.
     public var nextDeadline: Instant? {
         guard !isStopped else { return nil }
         guard let deadline = snapshots.nextDeadline else { return raft.nextDeadline }

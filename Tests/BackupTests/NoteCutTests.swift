@@ -34,8 +34,9 @@ private struct Halves {
             try MembershipMachine(
                 group: $0.group, restoring: whole.snapshot(of: $0.partitions).encode())
         }
-        if !sender.holds(users[0]) { from = 1 }
-        let blocker = try #require(users.first { receiver.holds($0) })
+        // A block sends a note to the smaller user of the pair.
+        if sender.holds(users[0]) { from = 1 }
+        let blocker = try #require(users.first { sender.holds($0) })
         try record(.account(AccountCommand(blocker, .block(users[0]))))
     }
 

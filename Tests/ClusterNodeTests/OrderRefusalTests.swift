@@ -120,7 +120,8 @@ struct OrderRefusalTests {
         try cluster.start(2)
         let serves = cluster.run { $0.serves(2) }
         #expect(serves)
-        cluster.pass(.seconds(2))
+        // Nodes compare the registrations every ten seconds.
+        cluster.pass(.seconds(12))
         #expect(
             try problems("files_differ", &cluster).map(\.what)
                 == ["hooks in the file of n3 differs from that of n1"])

@@ -145,7 +145,8 @@ enum DependencyRules {
         var isPublic = false
         for line in file.code {
             let words = CallRules.words(of: line)
-            if words.contains("public") || words.first == "case" { isPublic = true }
+            let isCase = words.first == "case" || words.starts(with: ["indirect", "case"])
+            if words.contains("public") || isCase { isPublic = true }
             let own = declaredType(words)
             for word in words where word != own {
                 result.all[word, default: 0] += 1

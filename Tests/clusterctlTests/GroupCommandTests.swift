@@ -208,7 +208,7 @@ struct GroupCommandTests {
         let cluster = try TestCluster([["GET /admin/v1/status": [.init(body: report.encoded())]]])
         let (status, output, _) = cluster.run("status")
         #expect(status == .bad)
-        #expect(output.contains("n1 n2 -> n1 n2 n3  n4        n1        -\n"))
+        #expect(output.contains("n1 n2 -> n1 n2 n3  n4        n1        -                  -\n"))
         #expect(output.contains("\ng1 waits for first contact with n2, n3\n"))
         #expect(output.contains("\ng100 is joint: old and new voters must both agree\n"))
     }

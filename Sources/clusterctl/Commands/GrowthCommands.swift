@@ -172,7 +172,7 @@ struct GroupMoveCommand: Command {
 struct GroupSplitCommand: Command {
     static let description = CommandDescription(
         path: ["group", "split"],
-        summary: "Splits a message group or a membership group into two while it serves.",
+        summary: "Splits a message or membership group into two while it serves.",
         operands: [.init("GROUP", help: "the group's number, such as 100 or g100")],
         options: [GrowthWait.option(until: "the group is retired")],
         details: """
