@@ -122,11 +122,14 @@ struct ClusterTables: Sendable {
         GroupNumbers.storesAccounts(group) ? publishedAccounts : publishedPartitions
     }
 
-    /// The groups that have the partitions of a retired group; nil unless it is retired. Once a
-    /// group is retired it stays so, so tables that lag never say it too early.
+    /// The groups that have the partitions of a retired group; nil unless it is retired.
+    ///
+    /// A new replica of the tree lacks the group's assignment too. So the tree must have those of
+    /// the successors, which are younger.
     func successors(ofRetired share: GroupShare) -> [GroupShare]? {
         guard let successors = publishedMap(like: share.group)?.successors(of: share),
-            version(of: RookeryPaths.group(share.group)) == nil
+            version(of: RookeryPaths.group(share.group)) == nil,
+            successors.allSatisfy({ version(of: RookeryPaths.group($0.group)) != nil })
         else { return nil }
         return successors
     }
