@@ -34,10 +34,9 @@ struct AmendmentTests {
         let client = try rig.session(Rig.user(0))
         send(#""op":"send","text":"first","mentions":["3","4"]"#, on: client, in: &rig)
         send(#""op":"send","text":"second""#, on: client, in: &rig)
-        #expect(
-            rig.asked.map(\.question)
-                == [.lookUp(.privacy(.blockers(of: Rig.user(0), in: Self.chat)))])
-        rig.answer(fails ? .failed(.noQuorum) : .found(.users([UserID(4), UserID(5)])))
+        let pairs = [3, 4].map { UserBlock(by: UserID($0), user: Rig.user(0)) }
+        #expect(rig.asked.map(\.question) == [.lookUp(.blocks(among: pairs))])
+        rig.answer(fails ? .failed(.noQuorum) : .found(.blocks([pairs[1]])))
         #expect(posts(in: rig).map(\.extras?.blockers) == [fails ? nil : [UserID(4)]])
         rig.answer(Self.posted)
         #expect(posts(in: rig).map(\.body.text) == ["second"])

@@ -35,17 +35,24 @@ struct PostWithMentions: RunningOperation {
 
     init(_ post: Post) { self.post = post }
 
-    func start() -> Step { .ask(.lookUp(.privacy(.blockers(of: post.sender, in: post.chat)))) }
+    /// It needs only the groups of the mentioned users, unless it mentions all members.
+    func start() -> Step {
+        guard !post.body.mentionsAll else {
+            return .ask(.lookUp(.privacy(.blockers(of: post.sender, in: post.chat))))
+        }
+        let pairs = Set(post.body.mentions).sorted().map { UserBlock(by: $0, user: post.sender) }
+        return .ask(.lookUp(.blocks(among: pairs)))
+    }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard rest == nil else { return rest?.next(answer) }
-        // Messages do not depend on the membership group: after a failure all mentions count.
-        if case .found(.users(let users)) = answer {
-            let blockers = post.body.mentionsAll ? users : users.filter(post.body.mentions.contains)
-            if !blockers.isEmpty {
-                post.extras = post.extras ?? MessageExtras()
-                post.extras?.blockers = blockers
-            }
+        // Messages do not depend on membership groups: after a failure all mentions count.
+        var blockers: [UserID] = []
+        if case .found(.users(let users)) = answer { blockers = users }
+        if case .found(.blocks(let blocks)) = answer { blockers = blocks.map(\.by) }
+        if !blockers.isEmpty {
+            post.extras = post.extras ?? MessageExtras()
+            post.extras?.blockers = blockers
         }
         rest = PostWithAttachments(post)
         return rest?.start()
