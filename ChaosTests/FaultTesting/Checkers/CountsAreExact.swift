@@ -32,6 +32,8 @@ enum CountsAreExact {
 
     /// The most mentions that a member's state holds.
     private static let mentionsMaximum: UInt64 = 64
+    /// A little under the time limit of a request, because clocks drift.
+    private static let lookUpNanoseconds: Int64 = 9_000_000_000
 
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
@@ -47,7 +49,10 @@ enum CountsAreExact {
             let end = send?.acceptedAt == nil ? nil : send?.completed
             let states = blocks.states(
                 of: user, toward: entry.from, from: send?.invoked ?? .start, to: end)
-            return Set(states.map(!)).union(history.hasEarlierNodes ? [true] : [])
+            // All mentions count if the question about blocks has run into its time limit.
+            let due = (send?.invoked ?? .start).advanced(by: lookUpNanoseconds)
+            let mayBeUnasked = history.hasEarlierNodes || end.map { $0 >= due } ?? true
+            return Set(states.map(!)).union(mayBeUnasked ? [true] : [])
         }
         for told in history.counts {
             // Nobody may have read a chat that all have left.

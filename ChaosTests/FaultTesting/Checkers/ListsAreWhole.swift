@@ -7,18 +7,19 @@ enum ListsAreWhole {
     static func check(_ history: History, into violations: inout [Violation]) {
         let hasUnanswered = history.changes.contains { $0.chat == nil }
         let answered = Set(history.changes.lazy.compactMap(\.chat))
-        /// Whether the chat may come from a creation without an answer. No client uses such a chat.
-        func isUnanswered(_ row: ConversationHead) -> Bool {
-            row.head.rawValue == 1 && hasUnanswered && !answered.contains(row.chat)
+        /// Whether the chat may come from a creation without an answer. No client writes in it.
+        func isUnanswered(_ chat: ChatID, at head: SequenceNumber) -> Bool {
+            head.rawValue == 1 && hasUnanswered && !answered.contains(chat)
         }
         for list in history.finalLists {
             var expected = SortedMap<ChatID, SequenceNumber>()
             for reading in history.finalReadings
             where reading.user == list.user && reading.entries != nil {
+                guard !isUnanswered(reading.chat, at: reading.head) else { continue }
                 expected[reading.chat] = reading.head
             }
             var listed = SortedMap<ChatID, SequenceNumber>()
-            for row in list.rows where !isUnanswered(row) {
+            for row in list.rows where !isUnanswered(row.chat, at: row.head) {
                 listed[row.chat] = row.head
             }
             if listed != expected {
