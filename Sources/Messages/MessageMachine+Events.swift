@@ -18,14 +18,16 @@ extension MessageMachine {
             let here = readers.allSatisfy(isHere) ? readers : readers.filter(isHere)
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard !here.isEmpty || removedHere != nil else { return }
-            chats.withChat(chat) { state, _ in
-                guard isPushedAsStored(seq, of: state.entries) else {
-                    return events += presentEvents(at: seq, of: state, here, removed: removedHere)
-                }
-                let entry = state.entries.entry(at: seq)
-                events.append(
-                    .appended(chat: chat, entry: entry, readers: here, removed: removedHere))
+            // A closure that uses `self` would copy the whole machine for each entry.
+            let erased = chats.erasures.users
+            let stored: ChatEntry?? = chats.withChat(chat) { state, _ in
+                Self.isPushedAsStored(seq, of: state.entries, erased)
+                    ? .some(state.entries.entry(at: seq)) : .some(nil)
             }
+            guard let entry = stored ?? nil else {
+                return events += presentEvents(at: seq, of: chat, here, removed: removedHere)
+            }
+            events.append(.appended(chat: chat, entry: entry, readers: here, removed: removedHere))
         case .marked(let mark, let left):
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
         case .answered: break
@@ -42,8 +44,9 @@ extension MessageMachine {
             for reader in readers where isHere(reader) { count += 1 }
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard count > 0 || removedHere != nil else { return 0 }
+            let erased = chats.erasures.users
             let isWritten: Bool? = chats.withChat(chat) { state, _ in
-                guard isPushedAsStored(seq, of: state.entries) else { return false }
+                guard Self.isPushedAsStored(seq, of: state.entries, erased) else { return false }
                 writer.write(DeliveryEvent.Tag.appended)
                 writer.write(chat)
                 state.entries.encodeEntry(at: seq, into: &writer)
@@ -76,16 +79,26 @@ extension MessageMachine {
     }
 
     /// Whether the chat's newest log shows that the entry is its own present state for everybody.
-    private func isPushedAsStored(_ seq: SequenceNumber, of log: borrowing EntryLog) -> Bool {
+    private static func isPushedAsStored(
+        _ seq: SequenceNumber, of log: borrowing EntryLog, _ erased: SortedMap<UserID, UInt64>
+    ) -> Bool {
         guard log.contains(seq) else { return false }
         let mayBeAmended = log.end.amendments.last >= seq
-        guard mayBeAmended || !chats.erasures.users.isEmpty else { return true }
+        guard mayBeAmended || !erased.isEmpty else { return true }
         return log.withContent(at: seq) { content in
             guard ChatEntry.Kind(rawValue: content[ChatEntry.kindOffset])?.hasBody == true else {
                 return true
             }
-            return !mayBeAmended && chats.erasures.users[ChatEntry.sender(in: content)] == nil
+            return !mayBeAmended && erased[ChatEntry.sender(in: content)] == nil
         }
+    }
+
+    @inline(never) private func presentEvents(
+        at seq: SequenceNumber, of chat: ChatID, _ readers: [UserID], removed: UserID?
+    ) -> [DeliveryEvent] {
+        chats.withChat(chat) { state, _ in
+            presentEvents(at: seq, of: state, readers, removed: removed)
+        } ?? []
     }
 
     private func presentEvents(

@@ -62,7 +62,9 @@ extension ReplicaInstance {
                 if isOurs, !waiting.needsReply { continue }
                 // Encoded only here, because most replicas have no waiting request.
                 let answer: RequestResult =
-                    isOurs ? resultAfterEnd ?? .done(reply?.encoded() ?? Bytes()) : .lost
+                    isOurs
+                    ? loggedRules?.end.map { .ended(successors: $0.successors) }
+                        ?? .done(reply?.encoded() ?? Bytes()) : .lost
                 directives.append(.reply(waiting.requester, answer))
             }
         }
@@ -80,7 +82,9 @@ extension ReplicaInstance {
         }
         logTime = max(logTime, time)
         if loggedRules == nil { hasFollowedFile = true }
-        let position = AppliedPosition(index: entry.index, time: logTime, rules: rules)
+        // The getter of `rules` copies the whole replica.
+        let inForce = (isPlanted(.limitsTakenFromFile) ? nil : loggedRules) ?? rules
+        let position = AppliedPosition(index: entry.index, time: logTime, rules: inForce)
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
             hasRepeatedCommand = true
             _ = machine.apply(command, at: position, into: &effects)

@@ -89,6 +89,10 @@ extension MembershipMachine {
     func lastingRefusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
         guard users[index].privacy.choices.reach == .everybody || isPlanted(.reachChoiceIgnored)
         else { return .notAllowed }
+        // No bound is lower than that of one sender, and most users have fewer settings than that.
+        guard users[index].settings.count >= RequestBound.chatsOfOneSender.maximum else {
+            return nil
+        }
         let open = users[index].settings.values.compactMap(\.request).filter { !$0.isDeclined }
         if open.count(where: { $0.from == sender }) >= RequestBound.chatsOfOneSender.maximum {
             return .tooManyRequests(to: user(at: index), .chatsOfOneSender)

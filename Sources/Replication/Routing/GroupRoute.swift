@@ -28,7 +28,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         /// Nil for a request to the group as a whole, which no successor can answer.
         var partition: PartitionID?
         let submittedAt: Instant
-        var deadline: Instant
+        let deadline: Instant
         var state: State
         /// A leader may have put it into its log.
         var mayHaveHappened = false

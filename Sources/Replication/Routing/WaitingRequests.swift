@@ -6,6 +6,8 @@ import Base
 struct WaitingRequests<Purpose: Sendable>: Sendable {
     private struct Slot: Sendable {
         let request: RequestID
+        /// That of `waiting`, which would be copied for a look at it.
+        let deadline: Instant
         /// Nil once it has a result.
         var waiting: GroupRoute<Purpose>.Waiting?
     }
@@ -25,7 +27,7 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
     }
 
     /// Of the first request. Asked in every turn, so it copies nothing.
-    var nextDeadline: Instant? { head < slots.count ? slots.span[head].waiting?.deadline : nil }
+    var nextDeadline: Instant? { head < slots.count ? slots[head].deadline : nil }
 
     subscript(request: RequestID) -> GroupRoute<Purpose>.Waiting? {
         position(of: request).flatMap { slots[$0].waiting }
@@ -37,7 +39,7 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
     /// - Precondition: `request` is greater than all before it.
     mutating func append(_ request: RequestID, _ waiting: GroupRoute<Purpose>.Waiting) {
         invariant(slots.last.map { $0.request < request } ?? true, "\(request) is out of order")
-        slots.append(Slot(request: request, waiting: waiting))
+        slots.append(Slot(request: request, deadline: waiting.deadline, waiting: waiting))
         count += 1
     }
 
