@@ -120,8 +120,12 @@ struct OrderRefusalTests {
         try cluster.start(2)
         let serves = cluster.run { $0.serves(2) }
         #expect(serves)
-        // Nodes compare the registrations every ten seconds.
-        cluster.pass(.seconds(12))
+        cluster.pass(.seconds(2))
+        // Nodes compare the registrations when they take a sample.
+        for node in 0..<2 {
+            let moment = cluster.moment(node)
+            cluster.nodes[node].instance?.sample(logged: [], at: moment)
+        }
         #expect(
             try problems("files_differ", &cluster).map(\.what)
                 == ["hooks in the file of n3 differs from that of n1"])

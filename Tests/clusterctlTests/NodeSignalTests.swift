@@ -23,7 +23,8 @@ struct NodeSignalTests {
         try cluster.signal(1, SIGHUP)
         try cluster.wait { contains("the configuration stays as it was", cluster) }
         try cluster.folder.replace("cluster.json5", by: Bytes(text))
-        #expect(cluster.run("status").status == .good)
+        // The node may have seen the broken file, and reports it until it looks again.
+        #expect(cluster.run("status", "--wait", "30").status == .good)
     }
 
     @Test("that ends it by a crash ends its connections at once")
