@@ -35,8 +35,9 @@ public protocol ReplicatedMachine: Sendable {
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
-    /// The same with only these partitions: the state with which a successor begins.
-    func snapshot(of partitions: PartitionRange) -> any MachineSnapshot
+    /// The state with which a successor begins: this one, cut to its partitions. It must behave
+    /// like a state that was restored from its snapshot. Slow; a worker calls it.
+    func successor(_ share: GroupShare) -> Self
 
     /// The state that a snapshot's bytes describe.
     init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure)
@@ -85,7 +86,7 @@ extension ReplicatedMachine {
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
 
-    public func snapshot(of partitions: PartitionRange) -> any MachineSnapshot {
+    public func successor(_ share: GroupShare) -> Self {
         unreachable("\(Self.self) has no successors")
     }
 
@@ -114,8 +115,16 @@ extension Bytes: MachineReply {
 
 /// An immutable view of the state, which a worker encodes while the state machine goes on.
 public protocol MachineSnapshot: Sendable {
-    /// The bytes that `init(restoring:)` reads. Equal states give equal bytes.
-    func encode() -> Bytes
+    /// Appends the bytes that `init(restoring:)` reads. Equal states give equal bytes.
+    func encode(into writer: inout ByteWriter)
+}
+
+extension MachineSnapshot {
+    public func encode() -> Bytes {
+        var writer = ByteWriter()
+        encode(into: &writer)
+        return writer.take()
+    }
 }
 
 /// The bytes of a state, which a worker restores while the state machine goes on.

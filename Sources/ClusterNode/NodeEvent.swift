@@ -69,6 +69,8 @@ public enum WorkRequest: Sendable {
     case verify(password: Bytes, hash: Bytes?)
     case encode(any MachineSnapshot)
     case restore(any MachineRestoration)
+    /// Like `restore`, but clients wait for it.
+    case makeSuccessor(any MachineRestoration)
     /// Let go of something large.
     case release(any Sendable)
     /// For a `HistoryWorker`.

@@ -13,15 +13,21 @@ extension MembershipMachine {
             try reader.expect(device.id.rawValue <= devicesCreated, "\(device.id)")
         }
         let user = user(at: users.count)
+        let hasOwnName = enter(state)
+        try reader.expect(hasOwnName, "the name of \(user)")
+    }
+
+    /// Appends an account that has its id already. Returns false if its name is invalid or taken.
+    mutating func enter(_ state: consuming UserState) -> Bool {
         if let name = AccountName(state.name) {
-            let isNew = reserve(name)
-            try reader.expect(isNew, "second account named as \(user)")
+            guard reserve(name) else { return false }
         } else {
-            try reader.expect(state.name == AppState.name(of: user), "an account's name")
+            guard state.name == AppState.name(of: user(at: users.count)) else { return false }
             if state.isDeleted { erasuresCount += 1 }
         }
-        users.append(consume state)
+        users.append(state)
         restorePushOwner(users.count - 1)
+        return true
     }
 
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -33,14 +39,18 @@ extension MembershipMachine {
             }
             users[index].restoreChat(id)
         }
-        if chat.kind == .direct {
-            try reader.expect(chat.members.count == 2, "members of direct \(id)")
-            let isNew = reserve(DirectPair(chat))
-            try reader.expect(isNew, "second direct chat \(id)")
-        }
-        if !chat.pending.isEmpty { pendingChats.insert(id) }
+        try reader.expect(chat.kind != .direct || chat.members.count == 2, "members of \(id)")
+        let isNew = enter(chat)
+        try reader.expect(isNew, "second direct chat \(id)")
+    }
+
+    /// Appends a chat that has its id already. Returns false for the second direct chat of a pair.
+    mutating func enter(_ chat: ChatRecord) -> Bool {
+        guard chat.kind != .direct || reserve(DirectPair(chat)) else { return false }
+        if !chat.pending.isEmpty { pendingChats.insert(chat.chat) }
         outboxCount += chat.pending.count
         chats.append(chat)
+        return true
     }
 
     mutating func restoreRevocations() {

@@ -15,8 +15,9 @@ struct MembershipSnapshot: MachineSnapshot {
     let users: ChunkedArray<UserState>
     let chats: ChunkedArray<ChatRecord>
 
-    func encode() -> Bytes {
-        var writer = ByteWriter(reserving: 1 << 16)
+    func encode(into writer: inout ByteWriter) {
+        // More than most states need: pages that stay unused cost nothing, and growing copies all.
+        writer.expect(1 << 16 + 512 * (users.count + chats.count))
         writer.write(apps.isUsed ? version | AppState.snapshotFlag : version)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))
         if version != Self.firstVersion {
@@ -28,6 +29,5 @@ struct MembershipSnapshot: MachineSnapshot {
         writer.write(UInt32(chats.count))
         for index in 0..<chats.count { chats[index].encode(into: &writer) }
         apps.encode(into: &writer)
-        return writer.take()
     }
 }

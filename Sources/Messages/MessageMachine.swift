@@ -109,8 +109,13 @@ public struct MessageMachine: ReplicatedMachine {
 
     public var snapshot: any MachineSnapshot { currentSnapshot }
 
-    public func snapshot(of partitions: PartitionRange) -> any MachineSnapshot {
-        SuccessorSnapshot(parent: currentSnapshot, partitions: partitions)
+    public func successor(_ share: GroupShare) -> MessageMachine {
+        let bytes = SuccessorSnapshot(parent: currentSnapshot, partitions: share.partitions).encode()
+        do throws(DecodeFailure) {
+            return try MessageMachine(group: share.group, restoring: bytes)
+        } catch {
+            unreachable("\(share.group) cannot read the state of its parent: \(error)")
+        }
     }
 
     public var digest: UInt64 { currentSnapshot.digest }

@@ -48,16 +48,15 @@ struct MessageSnapshot: MachineSnapshot {
         return hooks.isEmpty ? .whole : .hooks
     }
 
-    func encode() -> Bytes {
+    func encode(into writer: inout ByteWriter) {
         // Slightly more than the final size, so that the buffer seldom has to grow.
         let estimate =
             sheets.reduce(1 << 13) { $0 + $1.bytes.count }
             + (open ?? []).reduce(0) { $0 + $1.encodedBytesEstimate }
-        var writer = ByteWriter(reserving: estimate)
+        writer.expect(estimate + appendix.bytesEstimate)
         let version = version()
         encodeHeader(as: version, into: &writer)
         for partition in sheets.indices { encode(partition, as: version, into: &writer) }
-        return writer.take()
     }
 
     /// A hash of the same bytes that needs memory for one partition only.

@@ -8,7 +8,7 @@ struct SuccessorSnapshot: MachineSnapshot {
     let parent: MessageSnapshot
     let partitions: PartitionRange
 
-    func encode() -> Bytes {
+    func encode(into writer: inout ByteWriter) {
         invariant(parent.unwritten.isEmpty, "a successor begins before the runs are written")
         var (sheets, open) = (parent.sheets, parent.open)
         for partition in sheets.indices where !partitions.contains(UInt16(partition)) {
@@ -18,9 +18,9 @@ struct SuccessorSnapshot: MachineSnapshot {
         let appendix = Appendix(
             attachments: parent.appendix.attachments.keeping(partitions),
             uses: parent.appendix.uses.keeping(partitions), erasures: parent.appendix.erasures)
-        return MessageSnapshot(
+        MessageSnapshot(
             applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
             lastSeal: parent.lastSeal, sheets: sheets, open: open
-        ).encode()
+        ).encode(into: &writer)
     }
 }

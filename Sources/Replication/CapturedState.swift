@@ -19,12 +19,11 @@ public struct CapturedState: MachineSnapshot {
     }
 
     /// The body of a snapshot, then its CRC-32C.
-    public func encode() -> Bytes {
-        let machine = state.encode()
-        var writer = ByteWriter(reserving: machine.count + 512)
-        SnapshotBody.encode(time, rules, machine, into: &writer)
-        writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
-        return writer.take()
+    public func encode(into writer: inout ByteWriter) {
+        writer.writeChecked { writer in
+            SnapshotBody.begin(time, rules, into: &writer)
+            state.encode(into: &writer)
+        }
     }
 }
 
@@ -57,7 +56,7 @@ public struct StateImage: Sendable {
     /// What a snapshot file keeps as its body.
     public var body: [Bytes] {
         var writer = ByteWriter()
-        SnapshotBody.encode(time, rules, Bytes(), into: &writer)
+        SnapshotBody.begin(time, rules, into: &writer)
         return [writer.take(), machine]
     }
 }

@@ -62,11 +62,10 @@ extension ReplicaInstance {
         let index = isPlanted(.successorCountsAnew) ? LogIndex(1) : end.index
         for successor in end.successors {
             rules.descent = Descent(of: successor, from: ancestors)
-            let making = SuccessorMaking<Machine>(
-                group: successor.group, position: SnapshotPosition(index: index, term: end.term),
-                encoding: SnapshotEncoding(
-                    configuration: RaftConfiguration(voters: voters), time: logTime, rules: rules,
-                    state: machine.snapshot(of: successor.partitions)))
+            let making = SuccessorMaking(
+                parent: machine, share: successor,
+                position: SnapshotPosition(index: index, term: end.term),
+                configuration: RaftConfiguration(voters: voters), time: logTime, rules: rules)
             directives.append(.makeSuccessor(successor.group, making))
         }
     }

@@ -31,9 +31,8 @@ struct SnapshotBody {
         machine = try reader.readRaw(reader.left)
     }
 
-    static func encode(
-        _ time: WallTime, _ rules: MachineRules?, _ machine: Bytes, into writer: inout ByteWriter
-    ) {
+    /// Writes all but the state machine's bytes.
+    static func begin(_ time: WallTime, _ rules: MachineRules?, into writer: inout ByteWriter) {
         if let rules {
             writer.write(-Int64(rules.format.rawValue))
             writer.write(time.milliseconds)
@@ -41,7 +40,6 @@ struct SnapshotBody {
         } else {
             writer.write(time.milliseconds)
         }
-        writer.writeRaw(machine)
     }
 
     /// The oldest format that can express the body.

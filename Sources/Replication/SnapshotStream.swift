@@ -39,12 +39,11 @@ struct SnapshotEncoding: MachineSnapshot {
     let state: any MachineSnapshot
 
     /// The stream, then its checksum.
-    func encode() -> Bytes {
-        let machine = state.encode()
-        var writer = ByteWriter(reserving: machine.count + 512)
-        writer.write(configuration)
-        SnapshotBody.encode(time, rules, machine, into: &writer)
-        writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
-        return writer.take()
+    func encode(into writer: inout ByteWriter) {
+        writer.writeChecked { writer in
+            writer.write(configuration)
+            SnapshotBody.begin(time, rules, into: &writer)
+            state.encode(into: &writer)
+        }
     }
 }

@@ -9,22 +9,24 @@ public struct SuccessorImage: Sendable {
     public let restored: any Sendable
 }
 
-/// Makes a `SuccessorImage` on a worker. It encodes the state and decodes it again, so a successor
-/// begins with exactly what a restart would give it.
+/// Makes a `SuccessorImage` on a worker. Nobody serves its partitions meanwhile.
 struct SuccessorMaking<Machine: ReplicatedMachine>: MachineRestoration {
-    let group: ReplicaGroupID
+    let parent: Machine
+    let share: GroupShare
     let position: SnapshotPosition
-    let encoding: SnapshotEncoding
+    let configuration: RaftConfiguration
+    let time: WallTime
+    let rules: MachineRules
 
     func restore() -> any Sendable {
-        let machine = encoding.state.encode()
-        var writer = ByteWriter(reserving: machine.count + 512)
-        SnapshotBody.encode(encoding.time, encoding.rules, machine, into: &writer)
-        let body = writer.take()
+        let machine = parent.successor(share)
+        var writer = ByteWriter()
+        SnapshotBody.begin(time, rules, into: &writer)
+        machine.snapshot.encode(into: &writer)
         return SuccessorImage(
             material: SnapshotMaterial(
-                group: group, position: position, origin: .own,
-                configuration: encoding.configuration, body: body),
-            restored: StoredRestoration<Machine>(group: group, body: body).restore())
+                group: share.group, position: position, origin: .own,
+                configuration: configuration, body: writer.take()),
+            restored: StoredRestoration<Machine>.Outcome.success(machine))
     }
 }

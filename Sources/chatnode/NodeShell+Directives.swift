@@ -35,6 +35,7 @@ extension NodeShell {
             switch request {
             case .hash, .verify: hashing.begin(task)
             case .encode, .restore, .release: encoding.tasks.post(task)
+            case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
             case .push(let notice):

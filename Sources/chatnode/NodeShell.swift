@@ -47,6 +47,8 @@ final class NodeShell {
     var disk: DiskScheduler
     var hashing: HashingWorkers
     let encoding: ComputeWorker
+    /// A split stops its partitions, so it waits neither for snapshots nor for an idle processor.
+    let splitting: ComputeWorker
     var history: HistoryThreads
     private let watchdog: Watchdog
     /// By the names of their hooks.
@@ -113,6 +115,7 @@ final class NodeShell {
                 count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
                 results: messages)
             encoding = try ComputeWorker(hasher: hasher, results: messages)
+            splitting = try ComputeWorker(hasher: hasher, results: messages)
             history = try HistoryThreads(
                 in: settings.dataDirectory, settings: plan.settings.history, results: messages)
             for hook in plan.settings.hooks {
@@ -199,6 +202,7 @@ final class NodeShell {
         try poll.add(signals, key: Key.signals, for: .reading)
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
+        _ = try WorkerThread.start(name: "splitting", splitting)
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         // Notifications come in bursts, and sends must not wait for their encryption.

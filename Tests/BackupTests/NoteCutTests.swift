@@ -30,10 +30,7 @@ private struct Halves {
             try apply(.register(name: name, displayName: "", email: "", hash: "$y$hash"), at: 0)
         }
         let whole = machines[0]
-        machines = try Self.shares.map {
-            try MembershipMachine(
-                group: $0.group, restoring: whole.snapshot(of: $0.partitions).encode())
-        }
+        machines = Self.shares.map(whole.successor)
         // A block sends a note to the smaller user of the pair.
         if sender.holds(users[0]) { from = 1 }
         let blocker = try #require(users.first { sender.holds($0) })

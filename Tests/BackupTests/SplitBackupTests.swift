@@ -62,8 +62,7 @@ private struct Split {
             var rules = rules
             let ancestor = Ancestor(Self.firstAccounts, lastIndex: LogIndex(60), lastSeal: .none)
             if share != Self.firstAccounts { rules.descent = Descent(of: share, from: [ancestor]) }
-            let part = try MembershipMachine(
-                group: share.group, restoring: machine.snapshot(of: share.partitions).encode())
+            let part = machine.successor(share)
             let state = CapturedState(of: part, at: index, time: Self.now, rules: rules).encode()
             try previous?.expectContinuation(of: share.group, at: index, lineage: 0)
             groups.append(try check.add(share.group, at: index, state: state))

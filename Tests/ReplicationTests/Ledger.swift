@@ -33,7 +33,7 @@ struct Ledger: ReplicatedMachine {
 
     var snapshot: any MachineSnapshot { LedgerSnapshot(lines: lines) }
 
-    func snapshot(of partitions: PartitionRange) -> any MachineSnapshot { snapshot }
+    func successor(_ share: GroupShare) -> Ledger { self }
 
     init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
@@ -53,14 +53,12 @@ struct Ledger: ReplicatedMachine {
 private struct LedgerSnapshot: MachineSnapshot {
     let lines: [Ledger.Line]
 
-    func encode() -> Bytes {
-        var writer = ByteWriter()
+    func encode(into writer: inout ByteWriter) {
         writer.writeList(lines) { writer, line in
             writer.write(line.index.rawValue)
             writer.write(line.time.milliseconds)
             writer.writeCounted(line.text)
             writer.write(UInt32(line.textScalarsMaximum))
         }
-        return writer.take()
     }
 }

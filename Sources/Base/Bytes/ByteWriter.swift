@@ -87,6 +87,14 @@ public struct ByteWriter: Sendable {
         for element in elements { body(&self, element) }
     }
 
+    /// Writes with `body`, then the CRC-32C of what it has written.
+    public mutating func writeChecked(_ body: (inout ByteWriter) -> Void) {
+        let start = count
+        body(&self)
+        let checksum = CRC32C.checksum(of: written(start..<count))
+        write(checksum)
+    }
+
     /// Overwrites four bytes, for lengths that are known only afterwards.
     ///
     /// - Precondition: `offset + 4 <= count`.

@@ -118,8 +118,9 @@ extension NodeInstance {
         of group: ReplicaGroupID, at moment: Moment, into directives: inout [NodeDirective]
     ) {
         guard let raft = replicas.raft(of: group) else { return }
-        for (requester, result) in replicas.remove(group)
-        where !CoordinationServer.isProposal(requester.request) {
+        let (results, replica) = replicas.remove(group)
+        startWork(.release(replica), for: .release, into: &directives)
+        for (requester, result) in results where !CoordinationServer.isProposal(requester.request) {
             reply(result, to: requester, of: group, at: moment)
         }
         router.replicaFollows(nil, in: group)

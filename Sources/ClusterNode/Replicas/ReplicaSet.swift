@@ -129,9 +129,12 @@ package struct ReplicaSet: Sendable {
         updatePulse(of: replica.group)
     }
 
-    /// Removes the group's replica. The results are for everybody who waits for it.
-    package mutating func remove(_ group: ReplicaGroupID) -> [(Requester, RequestResult)] {
-        var last: [ReplicaDirective] = []
+    /// Removes the group's replica. The results are for everybody who waits for it. A worker should
+    /// free the replica, because that takes time for each account and chat.
+    package mutating func remove(
+        _ group: ReplicaGroupID
+    ) -> (results: [(Requester, RequestResult)], replica: (any Sendable)?) {
+        var (last, removed): ([ReplicaDirective], (any Sendable)?) = ([], nil)
         switch slots[group] {
         case .coordination: coordination[0].abandon(into: &last)
         case .membership(let index): membership[index].abandon(into: &last)
@@ -140,19 +143,19 @@ package struct ReplicaSet: Sendable {
         }
         recoveredRemoval(of: group, in: raft(of: group)?.term ?? .zero)
         switch slots.removeValue(forKey: group) {
-        case .coordination: coordination = []
+        case .coordination: removed = coordination.removeLast()
         case .membership(let index):
             hasErased = takeErasures()
-            membership.remove(at: index)
+            removed = membership.remove(at: index)
             erasuresSeen.remove(at: index)
-        case .messages(let index): messages.remove(at: index)
+        case .messages(let index): removed = messages.remove(at: index)
         case nil: break
         }
         renumber()
         updatePulse(of: group)
         var results: [(Requester, RequestResult)] = []
         for case .reply(let requester, let result) in last { results.append((requester, result)) }
-        return results
+        return (results, removed)
     }
 
     /// The log says that a replica of the group was removed from this node.

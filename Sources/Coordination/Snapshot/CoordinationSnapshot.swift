@@ -14,15 +14,14 @@ struct CoordinationSnapshot: MachineSnapshot {
     let sessions: SessionTable
     let closing: [CoordinationSessionID]
 
-    func encode() -> Bytes {
-        var writer = ByteWriter(reserving: 1 << 16)
+    func encode(into writer: inout ByteWriter) {
+        writer.expect(1 << 16)
         writer.write(Self.formatVersion)
         writer.write(applied.index)
         writer.write(applied.time)
         writer.write(expiryTerm.rawValue)
         encodeSessions(into: &writer)
         encodeNodes(into: &writer)
-        return writer.take()
     }
 
     private func encodeSessions(into writer: inout ByteWriter) {

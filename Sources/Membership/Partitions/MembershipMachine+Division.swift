@@ -3,25 +3,31 @@ internal import ChatTypes
 
 // Makes the state of a successor, and stores what a group with all partitions derives.
 extension MembershipMachine {
-    public func snapshot(of partitions: PartitionRange) -> any MachineSnapshot {
-        SuccessorSnapshot(parent: self, partitions: partitions)
+    /// Users and chats pass by reference. Only the tables that find them are built anew.
+    public func successor(_ share: GroupShare) -> MembershipMachine {
+        // The rules of format 3 need the whole state, and no command may have applied them yet.
+        var (upgraded, effects) = (self, [MembershipEffect]())
+        upgraded.upgradeIfDue(into: &effects)
+        return upgraded.part(share.partitions, as: share.group)
     }
 
-    /// Only good for a snapshot: it lacks the tables that a restore builds.
-    fileprivate func successor(with range: PartitionRange) -> MembershipMachine {
-        var next = self
+    private func part(_ range: PartitionRange, as group: ReplicaGroupID) -> MembershipMachine {
+        var next = MembershipMachine(group: group, continuing: self)
         next.partitions = range
         (next.version, next.apps) = (MembershipSnapshot.accountsVersion, apps.kept(by: range))
         (next.notes, next.trails) = (notes.kept(by: range, of: partitions), trails.kept(by: range))
-        (next.users, next.chats, next.pointers) = (ChunkedArray(), ChunkedArray(), PointerTable())
+        next.names.reserve(users.count * range.count / partitions.count)
         for place in 0..<pointers.rows.count
         where range.contains(pointers.rows[place].key.partition) {
             next.pointers[pointers.rows[place].key] = pointers.rows[place].pointer
         }
         next.restores.users = Numbering(in: range, from: user(at: users.count).rawValue)
         next.restores.chats = Numbering(in: range, from: nextChat.rawValue)
+        // Few accounts have a mark, so most members of group chats need no search among all users.
+        let marked = Set((0..<users.count).filter { !marks(of: $0).isEmpty }.map(user(at:)))
         for index in 0..<users.count { pass(user: index, to: &next) }
-        for index in 0..<chats.count { pass(chat: index, to: &next) }
+        for index in 0..<chats.count { pass(chat: index, marked: marked, to: &next) }
+        next.restoreRevocations()
         return next
     }
 
@@ -30,33 +36,39 @@ extension MembershipMachine {
         guard next.holds(user) else {
             return forEachKey(of: index) { if next.decides($0) { next.pointers[$0] = $1 } }
         }
-        var state = users[index]
-        for chat in state.chats where !next.holds(chat) {
-            guard let peer = self.index(of: chat).flatMap({ chats[$0].peer(of: user) }) else {
-                continue
-            }
-            state.directsElsewhere[peer] = chat
-        }
         next.restores.users.keep(user.rawValue)
-        next.users.append(state)
+        let hasOwnName = next.enter(users[index])
+        invariant(hasOwnName, "\(user) has the name of another account")
     }
 
-    private func pass(chat index: Int, to next: inout MembershipMachine) {
+    private func pass(chat index: Int, marked: Set<UserID>, to next: inout MembershipMachine) {
         let chat = chats[index].chat
         guard next.holds(chat) else {
             let key = UniqueKey(.externalChat, apps.externalChats[chat])
             if !key.bytes.isEmpty, next.decides(key) {
                 next.pointers[key] = Pointer(to: chat.rawValue)
             }
+            if chats[index].kind == .direct { next.noteDirectElsewhere(chats[index]) }
             return
         }
         var record = chats[index]
-        for place in record.members.indices {
-            let marks = self.marks(of: record.members[place], in: record)
-            if marks != record.members[place].marks { record.setMarks(marks, at: place) }
+        for (place, member) in chats[index].members.enumerated()
+        where record.kind == .direct || !member.marks.isEmpty || marked.contains(member.user) {
+            let marks = self.marks(of: member, in: record)
+            if marks != member.marks { record.setMarks(marks, at: place) }
         }
         next.restores.chats.keep(chat.rawValue)
-        next.chats.append(record)
+        let isNew = next.enter(record)
+        invariant(isNew, "\(chat) is the second direct chat of its members")
+    }
+
+    private mutating func noteDirectElsewhere(_ record: ChatRecord) {
+        for member in record.members where holds(member.user) {
+            guard let index = index(of: member.user), users[index].isListed(record.chat),
+                let peer = record.peer(of: member.user)
+            else { continue }
+            users[index].directsElsewhere[peer] = record.chat
+        }
     }
 
     // MARK: Snapshots
@@ -94,18 +106,6 @@ extension MembershipMachine {
     }
 }
 
-private struct SuccessorSnapshot: MachineSnapshot {
-    let parent: MembershipMachine
-    let partitions: PartitionRange
-
-    func encode() -> Bytes {
-        // The rules of format 3 need the whole state, and no command may have applied them yet.
-        var (upgraded, effects) = (parent, [MembershipEffect]())
-        upgraded.upgradeIfDue(into: &effects)
-        return upgraded.successor(with: partitions).snapshot.encode()
-    }
-}
-
 /// The state of a group that has some of the partitions.
 struct DividedSnapshot: MachineSnapshot {
     private let partitions: PartitionRange
@@ -125,19 +125,16 @@ struct DividedSnapshot: MachineSnapshot {
         self.state = state
     }
 
-    func encode() -> Bytes {
-        let middle = state.encode()
-        var writer = ByteWriter(reserving: middle.count + middle.count / 2)
+    func encode(into writer: inout ByteWriter) {
         writer.write(MembershipMachine.dividedTag, partitions.lowerBound, partitions.upperBound)
         ids.users.encodeTable(into: &writer)
         ids.chats.encodeTable(into: &writer)
         PointerTable.encode(pointers, into: &writer)
         writer.write(notes, trails, hasErased)
-        writer.writeRaw(middle)
+        state.encode(into: &writer)
         for index in 0..<users.count { users[index].encodeCopies(into: &writer) }
         for index in 0..<chats.count {
             for member in chats[index].members { writer.write(member.marks) }
         }
-        return writer.take()
     }
 }

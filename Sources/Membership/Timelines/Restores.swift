@@ -68,11 +68,8 @@ private struct PrefixedSnapshot: MachineSnapshot {
     let prefix: Bytes
     let state: any MachineSnapshot
 
-    func encode() -> Bytes {
-        let rest = state.encode()
-        var writer = ByteWriter(reserving: prefix.count + rest.count)
+    func encode(into writer: inout ByteWriter) {
         writer.writeRaw(prefix)
-        writer.writeRaw(rest)
-        return writer.take()
+        state.encode(into: &writer)
     }
 }

@@ -51,8 +51,7 @@ private struct Accounts {
         map = map.succeeded(by: successors)
         notes.stop(parent.group)
         for share in successors {
-            let machine = try MembershipMachine(
-                group: share.group, restoring: state.snapshot(of: share.partitions).encode())
+            let machine = state.successor(share)
             machines[share.group] = machine
             notes.begin(share.group, receivers: machine.noteReceivers, map)
         }

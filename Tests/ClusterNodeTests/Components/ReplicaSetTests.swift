@@ -98,7 +98,7 @@ struct ReplicaSetTests {
         var scene = try Scene()
         scene.elect()
         scene.propose()
-        let results = scene.replicas.remove(Self.group)
+        let results = scene.replicas.remove(Self.group).results
         #expect(results.map(\.1) == [.unknown])
         #expect(!scene.replicas.hasReplica(of: Self.group))
         #expect(scene.replicas.wasRemoved(Self.group))

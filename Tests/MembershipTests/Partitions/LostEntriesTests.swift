@@ -84,6 +84,7 @@ struct LostEntriesTests {
                 time: WallTime(milliseconds: cluster.now)))
         older.machine.follow(older.rules)
         cluster.groups[place].registry = older
+        cluster.groups[place].twin = nil
         cluster.delivered = nil
     }
 }

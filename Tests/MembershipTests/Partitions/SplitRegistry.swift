@@ -9,6 +9,8 @@ struct SplitRegistry {
     struct Group {
         let share: GroupShare
         var registry: Registry
+        /// Of a successor: a replica that was restored from its first snapshot. Both behave alike.
+        var twin: Registry?
     }
 
     /// A batch on its way. It may arrive late, often or never.
@@ -73,6 +75,12 @@ struct SplitRegistry {
         groups[place].registry.now = now
         let (group, request) = (groups[place].share.group, command.encoded())
         let reply = groups[place].registry.apply(bytes: request)
+        if var twin = groups[place].twin.take() {
+            twin.now = now
+            let twinReply = twin.apply(bytes: request)
+            #expect(twinReply == reply && twin.effects == groups[place].registry.effects)
+            groups[place].twin = twin
+        }
         exchanges.append(Exchange(group: group, isCommand: true, request: request, response: reply))
         effects += groups[place].registry.effects
         return try MembershipReply(decoding: reply)
@@ -95,11 +103,11 @@ struct SplitRegistry {
             var registry = parent.registry
             registry.index += 1
             registry.rules.descent = Descent(of: share, from: ancestors)
-            registry.machine = try MembershipMachine(
-                group: share.group,
-                restoring: parent.registry.machine.snapshot(of: partitions).encode())
+            registry.machine = parent.registry.machine.successor(share)
             registry.machine.follow(registry.rules)
-            successors.append(Group(share: share, registry: registry))
+            var twin = try registry.restored()
+            twin.machine.follow(twin.rules)
+            successors.append(Group(share: share, registry: registry, twin: twin))
         }
         groups.replaceSubrange(place...place, with: successors)
     }
