@@ -232,7 +232,11 @@ struct ClusterTables: Sendable {
             let map = try PartitionMap(decoding: bytes)
             guard let known = tables.publishedPartitions else {
                 tables.publishedPartitions = map
-                if !isPlanted(.shardsTakenFromFile) { tables.partitions = map }
+                if isPlanted(.shardsTakenFromFile) { return }
+                // A replica may have told the router of a split that the map does not have yet.
+                // The router hands over only once, so those successors must stay.
+                let routed = tables.partitions.shares.filter { GroupNumbers.isSuccessor($0.group) }
+                tables.partitions = routed.isEmpty ? map : map.succeeded(by: routed)
                 return
             }
             tables.publishedPartitions = known.following(map)
