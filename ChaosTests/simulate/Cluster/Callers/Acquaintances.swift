@@ -103,7 +103,9 @@ struct Acquaintances: Caller {
     ) throws(Violation) -> HTTPResponse {
         var (response, isUncertain) = try callUntilAnswered(
             request.with(people[index].session.token))
-        for _ in 0..<3 where response.status == 401 {
+        for attempt in 0..<4 where response.status == 401 {
+            // After clocks have jumped, nodes need a second to agree on the time again.
+            if attempt > 0 { pass(seconds: 1) }
             people[index] = try logIn(people[index].name)
             let next = try callUntilAnswered(request.with(people[index].session.token))
             (response, isUncertain) = (next.response, isUncertain || next.isUncertain)

@@ -74,6 +74,11 @@ extension Rewind {
         {
             requests.append(post("away", to: chat))
         }
+        var revoked: Person?
+        if let away = people.first(where: { !served.contains(membershipGroup(of: $0.user)) }) {
+            let device = try logIn(away.name)
+            if try call(Request(.logOut), as: device).status == 204 { revoked = device }
+        }
         stop(victims)
         cluster.transcript.note(cluster.now, "of \(groups) and others, \(served) have a majority")
         do throws(Violation) {
@@ -81,8 +86,27 @@ extension Rewind {
         } catch {
             throw Violation("MajorityServes", "\(served) have a majority, but \(error)")
         }
+        if let revoked, let node = cluster.nodes.indices.first(where: { !victims.contains($0) }) {
+            try checkRefusal(of: revoked, afterRestartOf: node)
+        }
         cluster.growth.cases.append(.accountsAway)
         try startAll()
+    }
+
+    /// The node serves again without the revocations of the user's group, which has no majority.
+    private mutating func checkRefusal(
+        of revoked: Person, afterRestartOf node: Int
+    ) throws(Violation) {
+        stop([node])
+        start(node, after: 1)
+        let request = Request(.gateway).with(revoked.session.token)
+        for _ in 0..<8 {
+            pass(seconds: 1)
+            guard attempt([(request, node)])[0]?.status == 200 else { continue }
+            throw Violation(
+                "RevokedTokensAreRefused",
+                "n\(node + 1) accepts a token of \(revoked.user) after its log-out")
+        }
     }
 
     /// Two nodes that take the majority from some membership groups, and the groups that keep it.
