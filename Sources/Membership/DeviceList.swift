@@ -87,7 +87,7 @@ extension DeviceList {
     }
 
     func encodeRest(into writer: inout ByteWriter) {
-        for device in all { device.encodeRest(into: &writer) }
+        for place in all.indices { all.read(at: place) { $0.encodeRest(into: &writer) } }
     }
 
     mutating func readRest(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -23,11 +23,10 @@ struct MembershipSnapshot: MachineSnapshot {
         if version != Self.firstVersion {
             writer.write(accountsAge, latestTime)
         }
-        for index in 0..<users.count {
-            users[index].encode(into: &writer, isFirst: version == Self.firstVersion)
-        }
+        let isFirst = version == Self.firstVersion
+        users.readEach { $0.encode(into: &writer, isFirst: isFirst) }
         writer.write(UInt32(chats.count))
-        for index in 0..<chats.count { chats[index].encode(into: &writer) }
+        chats.readEach { $0.encode(into: &writer) }
         apps.encode(into: &writer)
     }
 }

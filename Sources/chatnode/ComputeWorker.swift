@@ -45,7 +45,8 @@ final class ComputeWorker: ThreadBody {
                 password, against: hash?.text ?? hasher.decoyHash)
             return .verified(isRight && hash != nil)
         case .encode(let snapshot): return .encoded(snapshot.encode())
-        case .restore(let restoration), .makeSuccessor(let restoration): return .restored(restoration.restore())
+        case .restore(let restoration), .makeSuccessor(let restoration):
+            return .restored(restoration.restore())
         case .release: return .released
         case .history, .post, .push: unreachable("runs, hooks and pushes have their own workers")
         }

@@ -45,7 +45,8 @@ struct DiskScheduler: ~Copyable {
 
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
-        _ = try WorkerThread.start(name: "bulk", urgency: .patient, bulk)
+        // It mostly waits for the disk, and a split waits for it.
+        _ = try WorkerThread.start(name: "bulk", bulk)
         _ = try WorkerThread.start(name: "measuring", meter)
     }
 

@@ -70,6 +70,14 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
         return removed
     }
 
+    /// Shows `body` each element where it is. A copy would touch all that the element refers to.
+    @inlinable
+    public func readEach(_ body: (borrowing Element) -> Void) {
+        for chunk in chunks {
+            for index in chunk.indices { chunk.read(at: index, body) }
+        }
+    }
+
     /// - Precondition: `0 <= index < count`.
     @inlinable
     public subscript(index: Int) -> Element {

@@ -33,8 +33,10 @@ extension MembershipMachine {
 
     private func pass(user index: Int, to next: inout MembershipMachine) {
         let user = user(at: index)
-        guard next.holds(user) else {
-            return forEachKey(of: index) { if next.decides($0) { next.pointers[$0] = $1 } }
+        guard next.partitions.contains(.inAccounts(user)) else {
+            return forEachKey(of: index) {
+                if next.partitions.contains($0.partition) { next.pointers[$0] = $1 }
+            }
         }
         next.restores.users.keep(user.rawValue)
         let hasOwnName = next.enter(users[index])
@@ -43,7 +45,7 @@ extension MembershipMachine {
 
     private func pass(chat index: Int, marked: Set<UserID>, to next: inout MembershipMachine) {
         let chat = chats[index].chat
-        guard next.holds(chat) else {
+        guard next.partitions.contains(.inAccounts(chat)) else {
             let key = UniqueKey(.externalChat, apps.externalChats[chat])
             if !key.bytes.isEmpty, next.decides(key) {
                 next.pointers[key] = Pointer(to: chat.rawValue)
@@ -132,9 +134,12 @@ struct DividedSnapshot: MachineSnapshot {
         PointerTable.encode(pointers, into: &writer)
         writer.write(notes, trails, hasErased)
         state.encode(into: &writer)
-        for index in 0..<users.count { users[index].encodeCopies(into: &writer) }
-        for index in 0..<chats.count {
-            for member in chats[index].members { writer.write(member.marks) }
+        users.readEach { $0.encodeCopies(into: &writer) }
+        chats.readEach { chat in
+            let members = chat.members
+            writer.write(atMost: members.count) { pen in
+                for member in members { pen.write(member.marks.rawValue) }
+            }
         }
     }
 }

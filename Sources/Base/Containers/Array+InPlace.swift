@@ -1,5 +1,3 @@
-public import Base
-
 extension Array {
     /// Shows `body` an element where it is.
     ///
