@@ -91,6 +91,7 @@ extension SendReceipt: JSONBody {
 
 extension EntryPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
+        json.expect(entries.indices.reduce(64) { $0 + 256 + (entries[$1].text?.count ?? 0) })
         json.key("entries")
         json.beginArray()
         for entry in entries { json.value(entry) }

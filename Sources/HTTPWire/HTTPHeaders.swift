@@ -61,13 +61,19 @@ public struct HTTPHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
     }
 
     static func encode(_ name: String, _ value: String, into writer: inout ByteWriter) {
-        invariant(HTTPGrammar.isToken(Bytes(name)), "field name \(name)")
-        writer.writeRaw(Bytes(name))
-        writer.writeRaw(": ")
-        for byte in value.utf8 {
-            writer.write(HTTPGrammar.isValueByte(byte) ? byte : UInt8(ascii: " "))
+        invariant(
+            !name.isEmpty && name.utf8.allSatisfy(HTTPGrammar.isTokenByte), "field name \(name)")
+        var (name, value) = (name, value)
+        writer.write(atMost: name.utf8.count + value.utf8.count + 4) { pen in
+            name.withUTF8 { pen.write(UnsafeRawBufferPointer($0)) }
+            pen.write(": ")
+            value.withUTF8 { bytes in
+                for byte in bytes {
+                    pen.write(HTTPGrammar.isValueByte(byte) ? byte : UInt8(ascii: " "))
+                }
+            }
+            pen.write("\r\n")
         }
-        writer.writeRaw("\r\n")
     }
 
     private static let framingNames = ["content-length", "transfer-encoding"]

@@ -45,11 +45,13 @@ public struct HTTPRequest: Hashable, Sendable {
     public var bearerToken: String? {
         let values = headers.values(of: "Authorization")
         guard values.count == 1, let value = values.first else { return nil }
-        let words = value.split(separator: " ", omittingEmptySubsequences: false)
-        guard words.count == 2, HTTPGrammar.areEqualIgnoringCase(String(words[0]), "Bearer"),
-            !words[1].isEmpty
+        let (bytes, scheme) = (Bytes(value), "Bearer ")
+        let start = scheme.utf8.count
+        guard bytes.count > start,
+            HTTPGrammar.areEqualIgnoringCase(bytes.slice(0..<start).text ?? "", scheme)
         else { return nil }
-        return String(words[1])
+        let token = bytes.suffix(from: start)
+        return token.withUnsafeBytes { $0.contains(UInt8(ascii: " ")) } ? nil : token.text
     }
 
     /// Whether the client requests an upgrade to a protocol such as `websocket`.

@@ -76,6 +76,10 @@ public struct AdminPath: Hashable, Sendable {
 
     /// Takes a received request apart. Nil if it has another path.
     public func parts(of target: String, body: Bytes) -> AdminParts? {
+        // Each request asks all routes, and to split texts is slow.
+        guard target.utf8.starts(with: pattern.utf8.prefix { $0 != UInt8(ascii: "*") }) else {
+            return nil
+        }
         let halves = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         let (given, wanted) = (Self.segments(of: String(halves[0])), Self.segments(of: pattern))
         guard given.count == wanted.count else { return nil }

@@ -25,11 +25,17 @@ public enum Base64URL {
 
     /// Returns the decoded bytes, or nil for text that `encode` never returns.
     public static func decode(_ text: some StringProtocol) -> Bytes? {
+        var text = String(text)
+        return text.withUTF8(decode(utf8:))
+    }
+
+    /// Not generic, because it runs for the token of each request.
+    private static func decode(utf8: UnsafeBufferPointer<UInt8>) -> Bytes? {
         var bytes: [UInt8] = []
-        bytes.reserveCapacity(text.utf8.count * 3 / 4)
+        bytes.reserveCapacity(utf8.count * 3 / 4)
         var held: UInt32 = 0
         var heldBits: UInt32 = 0
-        for character in text.utf8 {
+        for character in utf8 {
             guard let value = value(of: character) else { return nil }
             held = held << 6 | value
             heldBits += 6

@@ -45,10 +45,10 @@ public struct ByteWriter: Sendable {
 
     @inlinable
     public mutating func writeRaw(_ bytes: UnsafeRawBufferPointer) {
-        guard !bytes.isEmpty else { return }
+        guard let source = bytes.baseAddress, bytes.count > 0 else { return }
         let start = reserve(bytes.count)
         storage.withUnsafeMutableBytes {
-            UnsafeMutableRawBufferPointer(rebasing: $0[start...]).copyMemory(from: bytes)
+            $0.baseAddress?.advanced(by: start).copyMemory(from: source, byteCount: bytes.count)
         }
     }
 

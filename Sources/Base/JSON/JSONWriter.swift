@@ -217,16 +217,7 @@ extension ByteWriter {
     /// Writes the decimal digits of `number`.
     public mutating func writeDigits(_ number: UInt64) {
         if number < 10 { return append(UInt8(ascii: "0") + UInt8(number)) }
-        withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
-            var (rest, start) = (number, 20)
-            repeat {
-                let (quotient, digit) = rest.quotientAndRemainder(dividingBy: 10)
-                start -= 1
-                digits[start] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: digit)
-                rest = quotient
-            } while rest > 0
-            append(contentsOf: UnsafeBufferPointer(rebasing: digits[start...]))
-        }
+        write(atMost: 20) { $0.digits(number) }
     }
 
     /// Writes the 16 lower-case hexadecimal digits of `number`.
