@@ -97,6 +97,17 @@ public protocol HistoryReading: Sendable {
 
     /// The answer if no replica can read the entries.
     var refusal: Bytes { get }
+
+    /// Nil unless the reading can use the indexes of runs.
+    var indexer: (any ChunkIndexer)? { get }
+
+    /// Lets a reading with an indexer ask the indexes before it runs, so that it loads less.
+    mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer)
+}
+
+extension HistoryReading {
+    public var indexer: (any ChunkIndexer)? { nil }
+    public mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer) {}
 }
 
 /// Bytes that a state machine has at once, or that a worker must read.

@@ -11,6 +11,8 @@ public enum HistoryObservation: Hashable, Sendable {
     /// No replica could read an entry, so a request was refused.
     case unreadable(ReplicaGroupID, SealedPlace)
     case outOfSpace(RunName)
+    /// A search index is damaged, missing, or of another version of the program.
+    case indexDropped(FileName, what: String)
     case scrubbed(bytes: Int)
     /// No run has texts any more that a purge covers.
     case purged
@@ -45,6 +47,11 @@ extension HistoryObservation: Loggable {
             .warn(
                 "history.postponed_run", "postponed \(name): no space on the disk", .file("\(name)")
             ).of(name.group).oncePerMinute
+        case .indexDropped(let file, let what):
+            .warn(
+                "history.dropped_index", "cannot use \(file): \(what); building it anew",
+                .file(file.text), .reason(what)
+            ).oncePerMinute
         case .scrubbed(let bytes):
             .info("history.finished_scrub", "scrubbed \(bytes) bytes of files", .bytes(bytes))
         case .purged: .info("history.finished_purge", "purged deleted texts from all runs")

@@ -20,6 +20,7 @@ public struct HistoryWork: Sendable {
         case readPart(AttachmentPart)
         case seal(RunSealer)
         case merge(RunMerger)
+        case index(IndexWriter)
         case assemble(RunAssembler, fetched: Bytes)
         case list(RunScope)
         case check(RunScanner)
@@ -38,6 +39,7 @@ public struct HistoryResult: Sendable {
         /// The last piece comes with the packed rows.
         case sealed(RunSealer, piece: Bytes, rows: (any Sendable)?)
         case merged(RunMerger, piece: Bytes)
+        case indexed(IndexWriter, piece: Bytes)
         case assembled(RunAssembler, piece: Bytes)
         case listed([Run], [AttachmentPart])
         case checked(RunScanner)
@@ -48,12 +50,15 @@ public struct HistoryResult: Sendable {
     let outcome: Outcome
     let cacheHits: UInt64
     let cacheMisses: UInt64
+    let indexDamage: RunDamage?
 }
 
 /// A reading, with the chunks that other replicas have lent it.
 struct SealedReading: Sendable {
     let reading: any HistoryReading
     var borrowed: [[EntryChunk]] = []
+    /// The runs that have an index, each with the size of that.
+    var indexes: [Run] = []
 
     func borrowedChunks(at place: SealedPlace) -> [EntryChunk]? {
         borrowed.first { $0.contains { $0.chat == place.chat && $0.contains(place.seq) } }
@@ -63,11 +68,14 @@ struct SealedReading: Sendable {
 /// Does what takes long or reads a file. It writes nothing: the store does, by directives.
 public struct HistoryWorker: Sendable {
     private var reader: RunReader
+    private var indexes: IndexReader
     private let settings: HistorySettings
 
     /// - Parameter sharers: how many workers share the memory for directories.
     public init(settings: HistorySettings, sharers: Int = 1) {
-        reader = RunReader(cacheBytes: settings.directoryBytesMaximum / sharers)
+        let bytes = settings.directoryBytesMaximum / sharers
+        reader = RunReader(cacheBytes: bytes - bytes / 4)
+        indexes = IndexReader(cacheBytes: bytes / 4)
         self.settings = settings
     }
 
@@ -80,7 +88,8 @@ public struct HistoryWorker: Sendable {
             outcome = .damaged(error)
         }
         return HistoryResult(
-            outcome: outcome, cacheHits: reader.cacheHits, cacheMisses: reader.cacheMisses)
+            outcome: outcome, cacheHits: reader.cacheHits, cacheMisses: reader.cacheMisses,
+            indexDamage: indexes.damage.take())
     }
 
     private mutating func outcome(
@@ -99,6 +108,9 @@ public struct HistoryWorker: Sendable {
         case .merge(var merger):
             let piece = try merger.nextPiece(from: files)
             return .merged(merger, piece: piece)
+        case .index(var writer):
+            let piece = try writer.nextPiece(from: files)
+            return .indexed(writer, piece: piece)
         case .assemble(var assembler, let fetched):
             let piece = try assembler.nextPiece(with: fetched, from: files)
             return .assembled(assembler, piece: piece)
@@ -138,10 +150,17 @@ public struct HistoryWorker: Sendable {
     private mutating func read(
         _ sealed: SealedReading, _ runs: [Run], _ cluster: UInt64, _ files: some RunFiles
     ) -> HistoryResult.Outcome {
+        var reading = sealed.reading
+        if !sealed.indexes.isEmpty, let version = reading.indexer?.version {
+            reading.narrow {
+                indexes.answer(
+                    $0, in: sealed.indexes, cluster: cluster, version: version, from: files)
+            }
+        }
         var damage: RunDamage?
         do throws(SealedPlace) {
             return .bytes(
-                try sealed.reading.run { (place) throws(SealedPlace) in
+                try reading.run { (place) throws(SealedPlace) in
                     if let chunks = sealed.borrowedChunks(at: place) { return chunks }
                     if let part = place.part {
                         guard let bytes = part.read(from: files) else { throw place }

@@ -92,6 +92,10 @@ extension ChatEntry: ByteCodable {
             seq: .zero, ord: 0, time: try reader.read(), from: try reader.read(),
             kind: try reader.read(), clientID: try reader.readOptional(),
             body: try reader.readOptional(), digest: 0)
+        try readAfterBody(from: &reader)
+    }
+
+    mutating func readAfterBody(from reader: inout ByteReader) throws(DecodeFailure) {
         let count = try reader.read(UInt32.self)
         for _ in 0..<count & ~Self.detailsBit { users.append(try reader.read()) }
         role = try reader.readOptional()

@@ -52,7 +52,7 @@ public enum EntryDigest {
     }
 
     private static func hash(of details: [EntryDetail], after base: UInt64) -> UInt64 {
-        var writer = ByteWriter(reserving: 64)
+        var writer = ByteWriter()
         func add(_ name: String, _ value: Bytes?) {
             guard let value else { return }
             writer.writeRaw(Bytes(name))

@@ -20,6 +20,10 @@ struct EntryLog: Sendable {
         let first: Int
         var places: [Place] = []
         var content: ByteWriter
+
+        func range(of offset: Int) -> Range<Int> {
+            (offset == 0 ? 0 : Int(places[offset - 1].end))..<Int(places[offset].end)
+        }
     }
 
     /// The size of pieces grows with the log between these limits, so that small chats waste little
@@ -170,10 +174,29 @@ struct EntryLog: Sendable {
         -> Result
     {
         let (piece, offset) = find(seq)
-        let range = range(of: offset, in: piece)
+        let range = pieces[piece].range(of: offset)
         return pieces[piece].content.withUnsafeBytes {
             body(UnsafeRawBufferPointer(rebasing: $0[range]))
         }
+    }
+
+    /// The newest entry in `range` whose bytes `isWanted` accepts.
+    func lastEntry(
+        in range: Range<UInt64>, where isWanted: (UnsafeRawBufferPointer) -> Bool
+    ) -> UInt64? {
+        let own = range.clamped(to: base.head.rawValue + 1..<head.rawValue + 1)
+        guard let last = own.last else { return nil }
+        for piece in pieces[...find(SequenceNumber(last)).piece].reversed() {
+            let first = base.head.rawValue + 1 + UInt64(piece.first)
+            let found = piece.content.withUnsafeBytes { bytes in
+                own.clamped(to: first..<first + UInt64(piece.places.count)).last { seq in
+                    isWanted(
+                        UnsafeRawBufferPointer(rebasing: bytes[piece.range(of: Int(seq - first))]))
+                }
+            }
+            if found != nil || first <= own.lowerBound { return found }
+        }
+        return nil
     }
 
     func ord(at seq: SequenceNumber) -> UInt64 {
@@ -207,12 +230,7 @@ struct EntryLog: Sendable {
     }
 
     private func content(of offset: Int, in piece: Int) -> Bytes {
-        pieces[piece].content.written(range(of: offset, in: piece))
-    }
-
-    private func range(of offset: Int, in piece: Int) -> Range<Int> {
-        let start = offset == 0 ? 0 : Int(pieces[piece].places[offset - 1].end)
-        return start..<Int(pieces[piece].places[offset].end)
+        pieces[piece].content.written(pieces[piece].range(of: offset))
     }
 
     private func find(_ seq: SequenceNumber) -> (piece: Int, offset: Int) {

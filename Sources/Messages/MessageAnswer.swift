@@ -101,7 +101,9 @@ public struct ChatDescription: Hashable, Sendable {
 extension MessageAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .page(let entries, let head): writer.write(tag: 0, entries, head)
+        case .page(let entries, let head):
+            writer.expect(256 * entries.count)
+            writer.write(tag: 0, entries, head)
         case .heads(let index, let heads): writer.write(tag: 1, index, heads)
         case .members(let version, let members): writer.write(tag: 2, version, members)
         case .silencedMembers(let members): writer.write(tag: 64, members)

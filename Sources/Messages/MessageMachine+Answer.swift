@@ -56,7 +56,8 @@ extension MessageMachine {
             let chats = search.chat.map { [$0] } ?? userChats[search.user]
             let sources = chats.compactMap { source($0, of: search.user) }
             guard search.chat == nil || !sources.isEmpty else { return nil }
-            return .reading(SearchReading(search: search, sources: sources))
+            return .reading(
+                SearchReading(search: search, sources: sources, mayIndex: rules.isThirdFormat))
         case .entries(let spans): return .reading(entries(in: spans))
         case .unread(let spans): return .reading(unreadMessages(in: spans))
         case .notices(let wanted): return .reading(notices(wanted))

@@ -110,7 +110,8 @@ public struct MessageMachine: ReplicatedMachine {
     public var snapshot: any MachineSnapshot { currentSnapshot }
 
     public func successor(_ share: GroupShare) -> MessageMachine {
-        let bytes = SuccessorSnapshot(parent: currentSnapshot, partitions: share.partitions).encode()
+        let bytes = SuccessorSnapshot(parent: currentSnapshot, partitions: share.partitions)
+            .encode()
         do throws(DecodeFailure) {
             return try MessageMachine(group: share.group, restoring: bytes)
         } catch {

@@ -131,12 +131,15 @@ extension MessageBody: ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        text = try reader.readCounted()
+        self.init(text: try reader.readCounted())
+        try readAfterText(from: &reader)
+    }
+
+    mutating func readAfterText(from reader: inout ByteReader) throws(DecodeFailure) {
         replyTo = try reader.readOptional()
         mentions = try reader.readList()
         let count = try reader.read(UInt32.self)
         mentionsAll = count & Self.mentionsAllBit != 0
-        attachments = []
         for _ in 0..<count & ~Self.mentionsAllBit {
             attachments.append(try reader.readCountedText())
         }

@@ -75,24 +75,29 @@ private final class HistoryThread: ThreadBody {
             for (work, step) in batch {
                 files.work = work
                 results.post(.workCompleted(work, .history(worker.run(step, on: files))))
+                files.close()
             }
             batch.removeAll(keepingCapacity: true)
         }
     }
 }
 
-/// Opens a file for each read. So no descriptor keeps a removed run on the disk.
+/// Keeps one file open, and only until the end of a step. So no descriptor keeps a removed run on the disk.
 private final class FolderFiles: ListedRunFiles {
     /// What the reads are for. They are its progress.
     var work: WorkID?
     private let folder: Folder
     private let results: Mailbox<ShellMessage>
     private var pace = DiskProgressPace()
+    private var last: OpenFile?
+    private var lastName: FileName?
 
     init(folder: Folder, results: Mailbox<ShellMessage>) {
         self.folder = folder
         self.results = results
     }
+
+    func close() { last = nil }
 
     func fileNames() throws(UnreadableFile) -> [FileName] {
         do throws(SystemCallFailure) {
@@ -112,16 +117,25 @@ private final class FolderFiles: ListedRunFiles {
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
         do throws(SystemCallFailure) {
-            let opened = try OpenFile(folder.path(of: file.text), .read)
+            if lastName != file { close() }
+            let opened = try lastOrOpened(file)
             // A range beyond the file must not be allocated.
             let end =
                 range.count > 1 << 20
                 ? min(range.upperBound, try opened.byteCount) : range.upperBound
-            return try opened.read(range.lowerBound..<max(end, range.lowerBound)) {
+            let bytes = try opened.read(range.lowerBound..<max(end, range.lowerBound)) {
                 if let work, pace.isDue() { results.post(.diskProgressed(.work(work))) }
             }
+            last = consume opened
+            lastName = file
+            return bytes
         } catch {
             throw UnreadableFile("\(error)")
         }
+    }
+
+    private func lastOrOpened(_ file: FileName) throws(SystemCallFailure) -> OpenFile {
+        if let kept = last.take() { return kept }
+        return try OpenFile(folder.path(of: file.text), .read)
     }
 }

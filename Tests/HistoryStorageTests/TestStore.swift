@@ -125,9 +125,13 @@ struct TestStore: ListedRunFiles {
     mutating func entry(_ seq: UInt64, of chat: UInt64, at seals: UInt64) -> String? {
         let place = SealedPlace(
             chat: ChatID(chat), seq: SequenceNumber(seq), seal: seals / chat * chat)
-        store.read(Reading(place: place), of: Self.group, ticket: 1, at: now)
+        return read(Reading(place: place))?.text
+    }
+
+    mutating func read(_ reading: any HistoryReading) -> Bytes? {
+        store.read(reading, of: Self.group, ticket: 1, at: now)
         settle()
-        return answer.take()?.text
+        return answer.take()
     }
 
     mutating func pass(_ duration: Duration) {

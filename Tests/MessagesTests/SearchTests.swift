@@ -22,11 +22,11 @@ struct SearchTests {
 
     @Test(arguments: [
         ("The FERRY leaves.", "leaves ferry", true), ("The ferry leaves", "ferry stays", false),
-        ("ferryman", "ferry", false),
+        ("ferryman", "ferry", true), ("the ferryman", "ferry the", false), ("ferry", "erry", false),
         ("at 9:10, sharp", "9:10", true), ("10 to 9", "9:10", false), ("a a a b", "a-a-b", true),
         ("Fähre", "FAHRE", true), ("Fa\u{308}hre", "fähre", true), ("Straße", "STRASSE", true),
         ("Łódź", "lodz", true), ("İstanbul", "istanbul", true),
-        ("ΟΔΌΣ", "οδος", true), ("«Паром»", "паром", true), ("пароход", "пар", false),
+        ("ΟΔΌΣ", "οδος", true), ("«Паром»", "паром", true), ("пароход", "пар", true),
         ("مَرْحَبًا بك", "مرحبا", true),
         ("שָׁלוֹם", "שלום", true),
 
@@ -35,6 +35,11 @@ struct SearchTests {
         ("明日フェリーに乗る", "フェリー", true),
         ("用iPhone拍", "ＩＰＨＯＮＥ", true), ("학교에 갑니다", "학교", true), ("เรือออกตอนเช้า", "ออก", true),
         ("yes👍🏽", "👍", true), ("I ❤️ it", "❤", true),
+        ("\u{1112}\u{1161}\u{11A8}\u{1100}\u{116D}", "학교", true), ("학교", "하교", false),
+        ("학교", "하", true), ("학교bus", "bus", true), ("ﾍﾟｰｼﾞ", "ページ", true),
+        ("كتـــاب", "کتاب", true), ("علي", "علی", true), ("١٢٣", "۱۲۳", true), ("ﻻ", "لا", true),
+        ("one\u{200B}two", "two", true), ("ﬁne 𝐁𝐨𝐥𝐝", "bold fine", true),
+        ("Acme™ co", "acme co", true),
     ])
     func `compares words of any script without case and accents`(
         text: String, words: String, isFound: Bool
@@ -42,6 +47,20 @@ struct SearchTests {
         var group = try TestGroup(users: [1])
         _ = try group.post(Bytes(text), by: 1)
         #expect(try pages(words, in: group).map(\.count) == [isFound ? 1 : 0])
+    }
+
+    @Test(arguments: ["x", "FERRY", "Férry", "Donaudampfschifffahrt"])
+    func `finds a word at each place of a text`(word: String) throws {
+        var group = try TestGroup(users: [1])
+        for before in 0..<34 {
+            for after in [0, 1, 7, 8, 20] {
+                let (left, right) = (
+                    String(repeating: ".", count: before), String(repeating: " ", count: after)
+                )
+                _ = try group.post(Bytes(left + word + right), by: 1)
+            }
+        }
+        #expect(try pages(word, in: group).joined().count == 34 * 5)
     }
 
     @Test func `takes 1 to 8 words of 256 bytes`() throws {
@@ -86,7 +105,7 @@ struct SearchTests {
     @Test func `ends a page after 512 KiB, also without hits`() throws {
         var group = try TestGroup(users: [1])
         _ = try group.post("ferry", by: 1)
-        for _ in 0..<12 { _ = try group.post(Bytes(String(repeating: "a ", count: 50_000)), by: 1) }
+        for _ in 0..<12 { _ = try group.post(Bytes(String(repeating: "ä ", count: 33_334)), by: 1) }
         #expect(try pages("ferry", in: group).map(\.count) == [0, 0, 1])
     }
 

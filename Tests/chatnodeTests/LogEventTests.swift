@@ -87,6 +87,7 @@ struct LogEventTests {
             .history(.wrote(run)), .history(.fetched(run, from: peer)), .history(.repaired(file)),
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
             .history(.scrubbed(bytes: 9)), .history(.purged),
+            .history(.indexDropped(file, what: "x")),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1)), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
@@ -195,7 +196,7 @@ struct LogEventTests {
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
-                "history.failed_read", "history.postponed_run",
+                "history.dropped_index", "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_hashing", "node.failed_lookup", "node.failed_peer_tls",
                 "node.failed_reading_usage", "node.failed_seed_lookup",
@@ -297,6 +298,7 @@ struct LogEventTests {
         gateway.node_needs_name warn
         gateway.rejected_login warn address account
         history.detected_damage error file reason
+        history.dropped_index warn file reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
         history.finished_purge info

@@ -29,7 +29,7 @@ struct RunDamage: Error, Hashable, Sendable {
 /// Reads the parts of one run, and checks each.
 struct RunFile: Sendable {
     let run: Run
-    /// Another name than the run's while it is fetched.
+    /// Another name than the run's while it is fetched, and for its index.
     let file: FileName
     let cluster: UInt64
 
@@ -40,6 +40,10 @@ struct RunFile: Sendable {
     }
 
     func damage(_ what: String) -> RunDamage { RunDamage(run: run.name, what: what) }
+
+    func damage(of chunk: EntryChunk, _ failure: DecodeFailure) -> RunDamage {
+        damage("\(chunk.chat):\(chunk.first) does not decode: \(failure)")
+    }
 
     func read(_ range: Range<Int>, from files: some RunFiles) throws(RunDamage) -> Bytes {
         let bytes: Bytes
@@ -75,10 +79,16 @@ struct RunFile: Sendable {
         from files: some RunFiles
     ) throws(RunDamage) -> (range: Range<Int>, checksum: UInt32) {
         let header = RunLayout.header(of: run.name, cluster: cluster)
+        return try tablePlace(afterBytes: header.count, from: files)
+    }
+
+    func tablePlace(
+        afterBytes headerBytes: Int, from files: some RunFiles
+    ) throws(RunDamage) -> (range: Range<Int>, checksum: UInt32) {
         let end = run.bytes - RunLayout.footerBytes
-        guard end >= header.count else { throw damage("the file has only \(run.bytes) bytes") }
+        guard end >= headerBytes else { throw damage("the file has only \(run.bytes) bytes") }
         let (start, checksum) = RunLayout.footer(in: try read(end..<run.bytes, from: files))
-        guard (header.count...end).contains(start), end - start <= RunLayout.tableBytesMaximum
+        guard (headerBytes...end).contains(start), end - start <= RunLayout.tableBytesMaximum
         else { throw damage("the footer names offset \(start)") }
         return (start..<end, checksum)
     }

@@ -57,8 +57,7 @@ struct RunMerger: Sendable {
         do throws(DecodeFailure) {
             return try purge?.texts.purged(chunk, cleanThrough: clean) ?? chunk
         } catch {
-            throw inputs[input].scanner.file.damage(
-                "\(chunk.chat):\(chunk.first) does not decode: \(error)")
+            throw inputs[input].scanner.file.damage(of: chunk, error)
         }
     }
 

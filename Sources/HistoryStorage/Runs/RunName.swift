@@ -6,7 +6,7 @@ public import LogStorage
 ///     history-<group>-<lineage>-<first seal>-<last seal>-<stamp of the last seal>[-<generation>]
 ///         [-p<first partition>-<last partition>]
 public struct RunName: Hashable, Sendable, CustomStringConvertible {
-    private static let prefix = "history-"
+    static let prefix = "history-"
     static let unfinishedSuffix = ".unfinished"
 
     public let group: ReplicaGroupID
@@ -54,9 +54,10 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         guard self.file == file else { return nil }
     }
 
-    /// Whether the file is a run or a part, finished or not. A start reads none of them.
+    /// Whether the file is a run, an index or a part, finished or not. A start reads none of them.
     public static func isHistory(_ file: FileName) -> Bool {
-        file.text.hasPrefix(prefix) || AttachmentPart.isPart(file)
+        file.text.hasPrefix(prefix) || file.text.hasPrefix(IndexLayout.prefix)
+            || AttachmentPart.isPart(file)
     }
 
     public var file: FileName { FileName(made: description) }

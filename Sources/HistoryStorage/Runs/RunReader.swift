@@ -96,33 +96,3 @@ struct RunReader: Sendable {
         return blocks
     }
 }
-
-/// Keeps what was used lately, in two generations: when the young one is full, the old one goes.
-private struct AgingCache<Key: Hashable & Sendable, Value: Sendable>: Sendable {
-    private typealias Generation = [Key: (value: Value, bytes: Int)]
-
-    /// About what a key and its slot take.
-    private static var slotBytes: Int { 256 }
-
-    private let bytesMaximum: Int
-    private var young = Generation()
-    private var old = Generation()
-    private var youngBytes = 0
-
-    init(bytesMaximum: Int) { self.bytesMaximum = bytesMaximum }
-
-    mutating func use(_ key: Key) -> Value? {
-        if let found = young[key] { return found.value }
-        guard let found = old.removeValue(forKey: key) else { return nil }
-        insert(found.value, for: key, bytes: found.bytes)
-        return found.value
-    }
-
-    mutating func insert(_ value: Value, for key: Key, bytes: Int) {
-        youngBytes += bytes + Self.slotBytes
-        if youngBytes > bytesMaximum / 2 {
-            (old, young, youngBytes) = (young, Generation(), bytes + Self.slotBytes)
-        }
-        young[key] = (value, bytes)
-    }
-}

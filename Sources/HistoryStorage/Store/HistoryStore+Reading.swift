@@ -30,6 +30,9 @@ extension HistoryStore {
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
         begin(reading, of: group, for: .node(ticket: ticket), at: now)
+        guard let indexer = reading.indexer, groups[group]?.indexer == nil else { return }
+        groups.update(group) { $0.indexer = indexer }
+        proceed(at: now)
     }
 
     mutating func begin(
@@ -46,6 +49,9 @@ extension HistoryStore {
     private mutating func run(_ job: HistoryJob, _ reading: Reading) {
         var reading = reading
         reading.runs = groups[reading.group]?.runs.readable ?? []
+        if reading.sealed.reading.indexer != nil {
+            reading.sealed.indexes = indexes(of: reading.runs)
+        }
         jobs[job] = .reading(reading)
         work(job, .read(reading.sealed, in: reading.runs, cluster: cluster), .reading)
     }

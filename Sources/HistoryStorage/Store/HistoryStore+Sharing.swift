@@ -70,6 +70,8 @@ extension HistoryStore {
         let names = runs.map(\.name).filter { name in
             !named.contains(name) && !groups.values.contains { $0.runs.lists(name) }
         }
+        // An index has the words of its run, also those that a purge has taken out since.
+        for name in names { dropIndex(of: name) }
         remove(names.map(\.file))
     }
 

@@ -11,7 +11,7 @@ public struct HistoryJob: Identifier {
     var token: StorageToken { StorageToken(.history, number: rawValue) }
 }
 
-/// The runs and parts of one node: it writes, reads, merges, fetches and scrubs them.
+/// The runs and parts of one node: it writes, reads, merges, indexes, fetches and scrubs them.
 ///
 /// Each job waits for exactly one thing at a time: a worker, the disk, another replica or a moment.
 public struct HistoryStore: Sendable {
@@ -41,6 +41,7 @@ public struct HistoryStore: Sendable {
     enum Job: Sendable {
         case sealing(Sealing)
         case merging(Merging)
+        case indexing(Indexing)
         case fetching(Fetching)
         case partFetching(PartFetching)
         case searching(Searching)
@@ -62,6 +63,8 @@ public struct HistoryStore: Sendable {
         var runs = RunSet()
         var parts = PartSet()
         var purge: (any HistoryPurge)?
+        /// Nil until the replica serves a search.
+        var indexer: (any ChunkIndexer)?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
         var descent: Descent?
         /// Of the awaited snapshot.
@@ -103,6 +106,9 @@ public struct HistoryStore: Sendable {
     /// What earlier processes left unfinished; nil once the store has begun.
     private var leftovers: [FileName]?
     var merging: HistoryJob?
+    var indexing: HistoryJob?
+    /// The size of each search index. Only used for look-ups.
+    var indexBytes: [RunName: Int] = [:]
     /// Whether a purge has come or a run was purged, and the end was not reported yet.
     var isPurging = false
     var scrub: Scrub?
@@ -148,6 +154,13 @@ public struct HistoryStore: Sendable {
         for name in names.compactMap(RunName.init) {
             groups[name.group, default: Group()].runs.add(
                 Run(name, bytes: files.byteCount(of: name.file)), isConfirmed: false)
+        }
+        for name in names.compactMap(RunName.ofIndex) {
+            if files.contents[name.file] == nil {
+                leftovers?.append(name.indexFile)
+            } else {
+                indexBytes[name] = files.byteCount(of: name.indexFile)
+            }
         }
         for part in names.compactMap(AttachmentPart.init).sorted() {
             groups[part.group, default: Group()].parts.add(part)
@@ -270,6 +283,7 @@ public struct HistoryStore: Sendable {
     public mutating func completed(_ job: HistoryJob, with result: HistoryResult, at now: Instant) {
         counts.cacheHits += result.cacheHits
         counts.cacheMisses += result.cacheMisses
+        if let damage = result.indexDamage { replaceIndex(after: damage) }
         handle(.worked(result.outcome), for: job, at: now)
     }
 
@@ -331,6 +345,7 @@ public struct HistoryStore: Sendable {
         switch jobs[job] {
         case .sealing(let sealing): continueSealing(job, sealing, event, at: now)
         case .merging(let merging): continueMerging(job, merging, event, at: now)
+        case .indexing(let indexing): continueIndexing(job, indexing, event, at: now)
         case .fetching(let fetching): continueFetching(job, fetching, event, at: now)
         case .partFetching(let fetching): continuePartFetching(job, fetching, event, at: now)
         case .searching(let searching): continueSearching(job, searching, event, at: now)
@@ -353,6 +368,7 @@ public struct HistoryStore: Sendable {
             fetchPartIfDue(group, at: now)
         }
         mergeIfDue()
+        indexIfDue()
         updateDeadline()
     }
 
@@ -408,7 +424,7 @@ public struct HistoryStore: Sendable {
         case .sealing(let sealing): sealing.output
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.download?.output
-        case .partFetching, .searching, .reading, .copying, .scrubbing, nil: nil
+        case .indexing, .partFetching, .searching, .reading, .copying, .scrubbing, nil: nil
         }
     }
 
@@ -421,6 +437,7 @@ public struct HistoryStore: Sendable {
         jobs[job] = nil
         timers[job] = nil
         if merging == job { merging = nil }
+        if indexing == job { indexing = nil }
     }
 
     mutating func work(_ job: HistoryJob, _ step: HistoryWork.Step, _ urgency: HistoryWork.Urgency)

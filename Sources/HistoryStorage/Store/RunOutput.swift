@@ -1,25 +1,28 @@
 import Base
 import LogStorage
 
-/// A run while it is written under another name. A file with its final name is complete.
+/// A run or its index while it is written under another name. A file with its final name is complete.
 struct RunOutput: Sendable {
     private static let fetchedSuffix = ".fetched" + RunName.unfinishedSuffix
 
     let name: RunName
     let file: FileName
+    private let finalFile: FileName
     private(set) var bytes = 0
     private var unsyncedBytes = 0
     /// Whether the directives that give it its name are on their way.
     private(set) var isNamed = false
 
-    init(_ name: RunName, by job: HistoryJob) {
+    init(_ name: RunName, as other: FileName? = nil, by job: HistoryJob) {
         self.name = name
-        file = FileName(made: "\(name).\(job.digits)\(RunName.unfinishedSuffix)")
+        finalFile = other ?? name.file
+        file = FileName(made: "\(finalFile).\(job.digits)\(RunName.unfinishedSuffix)")
     }
 
     /// A fetched run has the same file in each job and process, so that a later one continues it.
     init(fetching name: RunName) {
         self.name = name
+        finalFile = name.file
         file = FileName(made: "\(name)\(Self.fetchedSuffix)")
     }
 
@@ -52,6 +55,6 @@ struct RunOutput: Sendable {
     mutating func finish(syncs: Bool) -> [StorageDirective] {
         isNamed = true
         return (unsyncedBytes > 0 && syncs ? [.synchronize(file)] : [])
-            + [.rename(file, to: name.file), .synchronizeDirectory]
+            + [.rename(file, to: finalFile), .synchronizeDirectory]
     }
 }

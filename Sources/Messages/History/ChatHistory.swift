@@ -35,8 +35,9 @@ struct EntryCursor {
     mutating func entry(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> ChatEntry {
-        let entry = try stored(at: seq, load)
-        return history.erased[entry.from] == nil ? entry : entry.withoutContent
+        var entry = try stored(at: seq, load)
+        if history.erased[entry.from] != nil { entry = entry.withoutContent }
+        return entry
     }
 
     private mutating func stored(
@@ -53,11 +54,14 @@ struct EntryCursor {
         if !block.contains(where: { $0.contains(seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place }
         do throws(DecodeFailure) {
-            decoded = try chunk.entries()
+            // A chat list needs only the last entry.
+            decoded =
+                seq == history.head && decoded.isEmpty
+                ? [try chunk.entry(at: history.end)] : try chunk.entries()
         } catch {
             throw place
         }
-        return decoded[Int(seq.rawValue - chunk.first.rawValue)]
+        return decoded[Int(seq.rawValue - decoded[0].seq.rawValue)]
     }
 
     /// Decodes no entry that is in memory.

@@ -8,7 +8,7 @@ internal import Base
 ///     message  the same, then length and bytes of what follows the text in memory
 ///     other    length and bytes of what follows the sender in memory
 extension EntryChunk {
-    private enum Form: UInt8, ByteCodable { case plain = 0, message = 1, other = 2 }
+    enum Form: UInt8, ByteCodable { case plain = 0, message = 1, other = 2 }
 
     /// A chunk ends with the entry that reaches this size. A page decodes whole chunks.
     private static let bytesMaximum = 2 << 10
@@ -57,23 +57,29 @@ extension EntryChunk {
 
     /// Its entries, with their positions and digests.
     func entries() throws(DecodeFailure) -> [ChatEntry] {
-        var reader = ByteReader(bytes)
-        try reader.expect(first > .zero && count <= bytes.count, "entries from \(first)")
-        var ord = first.rawValue - 1 - (try reader.readVarint(upTo: first.rawValue - 1))
-        var digest: UInt64 = try reader.read()
-        var time: Int64 = 0
+        var scanner = try ChunkScanner(self)
+        var (ord, digest) = (scanner.ordBefore, scanner.digestBefore)
         var entries: [ChatEntry] = []
         entries.reserveCapacity(count)
-        for offset in 0..<UInt64(count) {
-            var entry = try Self.entry(from: &reader, after: &time)
+        while try scanner.advance() {
+            var entry = try scanner.entry()
             if entry.kind == .message { ord &+= 1 }
-            (entry.seq, entry.ord) = (SequenceNumber(first.rawValue &+ offset), ord)
             digest = EntryDigest.digest(of: entry, at: entry.seq, ord: ord, after: digest)
-            entry.digest = digest
-            entries.append(entry)
+            (entry.ord, entry.digest) = (ord, digest)
+            entries.append(consume entry)
         }
-        try reader.expectEnd()
         return entries
+    }
+
+    /// The entry at a known position. Those before it are neither decoded nor hashed.
+    ///
+    /// - Precondition: the chunk contains `position.head`.
+    func entry(at position: ChatPosition) throws(DecodeFailure) -> ChatEntry {
+        var scanner = try ChunkScanner(self)
+        while scanner.seq < position.head, try scanner.advance() {}
+        var entry = try scanner.entry()
+        (entry.ord, entry.digest) = (position.ord, position.digest)
+        return entry
     }
 
     /// The same entries with the same digests, but some with less content.
@@ -81,23 +87,20 @@ extension EntryChunk {
     /// - Parameter purged: what remains of an entry with a body; nil if all of it does.
     func replacingEntries(by purged: (ChatEntry) -> ChatEntry?) throws(DecodeFailure) -> EntryChunk
     {
-        var (reader, writer) = (ByteReader(bytes), ByteWriter(reserving: bytes.count))
-        _ = try reader.readVarint()
-        try reader.skip(8)
-        writer.writeRaw(bytes.slice(0..<reader.offset))
-        var time: Int64 = 0
-        for offset in 0..<UInt64(count) {
-            let (start, before) = (reader.offset, time)
-            var entry = try Self.entry(from: &reader, after: &time)
-            entry.seq = SequenceNumber(first.rawValue &+ offset)
+        var (scanner, writer) = (try ChunkScanner(self), ByteWriter(reserving: bytes.count))
+        writer.writeRaw(bytes.slice(0..<scanner.offset))
+        while true {
+            let (start, before) = (scanner.offset, scanner.milliseconds)
+            guard try scanner.advance() else { break }
+            let entry = try scanner.entry()
             guard entry.body != nil, let rest = purged(entry) else {
-                writer.writeRaw(bytes.slice(start..<reader.offset))
+                writer.writeRaw(bytes.slice(start..<scanner.offset))
                 continue
             }
             var content = ByteWriter()
             rest.encodeContent(into: &content)
             writer.write(Form.other)
-            writer.writeVarint(signed: time &- before)
+            writer.writeVarint(signed: scanner.milliseconds &- before)
             writer.writeVarint(entry.from.rawValue)
             writer.writeVarint(count: content.count - ChatEntry.kindOffset)
             writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
@@ -105,32 +108,5 @@ extension EntryChunk {
         return EntryChunk(
             chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()
         )
-    }
-
-    private static func entry(
-        from reader: inout ByteReader, after previous: inout Int64
-    ) throws(DecodeFailure) -> ChatEntry {
-        let form: Form = try reader.read()
-        previous &+= try reader.readSignedVarint()
-        var entry = ChatEntry(
-            seq: .zero, ord: 0, time: WallTime(milliseconds: previous),
-            from: UserID(try reader.readVarint()), kind: .message, digest: 0)
-        var kept = ChatEntry.kindOffset
-        if form != .other {
-            let time = UInt64(bitPattern: previous &+ (try reader.readSignedVarint()))
-            entry.clientID = ClientMessageID(
-                high: time << 16 | UInt64(try reader.read(UInt16.self)), low: try reader.read())
-            let text = try reader.readRaw(try reader.readVarintCount())
-            entry.body = MessageBody(text: text)
-            kept = ChatEntry.textOffset + text.count
-        }
-        guard form != .plain else { return entry }
-        var known = ByteWriter()
-        entry.encodeContent(into: &known)
-        var content = ByteWriter()
-        content.writeRaw(known.written(0..<kept))
-        content.writeRaw(try reader.readRaw(try reader.readVarintCount()))
-        var whole = ByteReader(content.take())
-        return try ChatEntry(contentFrom: &whole)
     }
 }

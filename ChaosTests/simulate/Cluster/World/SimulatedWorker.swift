@@ -10,7 +10,8 @@ enum SimulatedWorker {
         case .hash(let password): .hashed(hash(password))
         case .verify(let password, let expected): .verified(expected == hash(password))
         case .encode(let snapshot): .encoded(encode(snapshot))
-        case .restore(let restoration), .makeSuccessor(let restoration): .restored(restoration.restore())
+        case .restore(let restoration), .makeSuccessor(let restoration):
+            .restored(restoration.restore())
         case .release: .released
         case .history: unreachable("a node's `HistoryWorker` reads its disk")
         case .post, .push: unreachable("`SimulatedReceivers` answers for hooks and push services")

@@ -3,10 +3,10 @@ internal import Base
 /// A text as search compares it: its words without case and accents, each between single spaces.
 ///
 /// A symbol, and a character of a script that does not separate words, counts as a word. So any
-/// part of such a text can be found. Only queries use this: Unicode's tables differ between
-/// toolchains.
+/// part of such a text can be found. Only queries and each node's own indexes use this: Unicode's
+/// tables differ between toolchains. After a change, raise `WordIndexer.rules`.
 struct FoldedText {
-    private static let space = UInt8(ascii: " ")
+    static let space = UInt8(ascii: " ")
 
     /// Longer than the text, and used again for the next one.
     private var buffer: [UInt8] = []
@@ -31,12 +31,24 @@ struct FoldedText {
             if text.allSatisfy({ $0 < 0x80 }) {
                 for byte in text { append(Self.folded(ascii: byte)) }
             } else {
+                var isInSyllable = false
                 for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+                    let isKorean = Self.isKorean(scalar)
+                    if isKorean != isInSyllable { append(Self.space) }
+                    isInSyllable = isKorean
                     Self.fold(scalar, append)
                 }
             }
             append(Self.space)
             return end
+        }
+    }
+
+    /// A Korean syllable is a word of two or three letters, whether or not it comes composed.
+    private static func isKorean(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case 0x1100...0x11FF, 0x3131...0x318E, 0xAC00...0xD7A3, 0xFFA0...0xFFDC: true
+        default: false
         }
     }
 
@@ -54,8 +66,10 @@ struct FoldedText {
         case ..<tableEnd: table[Int(scalar.value)].forEach(append)
         // The wide forms of ASCII.
         case 0xFF01...0xFF5E: append(folded(ascii: UInt8(scalar.value - 0xFEE0)))
-        // Chinese characters, Korean syllables and emoji have neither case nor accents.
-        case 0x3400...0x9FFF, 0xAC00...0xD7A3, 0x1F300...0x3FFFF:
+        case 0xAC00...0xD7A3:
+            for part in CanonicalComposition.parts(of: scalar) { fold(part, append) }
+        // Chinese characters and emoji have neither case nor accents.
+        case 0x3400...0x9FFF, 0x1F300...0x3FFFF:
             append(space)
             scalar.utf8.forEach(append)
             append(space)
@@ -69,28 +83,37 @@ struct FoldedText {
         replacement)
 
     private static func replacement(of scalar: Unicode.Scalar) -> [UInt8] {
-        // By way of upper case, so that both forms of sigma meet, and "ß" meets "ss".
-        let plain =
-            scalar.properties.isCased
+        CompatibilityForms.plain(scalar).flatMap { withoutCase($0).unicodeScalars }
+            .flatMap(CanonicalComposition.parts).flatMap { spelling(of: $0).utf8 }
+    }
+
+    /// By way of upper case, so that both forms of sigma meet, and "ß" meets "ss".
+    private static func withoutCase(_ scalar: Unicode.Scalar) -> String {
+        scalar.properties.isCased
             ? String(scalar).lowercased().uppercased().lowercased() : String(scalar)
-        return plain.unicodeScalars.flatMap(CanonicalComposition.parts).flatMap {
-            spelling(of: $0).utf8
-        }
     }
 
     private static func spelling(of part: Unicode.Scalar) -> String {
         switch (part.properties.generalCategory, part.value) {
+        // A space without a width still separates words.
+        case (_, 0x200B): " "
         // Accents, the vowel points of Hebrew and Arabic, and what has no shape.
         case (.nonspacingMark, ..<0x700), (.nonspacingMark, 0xFE00...0xFE0F), (.format, _): ""
         // Strokes are no marks in Unicode.
         case (_, 0xF8): "o"
         case (_, 0x111): "d"
         case (_, 0x142): "l"
+        // Arabic's stroke that stretches a word, and the kaf and yeh of Persian keyboards.
+        case (_, 0x640): ""
+        case (_, 0x6A9): "\u{643}"
+        case (_, 0x649), (_, 0x6CC): "\u{64A}"
+        // The consonants that begin a Korean syllable.
+        case (_, 0x1100...0x115F): " " + String(part)
         // Thai, Lao, Tibetan, Burmese, Khmer, Japanese; Chinese characters that replace others.
-        case (.otherSymbol, _), (_, 0xE00...0x109F), (_, 0x1780...0x17FF), (_, 0x3040...0x9FFF),
-            (_, 0xFF66...0xFF9F):
+        case (.otherSymbol, _), (_, 0xE00...0x109F), (_, 0x1780...0x17FF), (_, 0x3040...0x9FFF):
             " " + String(part) + " "
-        case (.decimalNumber, _), (.nonspacingMark, _), (.spacingMark, _): String(part)
+        case (.decimalNumber, _): String(Int(part.properties.numericValue ?? 0))
+        case (.nonspacingMark, _), (.spacingMark, _): String(part)
         default: part.properties.isAlphabetic ? String(part) : " "
         }
     }

@@ -1,0 +1,37 @@
+// What a state machine and the search indexes of its runs know of each other.
+
+/// Stands for a word. Words with the same beginning have neighbouring keys, and an index may keep
+/// only the highest bits.
+public typealias IndexKey = UInt64
+
+/// Finds the words in chunks.
+public protocol ChunkIndexer: Sendable {
+    /// Indexers of one version give the same keys. An index of another version is built anew.
+    var version: UInt32 { get }
+
+    /// Calls `visit` once with the keys of all messages, and once for each edit with the position
+    /// of its message. It is not called for a chunk that holds no entries.
+    mutating func readKeys(
+        in chunk: EntryChunk, _ visit: ([IndexKey], _ edited: SequenceNumber?) -> Void
+    ) throws(DecodeFailure)
+}
+
+/// Asks which sealed entries of some chats may have all words of a search.
+public struct IndexQuestion: Sendable {
+    /// The keys that each word can have; 1 to 128 words.
+    public let words: [ClosedRange<IndexKey>]
+    /// Ascending.
+    public let chats: [ChatID]
+    /// The entries are in the runs up to here.
+    public let lastSeal: UInt64
+
+    public init(words: [ClosedRange<IndexKey>], chats: [ChatID], lastSeal: UInt64) {
+        self.words = words
+        self.chats = chats
+        self.lastSeal = lastSeal
+    }
+}
+
+/// For each chat of an `IndexQuestion`, positions among which are all that have the words. They
+/// have no order, and may overlap or reach past the chat's end.
+public typealias IndexAnswer = [[Range<UInt64>]]

@@ -1,0 +1,79 @@
+internal import Base
+
+/// Steps through the entries of a chunk. It decodes only those that are asked for.
+///
+/// `EntryChunk+Entries` describes the bytes.
+struct ChunkScanner {
+    private let chunk: EntryChunk
+    private var reader: ByteReader
+    /// Of the entry before the chunk.
+    let ordBefore: UInt64
+    let digestBefore: UInt64
+
+    // Of the present entry.
+
+    private(set) var seq: SequenceNumber
+    private(set) var form = EntryChunk.Form.plain
+    private(set) var milliseconds: Int64 = 0
+    private var sender = UserID(0)
+    private var id = ClientMessageID(high: 0, low: 0)
+    /// Places in the chunk's bytes. Each is empty if the form lacks it.
+    private(set) var text = 0..<0
+    private(set) var rest = 0..<0
+
+    init(_ chunk: EntryChunk) throws(DecodeFailure) {
+        self.chunk = chunk
+        reader = ByteReader(chunk.bytes)
+        try reader.expect(
+            chunk.first > .zero && chunk.count <= chunk.bytes.count, "entries from \(chunk.first)")
+        seq = SequenceNumber(chunk.first.rawValue - 1)
+        ordBefore = seq.rawValue - (try reader.readVarint(upTo: seq.rawValue))
+        digestBefore = try reader.read()
+    }
+
+    /// Where the next entry begins.
+    var offset: Int { reader.offset }
+
+    /// Goes to the next entry. Returns false and stays at the last one if there is none.
+    mutating func advance() throws(DecodeFailure) -> Bool {
+        guard seq.rawValue &+ 1 != chunk.end.rawValue else {
+            try reader.expectEnd()
+            return false
+        }
+        seq = SequenceNumber(seq.rawValue &+ 1)
+        form = try reader.read()
+        milliseconds &+= try reader.readSignedVarint()
+        sender = UserID(try reader.readVarint())
+        if form != .other {
+            let time = UInt64(bitPattern: milliseconds &+ (try reader.readSignedVarint()))
+            id = ClientMessageID(
+                high: time << 16 | UInt64(try reader.read(UInt16.self)), low: try reader.read())
+        }
+        text = form == .other ? 0..<0 : try skipCounted()
+        rest = form == .plain ? 0..<0 : try skipCounted()
+        return true
+    }
+
+    private mutating func skipCounted() throws(DecodeFailure) -> Range<Int> {
+        let count = try reader.readVarintCount()
+        try reader.skip(count)
+        return reader.offset - count..<reader.offset
+    }
+
+    /// The present entry. `ord` and `digest` are 0 until the caller sets them.
+    func entry() throws(DecodeFailure) -> ChatEntry {
+        var entry = ChatEntry(
+            seq: seq, ord: 0, time: WallTime(milliseconds: milliseconds), from: sender,
+            kind: .message, clientID: id, body: MessageBody(text: chunk.bytes.slice(text)),
+            digest: 0)
+        guard form != .plain else { return entry }
+        var reader = ByteReader(chunk.bytes.slice(rest))
+        if form == .other {
+            (entry.kind, entry.clientID, entry.body) = try reader.readFields()
+        } else {
+            try entry.body?.readAfterText(from: &reader)
+        }
+        try entry.readAfterBody(from: &reader)
+        return entry
+    }
+}

@@ -1,0 +1,77 @@
+internal import Base
+
+/// Gives the search indexes of runs the words of messages and edits.
+struct WordIndexer: ChunkIndexer {
+    /// Raise it whenever a text gets other keys, also by a change of `FoldedText`.
+    private static let rules: UInt32 = 1
+    /// A newer toolchain may know further letters and symbols.
+    private static let fingerprint = (0..<UInt32(0x1F300)).reduce(rules) { sum, value in
+        sum &* 31 &+ (Unicode.Scalar(value)?.properties.generalCategory == .unassigned ? 0 : 1)
+    }
+
+    private var folded = FoldedText()
+
+    var version: UInt32 { Self.fingerprint }
+
+    mutating func readKeys(
+        in chunk: EntryChunk, _ visit: ([IndexKey], SequenceNumber?) -> Void
+    ) throws(DecodeFailure) {
+        guard chunk.chat == chunk.chat.storedChat else { return }
+        var (scanner, keys) = (try ChunkScanner(chunk), [IndexKey]())
+        keys.reserveCapacity(chunk.bytes.count / 4)
+        while try scanner.advance() {
+            let entry = try scanner.entry()
+            guard let text = entry.searchedText else { continue }
+            text.withUnsafeBytes { folded.replace(with: $0) }
+            if entry.kind == .edit {
+                var own: [IndexKey] = []
+                Self.forEachWord(in: folded.bytes) { own.append($0.lowerBound) }
+                visit(own, entry.message)
+            } else {
+                Self.forEachWord(in: folded.bytes) { keys.append($0.lowerBound) }
+            }
+        }
+        visit(keys, nil)
+    }
+
+    /// Calls `body` with the keys of all words that begin with each word. The lowest is its own.
+    ///
+    /// A key has up to ten digits of 6 bits. A letter of an alphabet gives one. A character of
+    /// three or four bytes gives two or three, since it may be a whole word.
+    static func forEachWord(
+        in folded: ArraySlice<UInt8>, _ body: (ClosedRange<IndexKey>) -> Void
+    ) {
+        var (key, freeBits): (IndexKey, IndexKey) = (0, 64)
+        for byte in folded where byte < 0xC0 {
+            if byte == FoldedText.space {
+                if freeBits < 64 { body(key...key | (1 &<< freeBits - 1)) }
+                (key, freeBits) = (0, 64)
+            } else if freeBits >= 6 {
+                freeBits -= 6
+                // The lowest bits of the ten numerals are those of letters.
+                key |= IndexKey(byte < 0x40 ? byte &- 0x2F : byte & 0x3F) &<< freeBits
+            }
+        }
+    }
+}
+
+extension ChatEntry {
+    /// The text of a message or an edit, and the names in `data.files`; nil without a body.
+    var searchedText: Bytes? {
+        guard let text = body?.text, let data else { return body?.text }
+        let files: [JSONValue]
+        do throws(JSONFailure) {
+            files = try JSONValue.parse(data)["files"]?.array ?? []
+        } catch {
+            // Gateways accept only JSON here. Other bytes name no files.
+            return text
+        }
+        var writer = ByteWriter()
+        writer.writeRaw(text)
+        for name in files.compactMap({ $0["name"]?.bytes }) {
+            writer.write(FoldedText.space)
+            writer.writeRaw(name)
+        }
+        return writer.take()
+    }
+}

@@ -1,0 +1,100 @@
+internal import Base
+
+/// Tells whether a text contains all words of a search, in time that is linear in the text.
+/// The last word may be the beginning of a longer one.
+///
+/// Source: Knuth, Morris and Pratt, "Fast pattern matching in strings", 1977.
+struct WordMatcher {
+    private struct Word {
+        let bytes: [UInt8]
+        /// How many bytes still match when the one after each position does not.
+        private var fallback = [0]
+
+        init(_ bytes: [UInt8]) {
+            self.bytes = bytes
+            for byte in bytes.dropFirst() {
+                fallback.append(step(from: fallback[fallback.count - 1], by: byte))
+            }
+        }
+
+        func occurs(in text: ArraySlice<UInt8>) -> Bool {
+            var matched = 0
+            for byte in text {
+                matched = step(from: matched, by: byte)
+                if matched == bytes.count { return true }
+            }
+            return false
+        }
+
+        private func step(from matched: Int, by byte: UInt8) -> Int {
+            var matched = matched
+            while matched > 0, bytes[matched] != byte { matched = fallback[matched - 1] }
+            return bytes[matched] == byte ? matched + 1 : 0
+        }
+    }
+
+    /// A few of them narrow a search enough, and more would only take longer.
+    private static let keysMaximum = 16
+    private static let probeBytesMaximum = 16
+
+    private var words: [Word] = []
+    private var folded = FoldedText()
+    /// The keys that an index must have for a text that matches.
+    private(set) var keys: [ClosedRange<IndexKey>] = []
+    /// Letters that each such text has in a row.
+    private var probe: [UInt8] = []
+
+    /// Nil without words, or with too many.
+    init?(_ search: Bytes) {
+        guard search.count <= Search.bytesMaximum, let text = search.text else { return nil }
+        var parts: [[UInt8]] = []
+        for word in text.split(whereSeparator: \.isWhitespace) {
+            Bytes(String(word)).withUnsafeBytes { folded.replace(with: $0) }
+            if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
+        }
+        guard parts.count <= Search.wordsMaximum, let last = parts.last else { return nil }
+        words = (parts.dropLast() + [Array(last.dropLast())]).map(Word.init)
+        let all = ArraySlice(parts.joined())
+        var beginnings: [ClosedRange<IndexKey>] = []
+        WordIndexer.forEachWord(in: all) { beginnings.append($0) }
+        keys = beginnings.dropLast().prefix(Self.keysMaximum - 1).map {
+            $0.lowerBound...$0.lowerBound
+        }
+        keys += beginnings.suffix(1)
+        let longest = all.split(separator: FoldedText.space).max { $0.count < $1.count } ?? []
+        probe = Array(longest.prefix(Self.probeBytesMaximum))
+    }
+
+    mutating func matches(_ text: UnsafeRawBufferPointer) -> Bool {
+        guard mayMatch(text) else { return false }
+        folded.replace(with: text)
+        return words.allSatisfy { $0.occurs(in: folded.bytes) }
+    }
+
+    /// False only for a text of ASCII that lacks the probe. It folds nothing, and looks for the
+    /// probe's first and last letter at eight places at once.
+    func mayMatch(_ text: UnsafeRawBufferPointer) -> Bool {
+        func hasProbe(at starts: Range<Int>) -> Bool {
+            starts.contains { start in
+                probe.indices.allSatisfy { text[start + $0] | 0x20 == probe[$0] }
+            }
+        }
+        let (ones, reach) = (UInt64.max / 255, probe.count - 1)
+        let lastStart = text.count - reach - 8
+        guard lastStart >= reach else {
+            return text.contains { $0 >= 0x80 } || hasProbe(at: 0..<max(0, text.count - reach))
+        }
+        let (first, last) = (ones &* UInt64(probe[0]), ones &* UInt64(probe[reach]))
+        var (next, seen) = (0, UInt64(0))
+        while next < lastStart &+ 8 {
+            let start = min(next, lastStart)
+            let front = text.loadUnaligned(fromByteOffset: start, as: UInt64.self)
+            let back = text.loadUnaligned(fromByteOffset: start &+ reach, as: UInt64.self)
+            let difference = ((front | ones << 5) ^ first) | ((back | ones << 5) ^ last)
+            let hasZeroByte = (difference &- ones) & ~difference & ones << 7 != 0
+            if hasZeroByte, hasProbe(at: start..<start + 8) { return true }
+            (next, seen) = (next &+ 8, seen | front | back)
+        }
+        return seen & ones << 7 != 0
+    }
+}
