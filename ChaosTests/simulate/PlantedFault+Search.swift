@@ -287,7 +287,7 @@ extension PlantedFault {
         case .answeredBeforeNotes:
             (.plan("split_accounts"), "a call is answered when its notes are applied")
         case .tokenAcceptedBeforeList:
-            (.plan("split_accounts"), "a token waits for the revocations of its user's group")
+            (.plan("split_backups"), "a token waits for the revocations of its user's group")
         case .notesSentInHold: (.plan("split_backups"), "no note travels in a backup's hold")
         case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:

@@ -11,6 +11,7 @@ import Placement
 ///
 /// - *AccountsAgree* holds after a restore or a recovery.
 /// - *MajorityServes*: a membership group without a majority costs no call that needs only others.
+/// - *TokensWaitForTheirList*: a node that restarts meanwhile judges no token of that group.
 extension Rewind {
     /// Most often the group that has the chats of this part of the run.
     mutating func lostMembershipGroup() -> ReplicaGroupID {
@@ -58,6 +59,10 @@ extension Rewind {
     /// Stops two voters of one membership group. Two users of other groups must still be served.
     mutating func checkAccountsAway() throws(Violation) {
         for _ in 0..<3 { people.append(try register("person-\(cluster.operatorsCount)")) }
+        // The controller moves successors apart some seconds after a split.
+        for _ in 0..<15 where cluster.growth.membershipGroups.count > 1 && outage() == nil {
+            pass(seconds: 2)
+        }
         try settle()
         guard let (victims, served) = outage() else { return }
         let groups = cluster.growth.membershipGroups
@@ -94,19 +99,20 @@ extension Rewind {
     }
 
     /// The node serves again without the revocations of the user's group, which has no majority.
+    /// So it can neither accept her token nor call it invalid.
     private mutating func checkRefusal(
         of revoked: Person, afterRestartOf node: Int
     ) throws(Violation) {
         stop([node])
         start(node, after: 1)
         let request = Request(.gateway).with(revoked.session.token)
-        for _ in 0..<8 {
+        for _ in 0..<20 where cluster.nodes[node].process.readFirst({ $0.acceptsClients }) != true {
             pass(seconds: 1)
-            guard attempt([(request, node)])[0]?.status == 200 else { continue }
-            throw Violation(
-                "RevokedTokensAreRefused",
-                "n\(node + 1) accepts a token of \(revoked.user) after its log-out")
         }
+        guard let response = attempt([(request, node)])[0], response.isDefinite else { return }
+        throw Violation(
+            "TokensWaitForTheirList",
+            "n\(node + 1) answers \(response.status) to \(revoked.user) without her revocations")
     }
 
     /// Two nodes that take the majority from some membership groups, and the groups that keep it.
