@@ -109,6 +109,27 @@ struct SplitTests {
         for group in Self.halves { #expect(scene.cluster.agrees(on: group)) }
     }
 
+    @Test("a node that applies the end before it reads an older map keeps the successors")
+    func keepsSuccessors() throws {
+        var scene = try Scene()
+        // Without leaders of the successors, the map still names the parent.
+        scene.cluster.heldGroups = Set(Self.halves)
+        try scene.split()
+        scene.cluster.pass(.seconds(2))
+        scene.cluster.kill(2)
+        scene.cluster.heldGroups.insert(GroupNumbers.coordination)
+        try scene.cluster.start(2)
+        let isHandedOver = scene.cluster.run {
+            $0.nodes[2].instance?.partitions.messageGroups == Self.halves
+        }
+        let hasTables = scene.cluster.nodes[2].instance?.assignment(of: Self.first) != nil
+        try #require(isHandedOver && !hasTables)
+        scene.cluster.heldGroups.remove(GroupNumbers.coordination)
+        let hasRead = scene.cluster.run { $0.nodes[2].instance?.assignment(of: Self.first) != nil }
+        let groups = scene.cluster.nodes[2].instance?.partitions.messageGroups
+        #expect(hasRead && groups == Self.halves)
+    }
+
     @Test("a node does not start without the snapshot of a successor that only it has")
     func keepsOnlyReplica() throws {
         var scene = try Scene(nodes: 1)
