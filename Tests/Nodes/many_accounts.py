@@ -181,9 +181,10 @@ def grow(cluster):
     for _ in attempts("six nodes with equal shares", 1200):
         time.sleep(1)
         rows = cluster.control("node", "list") or []
-        # Each has the tree, 4 of the 24 replicas of accounts, and 2 of the 12 of messages.
-        shares = [(len(row["replicas"]), len({*row["replicas"]} & {*groups})) for row in rows]
-        if shares == [(7, 4)] * 6 and not any(row["waits_for"] for row in rows):
+        # Each has 4 of the 24 replicas of accounts, and 2 of the 12 of messages.
+        stored = [{*row["replicas"]} - {0} for row in rows]
+        shares = [(len(own), len(own & {*groups})) for own in stored]
+        if shares == [(6, 4)] * 6 and not any(row["waits_for"] for row in rows):
             break
     print(f"spread over 6 nodes in {time.monotonic() - began:.0f} s", flush=True)
 
