@@ -31,6 +31,8 @@ extension MembershipMachine {
         guard isElsewhere else { return }
         if let peer {
             users[index].directsElsewhere[peer] = chat
+            // The peer may have heard of the chat, and asked for this user's presence in vain.
+            effects.append(.audienceChanged(of: user, [peer]))
             let right = right(of: peer, inChatWith: index, isNew: false)
             if !right.mayWrite { send(.right(right), into: &effects) }
         } else if !marks(of: index).isEmpty {

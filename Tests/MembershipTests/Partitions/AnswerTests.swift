@@ -65,6 +65,20 @@ struct AnswerTests {
         }
     }
 
+    @Test("to a new direct chat renews the watches of a member whose group hears of it by a note")
+    func lateDirectChat() throws {
+        var crowd = try Crowd(seed: 1, usersCount: 9)
+        let first = try #require(crowd.users.min())
+        let home = crowd.cluster.place(of: PartitionID.inAccounts(first))
+        let others = crowd.users.filter {
+            crowd.cluster.place(of: PartitionID.inAccounts($0)) != home
+        }
+        let other = try #require(others.first)
+        crowd.cluster.effects = []
+        _ = try crowd.cluster.decide(.createDirect(actor: other, other: first))
+        #expect(crowd.cluster.effects.contains(.audienceChanged(of: other, [first])))
+    }
+
     @Test("waits for the same if it repeats a call that was given up", arguments: partitionSeeds)
     func repeated(seed: UInt64) throws { try check(seed: seed, isRepeat: true) }
 }
