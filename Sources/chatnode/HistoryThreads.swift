@@ -82,7 +82,7 @@ private final class HistoryThread: ThreadBody {
     }
 }
 
-/// Keeps one file open, and only until the end of a step. So no descriptor keeps a removed run on the disk.
+/// Keeps one file open until the end of a step. So no descriptor keeps a removed run on the disk.
 private final class FolderFiles: ListedRunFiles {
     /// What the reads are for. They are its progress.
     var work: WorkID?

@@ -111,22 +111,26 @@ struct SplitTests {
 
     @Test("a node that applies the end before it reads an older map keeps the successors")
     func keepsSuccessors() throws {
-        var scene = try Scene()
+        // The log stays short, so the tree has no snapshot that a start could read.
+        var cluster = try Cluster(3, shards: 1) { $0.log.segmentBytes = 1 << 20 }
+        _ = try cluster.register("anna")
+        cluster.pass(.seconds(2))
         // Without leaders of the successors, the map still names the parent.
-        scene.cluster.heldGroups = Set(Self.halves)
-        try scene.split()
-        scene.cluster.pass(.seconds(2))
-        scene.cluster.kill(2)
-        scene.cluster.heldGroups.insert(GroupNumbers.coordination)
-        try scene.cluster.start(2)
-        let isHandedOver = scene.cluster.run {
+        cluster.heldGroups = Set(Self.halves)
+        let answer = try cluster.ask(AdminRoutes.splitGroup(Self.first), at: 0)
+        try #require(answer.status == 200)
+        cluster.pass(.seconds(2))
+        cluster.kill(2)
+        cluster.heldGroups.insert(GroupNumbers.coordination)
+        try cluster.start(2)
+        let isHandedOver = cluster.run {
             $0.nodes[2].instance?.partitions.messageGroups == Self.halves
         }
-        let hasTables = scene.cluster.nodes[2].instance?.assignment(of: Self.first) != nil
+        let hasTables = cluster.nodes[2].instance?.assignment(of: Self.first) != nil
         try #require(isHandedOver && !hasTables)
-        scene.cluster.heldGroups.remove(GroupNumbers.coordination)
-        let hasRead = scene.cluster.run { $0.nodes[2].instance?.assignment(of: Self.first) != nil }
-        let groups = scene.cluster.nodes[2].instance?.partitions.messageGroups
+        cluster.heldGroups.remove(GroupNumbers.coordination)
+        let hasRead = cluster.run { $0.nodes[2].instance?.assignment(of: Self.first) != nil }
+        let groups = cluster.nodes[2].instance?.partitions.messageGroups
         #expect(hasRead && groups == Self.halves)
     }
 

@@ -1,7 +1,7 @@
 import Base
 import LogStorage
 
-/// A run or its index while it is written under another name. A file with its final name is complete.
+/// A run or its index while it is written under another name. Only a whole file gets its own.
 struct RunOutput: Sendable {
     private static let fetchedSuffix = ".fetched" + RunName.unfinishedSuffix
 

@@ -107,7 +107,8 @@ struct SearchReading: EntryReading {
                 heap.removeLast()
             }
             Self.sinkTop(of: &heap)
-            page.reached = heap.isEmpty ? nil : place
+            // A full page has a cursor, so that it is the same with and without an index.
+            page.reached = heap.isEmpty && page.hits.count < max(1, search.limit) ? nil : place
         }
         return .found(page)
     }
