@@ -111,8 +111,7 @@ struct SplitTests {
 
     @Test("a node that applies the end before it reads an older map keeps the successors")
     func keepsSuccessors() throws {
-        // The log stays short, so the tree has no snapshot that a start could read.
-        var cluster = try Cluster(3, shards: 1) { $0.log.segmentBytes = 1 << 20 }
+        var cluster = try Cluster(3, shards: 1)
         _ = try cluster.register("anna")
         cluster.pass(.seconds(2))
         // Without leaders of the successors, the map still names the parent.
@@ -121,6 +120,10 @@ struct SplitTests {
         try #require(answer.status == 200)
         cluster.pass(.seconds(2))
         cluster.kill(2)
+        for file in cluster.nodes[2].files.keys
+        where SnapshotFile.identify(file)?.group == GroupNumbers.coordination {
+            cluster.nodes[2].files[file] = nil
+        }
         cluster.heldGroups.insert(GroupNumbers.coordination)
         try cluster.start(2)
         let isHandedOver = cluster.run {
