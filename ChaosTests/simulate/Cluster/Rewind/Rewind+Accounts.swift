@@ -72,12 +72,12 @@ extension Rewind {
         let chat = try decode(opened, ConversationAnswer.init(decoding:)).chat
         var requests = [Request(.ownUser), Request(.putValue(key: "away", 1)), .blocks]
         if served.contains(cluster.growth.membershipGroup(of: PartitionID.inAccounts(chat))) {
-            requests += [Request(.members(chat)), .befriend(users[1].user)]
+            requests.append(.befriend(users[1].user))
         }
         if let group = cluster.nodes[0].process.first?.partitions.group(of: chat),
             served.contains(group)
         {
-            requests.append(post("away", to: chat))
+            requests += [Request(.members(chat)), post("away", to: chat)]
         }
         var revoked: Person?
         if let away = people.first(where: { !served.contains(membershipGroup(of: $0.user)) }) {
