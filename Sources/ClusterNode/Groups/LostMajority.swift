@@ -86,7 +86,8 @@ enum LostMajority {
                 "not_registered",
                 "\(node.id) is not registered: the coordination group needs its quorum first")
         }
-        if let leader = group.leader {
+        // A learner starts no election, so it still names a leader whose node is gone.
+        if let leader = group.leader, registrations[leader] != nil {
             return GroupRefusal("has_quorum", "\(leader) leads \(group.id): nothing to recover")
         }
         // A replica may vote unless its node is gone or has said that it does not have it.
