@@ -224,6 +224,7 @@ extension PlantedFault {
             (.plan("privacy"), "an edit is shown only to readers of its message")
         case .replacedEditShown: (.plan("privacy"), "a replaced edit has the present text")
         case .listShowsStoredEntry: (.plan("privacy"), "a list shows the present state")
+        case .keptRowOutlivesChange: (.plan("privacy"), "a kept row ends when its chat changes")
         case .clearedMessageFound: (.plan("privacy"), "what a user cleared is not found")
         case .deletedMentionCounts: (.plan("privacy"), "a deleted message is no mention")
         case .notificationOfStoredText: (.plan("privacy"), "a notification has the present text")

@@ -32,6 +32,13 @@ public protocol ReplicatedMachine: Sendable {
     /// The same answer, or a reading if the query needs sealed entries.
     func respond(to query: Bytes) -> MachineResponse
 
+    /// The same response. The state machine may keep what makes the next one cheaper. That is no
+    /// part of its state, and changes no answer.
+    mutating func serve(_ query: Bytes) -> MachineResponse
+
+    /// A worker has made this answer for a reading that `serve` returned.
+    mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
+
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
@@ -85,6 +92,8 @@ extension ReplicatedMachine {
     public static var followsTimelines: Bool { false }
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
+    public mutating func serve(_ query: Bytes) -> MachineResponse { respond(to: query) }
+    public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {}
 
     public func successor(_ share: GroupShare) -> Self {
         unreachable("\(Self.self) has no successors")

@@ -102,12 +102,14 @@ public protocol HistoryReading: Sendable {
     var indexer: (any ChunkIndexer)? { get }
 
     /// Lets a reading with an indexer ask the indexes before it runs, so that it loads less.
-    mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer)
+    ///
+    /// - Parameter seal: the last one that has an index.
+    mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer)
 }
 
 extension HistoryReading {
     public var indexer: (any ChunkIndexer)? { nil }
-    public mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer) {}
+    public mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {}
 }
 
 /// Bytes that a state machine has at once, or that a worker must read.

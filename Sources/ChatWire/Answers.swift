@@ -92,9 +92,26 @@ extension SendReceipt: JSONBody {
 extension EntryPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.expect(entries.indices.reduce(64) { $0 + 256 + (entries[$1].text?.count ?? 0) })
+        writeMembers(into: &json) { json in
+            for entry in entries { json.value(entry) }
+        }
+    }
+
+    /// The page with the entries that `writeEntries` writes, in place of its own.
+    public func encoded(reserving bytes: Int, _ writeEntries: (inout JSONWriter) -> Void) -> Bytes {
+        var json = JSONWriter(reserving: bytes)
+        json.beginObject()
+        writeMembers(into: &json, writeEntries)
+        json.endObject()
+        return json.take()
+    }
+
+    private func writeMembers(
+        into json: inout JSONWriter, _ writeEntries: (inout JSONWriter) -> Void
+    ) {
         json.key("entries")
         json.beginArray()
-        for entry in entries { json.value(entry) }
+        writeEntries(&json)
         json.endArray()
         json.member("head", head)
         if let digestBefore {
@@ -115,9 +132,25 @@ extension EntryPage: JSONBody {
 extension ConversationPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.expect(chats.count * 512)
+        writeMembers(into: &json) { json in
+            for chat in chats { chat.write(into: &json) }
+        }
+    }
+
+    /// The page with these rows in place of `chats`. They are JSON, with commas between them.
+    public func encoded(rows: Bytes) -> Bytes {
+        var json = JSONWriter(reserving: rows.count + cursor.count + 256 * (people.count + 1))
+        json.beginObject()
+        writeMembers(into: &json) { $0.raw(rows) }
+        json.endObject()
+        return json.take()
+    }
+
+    private func writeMembers(into json: inout JSONWriter, _ writeRows: (inout JSONWriter) -> Void)
+    {
         json.key("chats")
         json.beginArray()
-        for chat in chats { chat.write(into: &json) }
+        writeRows(&json)
         json.endArray()
         if !changes.isEmpty {
             json.key("changes")

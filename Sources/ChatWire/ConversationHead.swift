@@ -45,13 +45,16 @@ public struct ConversationHead: Hashable, Sendable {
 }
 
 extension ConversationHead: JSONBody {
-    func write(into json: inout JSONWriter) {
+    /// - Parameter plainLast: a short entry to write in place of `last`.
+    public func write(into json: inout JSONWriter, plainLast: PlainEntry? = nil) {
         json.beginObject()
-        writeMembers(into: &json)
+        writeMembers(into: &json, plainLast: plainLast)
         json.endObject()
     }
 
-    func writeMembers(into json: inout JSONWriter) {
+    func writeMembers(into json: inout JSONWriter) { writeMembers(into: &json, plainLast: nil) }
+
+    private func writeMembers(into json: inout JSONWriter, plainLast: PlainEntry?) {
         json.member("chat", chat)
         json.member("kind", kind.jsonName)
         json.member("title", ifAny: title)
@@ -64,7 +67,10 @@ extension ConversationHead: JSONBody {
         json.members("users", users)
         if role != .member { json.member("role", role.jsonName) }
         json.member("members_count", ifAny: membersCount)
-        if let last {
+        if let plainLast {
+            json.key("last")
+            json.value(plainLast)
+        } else if let last {
             json.key("last")
             json.shortened(last)
         }

@@ -1,4 +1,4 @@
-import Base
+public import Base
 import ChatTypes
 
 extension EntryFrame {
@@ -130,7 +130,19 @@ extension JSONWriter {
         endArray()
     }
 
-    mutating func value(_ entry: EntryFrame) {
+    public mutating func value(_ entry: PlainEntry) {
+        raw { writer in
+            writer.write(UInt8(ascii: "{"))
+            guard !entry.writeTail(into: &writer) else { return }
+            var frame = EntryFrame(
+                chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time,
+                from: entry.from, kind: .message)
+            (frame.clientID, frame.text, frame.digest) = (entry.clientID, entry.text, entry.digest)
+            writer.writeRaw(frame.encodedTail())
+        }
+    }
+
+    public mutating func value(_ entry: EntryFrame) {
         beginObject()
         entry.writeMembers(into: &self)
         endObject()

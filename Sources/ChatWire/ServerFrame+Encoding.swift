@@ -18,6 +18,16 @@ extension ServerFrame {
         }
     }
 
+    /// Appends the frame `ok` with an `EntryPage` or a `ConversationPage` that is encoded already.
+    public static func writeOK(id: FrameID, page: Bytes, into writer: inout ByteWriter) {
+        writer.writeJSON { json in
+            json.beginObject()
+            json.member("op", "ok")
+            json.member("id", ifAny: id)
+            json.raw(page.suffix(from: 1))
+        }
+    }
+
     /// The text message, for a frame that several clients get.
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 128)

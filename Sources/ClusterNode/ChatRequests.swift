@@ -243,8 +243,12 @@ extension PartitionMap {
     /// Each once, in the order of the shards.
     fileprivate func groups(of partitions: [PartitionID]) -> [ReplicaGroupID] {
         var shards = SortedMap<ShardID, Bool>()
-        for partition in partitions where shards.count < shardsCount {
-            shards[shard(of: partition)] = true
+        var last: ShardID?
+        for partition in partitions {
+            let shard = shard(of: partition)
+            guard exchange(&last, with: shard) != shard else { continue }
+            shards[shard] = true
+            if shards.count == shardsCount { break }
         }
         return shards.keys.map { group(of: $0) }
     }

@@ -15,7 +15,7 @@ struct PendingWork: Sendable {
         /// The parent and its replica.
         case successor(of: ReplicaGroupID, ReplicaID)
         case release
-        case reading(ReplicaGroupID, for: Requester)
+        case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)
         case lookup(ReplicaGroupID, ReplicaID, RequestID, any HistoryReading)

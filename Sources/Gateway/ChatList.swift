@@ -8,6 +8,19 @@ import Messages
 /// in the meantime moves to the top, which later pages do not show. The next `sync` returns it,
 /// because it changed after these indexes. So a chat can appear twice, but never be missing.
 struct ChatList: Sendable {
+    struct Page: Sendable {
+        /// As JSON.
+        let rows: Bytes
+        /// Without its `chats` and `people`.
+        var rest: ConversationPage
+
+        func encoded(people: [UserProfile]) -> Bytes {
+            var page = rest
+            page.people = people
+            return page.encoded(rows: rows)
+        }
+    }
+
     let cursor: SyncCursor
     let limit: Int
 
@@ -37,38 +50,44 @@ struct ChatList: Sendable {
     }
 
     /// The page without its `people`, and who they are.
-    func page(of found: ListedChats) -> (page: ConversationPage, people: [UserID]) {
+    func page(of found: ListedChats) -> (page: Page, people: [UserID]) {
         var people = HashTable<UserID, Bool>()
-        var shown: [ConversationHead] = []
-        shown.reserveCapacity(found.heads.count)
-        var bytes = 0
+        var rows = JSONWriter(reserving: 512 * found.heads.count)
+        var (count, bytes) = (0, 0)
         for row in found.heads {
             bytes += 256 + row.title.utf8.count
-            let last = row.last
-            if let last { bytes += Self.textBytes(of: last) }
+            var plain = row.encodedLast?.plain(in: row.chat)
+            if plain?.text.count ?? 0 >= EntryFrame.previewScalarsCount { plain = nil }
+            let last = plain == nil ? row.last : nil
+            bytes += plain?.text.count ?? last.map(Self.textBytes) ?? 0
             let message = row.details?.lastMessage
             if let message { bytes += 256 + Self.textBytes(of: message) }
-            if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, !shown.isEmpty {
-                break
-            }
-            var head = ConversationHead(row)
+            if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, count > 0 { break }
+            var head = ConversationHead(row, last: last)
             if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
-            if let sender = head.settings.requestedBy { people[sender] = true }
-            if let sender = head.lastMessage?.from { people[sender] = true }
-            for user in head.users { people[user] = true }
-            if let last {
-                people[last.from] = true
-                for user in last.users.prefix(4) { people[user] = true }
-            }
-            shown.append(head)
+            if let sender = plain?.from { people[sender] = true }
+            Self.notePeople(in: head, &people)
+            head.write(into: &rows, plainLast: plain)
+            count += 1
         }
-        let next = cursor(after: shown.count, of: found)
+        let next = cursor(after: count, of: found)
         var page = ConversationPage(
-            chats: shown, cursor: next.encoded(), isDone: next.unfinished == nil)
+            chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
         // Later pages are of the same moment as the first one.
         if !isContinued { page.changes = found.updates.map(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
-        return (page, people.sortedKeys())
+        return (Page(rows: rows.take(), rest: page), people.sortedKeys())
+    }
+
+    private static func notePeople(
+        in row: ConversationHead, _ people: inout HashTable<UserID, Bool>
+    ) {
+        if let sender = row.settings.requestedBy { people[sender] = true }
+        if let sender = row.lastMessage?.from { people[sender] = true }
+        for user in row.users { people[user] = true }
+        guard let last = row.last else { return }
+        people[last.from] = true
+        for user in last.users.prefix(4) { people[user] = true }
     }
 
     /// About what an entry's text adds to a row.

@@ -95,6 +95,15 @@ extension PlainEntry {
     }
 }
 
+extension EncodedEntry {
+    /// Nil unless the entry is a message with only a text.
+    func plain(in chat: ChatID) -> PlainEntry? {
+        guard let (id, text) = plainMessage else { return nil }
+        return PlainEntry(
+            chat: chat, seq: seq, ord: ord, time: time, from: from, message: (id, text, digest))
+    }
+}
+
 extension EntryKind {
     init(_ kind: ChatEntry.Kind) {
         switch kind {
@@ -113,13 +122,14 @@ extension EntryKind {
 }
 
 extension ConversationHead {
-    init(_ head: ChatHead) {
+    /// - Parameter last: the row's last entry; nil if the caller writes it.
+    init(_ head: ChatHead, last: ChatEntry?) {
         self.init(
             chat: head.chat, kind: head.kind, title: head.title.isEmpty ? nil : head.title,
             head: head.head, ord: head.ord, read: head.read)
         unread = head.unread
         membersVersion = head.membersVersion
-        last = head.last.map { EntryFrame(listing: $0, chat: head.chat) }
+        self.last = last.map { EntryFrame(listing: $0, chat: head.chat) }
         guard let details = head.details else { return }
         mentions = UInt64(details.mentions)
         users = details.others
@@ -137,7 +147,7 @@ extension ConversationHead {
         if row.hasLostAcceptance(own) { settings.requestedBy = nil }
         pins.removeAll { $0 <= own.hiddenThrough }
         if let seq = lastMessage?.seq, seq <= own.hiddenThrough { lastMessage = nil }
-        guard let edit = row.last, edit.kind == .edit, edit.body != nil,
+        guard last?.kind == .edit, let edit = row.last, edit.body != nil,
             edit.message <= own.hiddenThrough
         else { return }
         last = EntryFrame(edit.withheld, chat: chat)

@@ -4,8 +4,8 @@ import ChatWire
 /// The result of a request, before it becomes an HTTP response or a frame.
 enum OperationResult: Hashable, Sendable {
     case sent(SendReceipt)
-    case page(EntryPage)
-    case conversations(ConversationPage)
+    /// An encoded `EntryPage` or `ConversationPage`.
+    case page(Bytes)
     /// A JSON document.
     case body(status: Int, Bytes)
     /// A JSON document with tokens. The cookie is a refresh token.
@@ -18,23 +18,23 @@ enum OperationResult: Hashable, Sendable {
     var document: (status: Int, body: Bytes) {
         switch self {
         case .sent(let receipt): (receipt.isDuplicate ? 200 : 201, receipt.encoded())
-        case .page(let page): (200, page.encoded())
-        case .conversations(let page): (200, page.encoded())
+        case .page(let page): (200, page)
         case .body(let status, let body), .signedIn(let status, let body, _): (status, body)
         case .refused(let report): (report.code.status, report.encodedDocument())
         }
     }
 
-    /// The answer to a frame.
-    func frame(id: FrameID, isCall: Bool) -> ServerFrame {
+    /// Writes the answer to a frame.
+    func writeFrame(id: FrameID, isCall: Bool, into writer: inout ByteWriter) {
         switch self {
-        case .refused(let report): return .error(id: id, report)
-        case .sent(let receipt) where !isCall: return .ok(id: id, .sent(receipt))
-        case .page(let page) where !isCall: return .ok(id: id, .page(page))
-        case .conversations(let page) where !isCall: return .ok(id: id, .conversations(page))
-        case .sent, .page, .conversations, .body, .signedIn:
+        case .refused(let report): ServerFrame.error(id: id, report).encode(into: &writer)
+        case .sent(let receipt) where !isCall:
+            ServerFrame.ok(id: id, .sent(receipt)).encode(into: &writer)
+        case .page(let page) where !isCall: ServerFrame.writeOK(id: id, page: page, into: &writer)
+        case .sent, .page, .body, .signedIn:
             let (status, body) = document
-            return .ok(id: id, .called(status: status, body: body.isEmpty ? nil : body))
+            ServerFrame.ok(id: id, .called(status: status, body: body.isEmpty ? nil : body))
+                .encode(into: &writer)
         }
     }
 }

@@ -62,8 +62,9 @@ struct HTTPHeadReader: Sendable {
         bytesCount += line.count + 2
         guard bytesCount <= limits.headBytesMaximum else { throw .headTooLarge }
         guard headers.fields.count < limits.fieldsMaximum else { throw .headTooLarge }
-        let colon = line.withUnsafeBytes { $0.firstIndex(of: UInt8(ascii: ":")) }
-        guard let colon else { throw .malformed("field line without colon") }
+        guard let colon = line.offset(of: UInt8(ascii: ":")) else {
+            throw .malformed("field line without colon")
+        }
         // This also rejects folded lines, which start with white space, and white space after the
         // name: neither is a token.
         let name = line.slice(0..<colon)
@@ -73,8 +74,7 @@ struct HTTPHeadReader: Sendable {
         let value = HTTPGrammar.trimmed(line.suffix(from: colon + 1))
         guard value.withUnsafeBytes({ $0.allSatisfy(HTTPGrammar.isValueByte) })
         else { throw .malformed("field value") }
-        // Source: RFC 9110 headers.append(nameText, valueText)5.5 — older software writes values in
-        // ISO 8859-1.
+        // Source: RFC 9110 §5.5 — older software writes values in ISO 8859-1.
         headers.append(
             nameText, value.text ?? String(decoding: value.array.map { UInt16($0) }, as: UTF16.self)
         )

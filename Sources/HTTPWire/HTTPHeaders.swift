@@ -27,7 +27,7 @@ public struct HTTPHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
 
     /// The values of all fields `name`, in order.
     public func values(of name: String) -> [String] {
-        fields.filter { HTTPGrammar.areEqualIgnoringCase($0.name, name) }.map(\.value)
+        fields.compactMap { $0.isNamed(name) ? $0.value : nil }
     }
 
     public mutating func append(_ name: String, _ value: String) {

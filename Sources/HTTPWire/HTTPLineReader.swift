@@ -15,7 +15,7 @@ struct HTTPLineReader: Sendable {
         from input: inout ByteQueue, bytesMaximum maximum: Int, tooLong: HTTPFailure
     ) throws(HTTPFailure) -> Bytes? {
         while let piece = input.front {
-            let end = piece.withUnsafeBytes { $0.firstIndex(of: HTTPGrammar.lineFeed) }
+            let end = piece.offset(of: HTTPGrammar.lineFeed)
             let taken = input.take(atMost: end.map { $0 + 1 } ?? piece.count)
             guard partial.count + taken.count <= maximum + 2 else { throw tooLong }
             guard end != nil else {

@@ -198,6 +198,6 @@ extension Bytes {
 
     /// Whether the bytes up to `end` finish with an empty line.
     fileprivate func prefixEndsHead(at end: Int) -> Bool {
-        end >= 4 && slice(end - 4..<end) == "\r\n\r\n"
+        end >= 4 && slice(end - 4..<end).equals("\r\n\r\n")
     }
 }

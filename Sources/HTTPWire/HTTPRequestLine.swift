@@ -9,33 +9,34 @@ struct HTTPRequestLine: Sendable {
 
     /// - Parameter apiPrefix: see `HTTPRequestDecoder`.
     init(parsing line: Bytes, apiPrefix: String) throws(HTTPFailure) {
-        let words = line.array.split(
-            separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
-        guard words.count == 3 else { throw .malformed("request line") }
-        let name = Bytes(Array(words[0]))
+        let space = UInt8(ascii: " ")
+        guard case (let name, let rest?) = line.cut(at: space),
+            case (let resource, let version?) = rest.cut(at: space),
+            version.offset(of: space) == nil
+        else { throw .malformed("request line") }
         guard HTTPGrammar.isToken(name), let nameText = name.text else {
             throw .malformed("method")
         }
-        switch Bytes(Array(words[2])) {
-        case "HTTP/1.1": isVersion11 = true
-        case "HTTP/1.0": isVersion11 = false
-        case let other: throw Self.failure(forVersion: other)
+        isVersion11 = version.equals("HTTP/1.1")
+        guard isVersion11 || version.equals("HTTP/1.0") else {
+            throw Self.failure(forVersion: version)
         }
         guard let method = HTTPMethod(rawValue: nameText) else { throw .unsupported("method") }
         self.method = method
-        target = try HTTPTarget(parsing: Self.usedPart(of: words[1], apiPrefix: apiPrefix))
+        target = try HTTPTarget(parsing: Self.usedPart(of: resource, apiPrefix: apiPrefix))
         guard target.path != "*" || method == .options else { throw .malformed("target") }
     }
 
     /// The target without the query of a page. That query may have any visible characters.
     ///
     /// Source: WHATWG URL §1.3 — browsers leave brackets, braces and bars in a query.
-    private static func usedPart(of target: ArraySlice<UInt8>, apiPrefix: String) -> Bytes {
-        guard !target.starts(with: apiPrefix.utf8), target.first == UInt8(ascii: "/"),
-            let mark = target.firstIndex(of: UInt8(ascii: "?")),
-            target[mark...].allSatisfy({ $0 > 0x20 && $0 < 0x7F })
-        else { return Bytes(Array(target)) }
-        return Bytes(Array(target[..<mark]))
+    private static func usedPart(of target: Bytes, apiPrefix: String) -> Bytes {
+        guard target.withUnsafeBytes({ !$0.starts(with: apiPrefix.utf8) }),
+            case (let path, let query?) = target.cut(at: UInt8(ascii: "?")),
+            target[0] == UInt8(ascii: "/"),
+            query.withUnsafeBytes({ $0.allSatisfy { $0 > 0x20 && $0 < 0x7F } })
+        else { return target }
+        return path
     }
 
     /// Distinguishes other versions of HTTP from malformed ones.

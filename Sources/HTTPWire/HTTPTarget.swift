@@ -33,17 +33,13 @@ public struct HTTPTarget: Hashable, Sendable {
             (path, pathSegments, queryItems) = (text, [], [])
             return
         }
-        let mark = resource.array.firstIndex(of: UInt8(ascii: "?"))
-        let rawPath = resource.slice(0..<(mark ?? resource.count))
-        guard rawPath.array.first == UInt8(ascii: "/") else {
+        let (rawPath, query) = resource.cut(at: UInt8(ascii: "?"))
+        guard !rawPath.isEmpty, rawPath[0] == UInt8(ascii: "/") else {
             throw .malformed("target does not start with a slash")
         }
         path = rawPath.text ?? ""
         pathSegments = try Self.segments(of: rawPath)
-        queryItems =
-            try mark.map { offset throws(HTTPFailure) in
-                try Self.items(of: resource.suffix(from: offset + 1))
-            } ?? []
+        queryItems = try Self.items(of: query)
     }
 
     public init(_ text: String) throws(HTTPFailure) { try self.init(parsing: Bytes(text)) }
@@ -57,6 +53,7 @@ public struct HTTPTarget: Hashable, Sendable {
     private static func split(
         _ target: Bytes
     ) throws(HTTPFailure) -> (authority: String?, resource: Bytes) {
+        guard !target.isEmpty, target[0] != UInt8(ascii: "/") else { return (nil, target) }
         let scheme: Bytes = "http://"
         guard target.count > scheme.count,
             HTTPGrammar.areEqualIgnoringCase(target.slice(0..<scheme.count).text ?? "", "http://")
@@ -75,12 +72,11 @@ public struct HTTPTarget: Hashable, Sendable {
     private static func segments(of path: Bytes) throws(HTTPFailure) -> [String] {
         guard path.count > 1 else { return [] }
         var segments: [String] = []
-        for raw in path.array.dropFirst().split(
-            separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-        {
-            let segment = try decoded(raw, plusIsSpace: false) { byte in
-                byte == UInt8(ascii: ":") || byte == UInt8(ascii: "@")
-            }
+        segments.reserveCapacity(8)
+        var rest: Bytes? = path.suffix(from: 1)
+        while let (raw, after) = rest?.cut(at: UInt8(ascii: "/")) {
+            rest = after
+            let segment = try decoded(raw, plusIsSpace: false)
             guard segment != ".", segment != ".." else {
                 throw .malformed("dot segment in the path")
             }
@@ -89,41 +85,45 @@ public struct HTTPTarget: Hashable, Sendable {
         return segments
     }
 
-    private static func items(of query: Bytes) throws(HTTPFailure) -> [QueryItem] {
-        var items: [QueryItem] = []
-        var names: Set<String> = []
-        for raw in query.array.split(separator: UInt8(ascii: "&")) {
-            let equals = raw.firstIndex(of: UInt8(ascii: "="))
-            let name = try decodedQuery(raw[..<(equals ?? raw.endIndex)])
-            let value =
-                try equals.map { index throws(HTTPFailure) in
-                    try decodedQuery(raw[(index + 1)...])
-                } ?? ""
-            guard names.insert(name).inserted else {
-                throw .malformed("duplicate query item")
-            }
-            items.append(QueryItem(name: name, value: value))
+    private static func items(of query: Bytes?) throws(HTTPFailure) -> [QueryItem] {
+        var (items, rest) = ([QueryItem](), query)
+        while let (raw, after) = rest?.cut(at: UInt8(ascii: "&")) {
+            rest = after
+            guard !raw.isEmpty else { continue }
+            let (name, value) = raw.cut(at: UInt8(ascii: "="))
+            items.append(
+                QueryItem(
+                    name: try decoded(name, plusIsSpace: true),
+                    value: try decoded(value ?? Bytes(), plusIsSpace: true)))
         }
+        // A few names are compared sooner than hashed.
+        let hasDuplicate =
+            items.count > 8
+            ? Set(items.map(\.name)).count < items.count
+            : items.indices.contains { last in
+                (0..<last).contains { items[$0].name == items[last].name }
+            }
+        guard !hasDuplicate else { throw .malformed("duplicate query item") }
         return items
     }
 
-    private static func decodedQuery(_ raw: ArraySlice<UInt8>) throws(HTTPFailure) -> String {
-        try decoded(raw, plusIsSpace: true) { byte in
-            byte == UInt8(ascii: ":") || byte == UInt8(ascii: "@") || byte == UInt8(ascii: "/")
-                || byte == UInt8(ascii: "?")
-        }
+    /// In a query, and in a segment, which ends before a slash or a question mark.
+    private static func needsNoEscape(_ byte: UInt8) -> Bool {
+        HTTPGrammar.isPlainURIByte(byte) || byte == UInt8(ascii: ":") || byte == UInt8(ascii: "@")
+            || byte == UInt8(ascii: "/") || byte == UInt8(ascii: "?")
     }
 
-    private static func decoded(
-        _ raw: ArraySlice<UInt8>, plusIsSpace: Bool, alsoAllowed: (UInt8) -> Bool
-    ) throws(HTTPFailure) -> String {
+    private static func decoded(_ raw: Bytes, plusIsSpace: Bool) throws(HTTPFailure) -> String {
+        if raw.withUnsafeBytes({ $0.allSatisfy(HTTPGrammar.isLetterOrDigit) }) {
+            return raw.withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
+        }
         var bytes: [UInt8] = []
         bytes.reserveCapacity(raw.count)
-        var index = raw.startIndex
-        while index < raw.endIndex {
+        var index = 0
+        while index < raw.count {
             let byte = raw[index]
             if byte == UInt8(ascii: "%") {
-                guard index + 2 < raw.endIndex,
+                guard index + 2 < raw.count,
                     let high = HTTPGrammar.hexadecimalValue(raw[index + 1]),
                     let low = HTTPGrammar.hexadecimalValue(raw[index + 2]), high | low != 0
                 else { throw .malformed("percent escape in the target") }
@@ -131,7 +131,7 @@ public struct HTTPTarget: Hashable, Sendable {
                 index += 2
             } else if byte == UInt8(ascii: "+"), plusIsSpace {
                 bytes.append(UInt8(ascii: " "))
-            } else if HTTPGrammar.isPlainURIByte(byte) || alsoAllowed(byte) {
+            } else if needsNoEscape(byte) {
                 bytes.append(byte)
             } else {
                 throw .malformed("character in the target")

@@ -8,7 +8,7 @@ public struct HistoryWork: Sendable {
     public enum Urgency: Sendable {
         /// A client or another replica.
         case reading
-        /// Memory, which a seal sets free.
+        /// Memory, which a seal sets free, or searches that lack an index.
         case sealing
         /// Nobody.
         case upkeep
@@ -151,8 +151,10 @@ public struct HistoryWorker: Sendable {
         _ sealed: SealedReading, _ runs: [Run], _ cluster: UInt64, _ files: some RunFiles
     ) -> HistoryResult.Outcome {
         var reading = sealed.reading
-        if !sealed.indexes.isEmpty, let version = reading.indexer?.version {
-            reading.narrow {
+        if let last = sealed.indexes.map(\.name.last.number).max(),
+            let version = reading.indexer?.version
+        {
+            reading.narrow(through: last) {
                 indexes.answer(
                     $0, in: sealed.indexes, cluster: cluster, version: version, from: files)
             }

@@ -51,7 +51,7 @@ public struct UserChatList: Hashable, Sendable {
     /// How often the list has changed.
     public var position: UInt64
     public var count: UInt64
-    /// Those that hold the chats, ascending.
+    /// Those that hold the chats, ascending. All, for a user with more chats than partitions.
     public var partitions: [PartitionID]
     /// Only chats with settings, ascending.
     public var settings: [ChatID]

@@ -130,14 +130,26 @@ extension MembershipMachine {
     /// The partitions of `chats`, ascending. It looks at no more chats than it takes to find all
     /// partitions.
     private func partitions(of chats: [ChatID]) -> [PartitionID] {
-        var isFound = [Bool](repeating: false, count: Int(Limits.partitionsCount))
-        var missing = isFound.count
-        for chat in chats where missing > 0 {
+        guard chats.count < Limits.partitionsCount else { return Self.allPartitions }
+        var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)
+        for chat in chats {
             let partition = Int(PartitionID.of(chat: chat).rawValue)
-            if !isFound[partition] { missing -= 1 }
-            isFound[partition] = true
+            words[partition / 64] |= 1 << (partition % 64)
         }
-        return isFound.indices.filter { isFound[$0] }.map { PartitionID(UInt16($0)) }
+        var found: [PartitionID] = []
+        found.reserveCapacity(chats.count)
+        for (number, var word) in words.enumerated() {
+            while word != 0 {
+                found.append(PartitionID(UInt16(64 * number + word.trailingZeroBitCount)))
+                word &= word - 1
+            }
+        }
+        return found
+    }
+
+    /// For users with so many chats that hardly any group has none of them.
+    private static let allPartitions: [PartitionID] = (0..<Limits.partitionsCount).map {
+        PartitionID($0)
     }
 
     private func account(named text: String) -> MembershipAnswer {

@@ -140,6 +140,33 @@ extension ChatEntry: ByteCodable {
         return UnsafeRawBufferPointer(rebasing: content[textOffset..<textOffset + Int(count)])
     }
 
+    /// The zeros after the text of a message that has nothing else.
+    static let emptyFieldsBytes = 14
+
+    /// Nil unless `bytes`, which may be anything, begin with the content of a message that has only
+    /// a text. It may also have the source of an import, which neither readers nor digests see.
+    static func plainMessage(in bytes: UnsafeRawBufferPointer) -> (text: Range<Int>, end: Int)? {
+        func number(at offset: Int) -> Int {
+            Int(UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self)))
+        }
+        guard bytes.count >= textOffset, isMessage(bytes), bytes[kindOffset + 1] == 1,
+            bytes[textOffset - 5] == 1
+        else { return nil }
+        // After the text: a flag for `replyTo`, counts of mentions, attachments and users, and a
+        // flag for `role`. Then perhaps a count of details, and each with its tag.
+        let text = textOffset..<textOffset + number(at: textOffset - 4)
+        let (fields, details) = (text.upperBound, text.upperBound + emptyFieldsBytes)
+        guard details <= bytes.count, bytes[fields] | bytes[details - 1] == 0,
+            number(at: fields + 1) | number(at: fields + 5) == 0
+        else { return nil }
+        if number(at: fields + 9) == 0 { return (text, details) }
+        guard number(at: fields + 9) == detailsBit, details + 9 <= bytes.count,
+            number(at: details) == 1, bytes[details + 4] == EntryDetail.sourceTag
+        else { return nil }
+        let end = details + 9 + number(at: details + 5)
+        return end <= bytes.count ? (text, end) : nil
+    }
+
     /// The number of bytes that `encode(into:)` writes, or a few more.
     var encodedBytesEstimate: Int {
         var bytes = 64 + users.count * 8

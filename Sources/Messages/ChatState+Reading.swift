@@ -10,18 +10,17 @@ extension ChatState {
 
     /// The first entry that a member may read.
     func lowestReadable(by member: Int) -> SequenceNumber {
-        switch history {
-        case .all: SequenceNumber(1)
-        case .joined: members[member].joined
-        }
+        history.lowestReadable(joined: members[member].joined)
     }
 
     /// Without `last` if the entries of this state do not have it.
     func head(for member: Int) -> ChatHead {
-        ChatHead(
+        var row = ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
             read: members[member].read, unread: members[member].unread(headOrd: entries.ord),
-            last: entries.last, membersVersion: membersVersion)
+            last: nil, membersVersion: membersVersion)
+        row.encodedLast = entries.last
+        return row
     }
 
     func row(for member: Int) -> ChatHead {
@@ -78,5 +77,15 @@ extension ChatState {
         ChatDescription(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
             digest: entries.digest, membersVersion: membersVersion, members: memberList)
+    }
+}
+
+extension HistoryAccess {
+    /// The first entry that a member may read who has joined with this one.
+    func lowestReadable(joined: SequenceNumber) -> SequenceNumber {
+        switch self {
+        case .all: SequenceNumber(1)
+        case .joined: joined
+        }
     }
 }

@@ -31,6 +31,8 @@ public enum EntryDetail: Hashable, Sendable {
 }
 
 extension EntryDetail: ByteCodable {
+    static var sourceTag: UInt8 { 7 }
+
     var tag: UInt8 {
         switch self {
         case .amendment: 0
@@ -40,7 +42,7 @@ extension EntryDetail: ByteCodable {
         case .settings: 4
         case .banned: 5
         case .silencedUntil: 6
-        case .source: 7
+        case .source: Self.sourceTag
         case .replaces: 96
         case .by: 97
         case .edited: 32
@@ -76,7 +78,7 @@ extension EntryDetail: ByteCodable {
         case 4: self = .settings(try reader.read())
         case 5: self = .banned
         case 6: self = .silencedUntil(try reader.read())
-        case 7: self = .source(try reader.readCounted())
+        case Self.sourceTag: self = .source(try reader.readCounted())
         case 96: self = .replaces(try reader.read())
         case 97: self = .by(try reader.read())
         case 32: self = .edited(try reader.read())

@@ -18,9 +18,36 @@ public enum EntryDigest {
     static func digest(
         of entry: borrowing ChatEntry, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
     ) -> UInt64 {
-        let (time, from, kind, id) = (entry.time, entry.from, entry.kind, entry.clientID)
-        let body = bodyHash(of: entry)
         let target = entry.details.isEmpty ? 0 : entry.amendment?.target.rawValue ?? 0
+        return digest(
+            of: (entry.time, entry.from, entry.kind, target, entry.clientID, bodyHash(of: entry)),
+            at: seq, ord: ord, after: previous)
+    }
+
+    /// The same for an entry's content, which may be anything. Nil unless it is a plain message.
+    static func digest(
+        ofPlain content: UnsafeRawBufferPointer, at seq: SequenceNumber, ord: UInt64,
+        after previous: UInt64
+    ) -> UInt64? {
+        guard let (text, end) = ChatEntry.plainMessage(in: content), end == content.count else {
+            return nil
+        }
+        let (time, from) = (ChatEntry.time(in: content), ChatEntry.sender(in: content))
+        let body = XXH64.hash(UnsafeRawBufferPointer(rebasing: content[text]))
+        return digest(
+            of: (time, from, .message, 0, ChatEntry.clientID(in: content), body), at: seq, ord: ord,
+            after: previous)
+    }
+
+    private typealias Fields = (
+        time: WallTime, from: UserID, kind: ChatEntry.Kind, target: UInt64, id: ClientMessageID?,
+        bodyHash: UInt64
+    )
+
+    private static func digest(
+        of fields: Fields, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
+    ) -> UInt64 {
+        let (time, from, kind, target, id, body) = fields
         return withUnsafeTemporaryAllocation(byteCount: headerBytes, alignment: 8) { header in
             header.storeBytes(of: seq.rawValue.bigEndian, toByteOffset: 0, as: UInt64.self)
             header.storeBytes(of: ord.bigEndian, toByteOffset: 8, as: UInt64.self)

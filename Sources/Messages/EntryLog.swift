@@ -145,22 +145,18 @@ struct EntryLog: Sendable {
     // MARK: Reading
 
     /// - Precondition: the entry exists.
-    func entry(at seq: SequenceNumber) -> ChatEntry {
+    func entry(at seq: SequenceNumber) -> ChatEntry { encoded(at: seq).decoded }
+
+    /// - Precondition: the entry exists.
+    func encoded(at seq: SequenceNumber) -> EncodedEntry {
         let (piece, offset) = find(seq)
-        var reader = ByteReader(content(of: offset, in: piece))
-        var entry: ChatEntry
-        do throws(DecodeFailure) {
-            entry = try ChatEntry(contentFrom: &reader)
-        } catch {
-            unreachable("the stored entry \(seq) does not decode: \(error)")
-        }
-        entry.seq = seq
-        entry.ord = ord(at: seq)
-        entry.digest = pieces[piece].places[offset].digest
-        return entry
+        let place = pieces[piece].places[offset]
+        return EncodedEntry(
+            seq: seq, ord: base.ord + UInt64(place.messages), digest: place.digest,
+            content: content(of: offset, in: piece))
     }
 
-    var last: ChatEntry? { count == 0 ? nil : entry(at: head) }
+    var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }
 
     /// Also at the base, like `ord(at:)`.
     func digest(at seq: SequenceNumber) -> UInt64 {

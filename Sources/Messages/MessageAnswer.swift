@@ -3,7 +3,7 @@ public import ChatTypes
 
 /// The answer to a `MessageQuery`.
 public enum MessageAnswer: Hashable, Sendable {
-    case page(entries: [ChatEntry], head: SequenceNumber)
+    case page(entries: [EncodedEntry], head: SequenceNumber)
     /// As of log index `index`.
     case heads(index: LogIndex, [ChatHead])
     case members(version: UInt64, [ChatMember])
@@ -47,13 +47,15 @@ public struct ChatHead: Hashable, Sendable {
     public var ord: UInt64
     public var read: SequenceNumber
     public var unread: UInt64
-    @Indirect public var last: ChatEntry?
+    public var encodedLast: EncodedEntry?
     public var membersVersion: UInt64
     /// Only in the answer `list`.
     public var details: RowDetails?
 
-    /// Tells whether there is a `last` without copying it.
-    var hasLast: Bool { if case .present = _last { true } else { false } }
+    public var last: ChatEntry? {
+        get { encodedLast?.decoded }
+        set { encodedLast = newValue.map { EncodedEntry($0) } }
+    }
 
     public init(
         chat: ChatID, kind: ChatKind, title: String, head: SequenceNumber, ord: UInt64,
@@ -66,7 +68,7 @@ public struct ChatHead: Hashable, Sendable {
         self.ord = ord
         self.read = read
         self.unread = unread
-        self.last = last
+        encodedLast = last.map { EncodedEntry($0) }
         self.membersVersion = membersVersion
     }
 }
@@ -178,7 +180,7 @@ extension MessageAnswer: ByteCodable {
 
 extension ByteWriter {
     fileprivate mutating func writeRows(_ heads: [ChatHead], areWhole: Bool = false) {
-        expect(heads.count * 256)
+        expect(heads.count * 384)
         writeList(heads) { writer, head in
             writer.write(head, head.details)
             guard areWhole, let details = head.details else { return }
@@ -204,12 +206,12 @@ extension ByteReader {
 extension ChatHead: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, kind, title, head, ord)
-        writer.write(read, unread, last, membersVersion)
+        writer.write(read, unread, encodedLast, membersVersion)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (chat, kind, title, head, ord) = try reader.readFields()
-        (read, unread, last, membersVersion) = try reader.readFields()
+        (read, unread, encodedLast, membersVersion) = try reader.readFields()
     }
 }
 

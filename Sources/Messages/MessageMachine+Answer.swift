@@ -9,7 +9,22 @@ extension MessageMachine {
         case reading(any EntryReading)
     }
 
-    public func respond(to query: Bytes) -> MachineResponse {
+    public mutating func serve(_ query: Bytes) -> MachineResponse {
+        let decoded = Self.decode(query)
+        guard case .success(.shownList(let shown, let since, let before, let limit)) = decoded
+        else {
+            return respond(to: decoded)
+        }
+        refreshList(of: shown.counted.user)
+        let reading = list(of: shown, since: since, before: before, limit: limit).withWholeRows
+        guard let answer = reading.answerFromMemory else { return .reading(reading) }
+        keepRows(in: answer, of: reading)
+        return .now(answer.encoded())
+    }
+
+    public func respond(to query: Bytes) -> MachineResponse { respond(to: Self.decode(query)) }
+
+    private func respond(to query: Result<MessageQuery, DecodeFailure>) -> MachineResponse {
         switch response(to: query) {
         case .now(let answer): return .now(answer.encoded())
         case .reading(let reading):
@@ -22,19 +37,18 @@ extension MessageMachine {
 
     /// Refuses a query that needs a run.
     public func answer(_ query: Bytes) -> Bytes {
-        switch response(to: query) {
+        switch response(to: Self.decode(query)) {
         case .now(let answer): answer.encoded()
         case .reading(let reading): reading.answerFromMemory?.encoded() ?? reading.refusal
         }
     }
 
-    private func response(to query: Bytes) -> Response {
-        let decoded: MessageQuery
-        do throws(DecodeFailure) {
-            decoded = try MessageQuery(decoding: query)
-        } catch {
-            return .now(.refused(.undecodable))
-        }
+    private static func decode(_ query: Bytes) -> Result<MessageQuery, DecodeFailure> {
+        Result { () throws(DecodeFailure) in try MessageQuery(decoding: query) }
+    }
+
+    private func response(to query: Result<MessageQuery, DecodeFailure>) -> Response {
+        guard case .success(let decoded) = query else { return .now(.refused(.undecodable)) }
         guard isHere(decoded) else { return .now(.refused(.notHere)) }
         return response(to: decoded) ?? .now(.refused(.notFound))
     }
@@ -53,11 +67,10 @@ extension MessageMachine {
                 .reading(StartReading(history: $0.history, first: $0.first))
             }
         case .search(let search):
-            let chats = search.chat.map { [$0] } ?? userChats[search.user]
-            let sources = chats.compactMap { source($0, of: search.user) }
-            guard search.chat == nil || !sources.isEmpty else { return nil }
+            if let chat = search.chat, source(chat, of: search.user) == nil { return nil }
+            let ids = search.chat.map { [$0] } ?? userChats[search.user]
             return .reading(
-                SearchReading(search: search, sources: sources, mayIndex: rules.isThirdFormat))
+                SearchReading(search, in: ids, of: chats, mayIndex: rules.isThirdFormat))
         case .entries(let spans): return .reading(entries(in: spans))
         case .unread(let spans): return .reading(unreadMessages(in: spans))
         case .notices(let wanted): return .reading(notices(wanted))
@@ -111,17 +124,13 @@ extension MessageMachine {
         }
     }
 
-    private func source(_ chat: ChatID, of user: UserID) -> SearchReading.Source? {
-        withChat(chat, of: user) { state, member in
-            if isPlanted(.pagesSkipSealedAmendments), state.entries.amendments.isEmpty {
-                var history = chats.history(of: state)
-                history.hidesAmendments = true
-                return SearchReading.Source(
-                    history: history, first: state.lowestReadable(by: member))
-            }
-            return SearchReading.Source(
-                history: chats.history(of: state), first: state.lowestReadable(by: member))
+    private func source(_ chat: ChatID, of user: UserID) -> ReadableChat? {
+        var source = chats.readable(chat, by: user)
+        if isPlanted(.pagesSkipSealedAmendments), source?.history.newest.amendments.isEmpty == true
+        {
+            source?.history.hidesAmendments = true
         }
+        return source
     }
 
     /// Lends a chat. Nil if it does not exist, or `user` is no member.

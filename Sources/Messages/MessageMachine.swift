@@ -156,6 +156,9 @@ public struct MessageMachine: ReplicatedMachine {
     /// The memory of the packed rows.
     public var rowBytes: Int { chats.rowBytes }
 
+    /// About the memory of the chat lists that `serve` has kept.
+    public var keptListBytes: Int { chats.lists.bytesCount }
+
     public func sealCommand(stamp: UInt64) -> Bytes {
         var writer = ByteWriter(reserving: 9)
         writer.write(Self.sealTag)
@@ -348,6 +351,7 @@ public struct MessageMachine: ReplicatedMachine {
             let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
             userChats.set(change.chat, of: user, isMember: isMember)
             if isMember {
+                chats.lists.noteJoin(of: user, in: change.chat)
                 departures.remove(change.chat, of: user)
             } else {
                 departures.add(change.chat, of: user, at: applied.index)

@@ -1,6 +1,6 @@
 import LogStorage
 import Raft
-import Base
+public import Base
 import Settings
 
 extension ReplicaInstance {
@@ -102,11 +102,16 @@ extension ReplicaInstance {
         }
     }
 
-    func answer(_ query: QueuedRequest) -> ReplicaDirective {
+    /// A worker has made the answer for the directive `read`.
+    public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {
+        machine.keep(answer, of: reading)
+    }
+
+    mutating func answer(_ query: QueuedRequest) -> ReplicaDirective {
         if let result = resultAfterEnd, !isPlanted(.endedGroupAnswersRead) {
             return .reply(query.requester, result)
         }
-        return switch machine.respond(to: query.payload) {
+        return switch machine.serve(query.payload) {
         case .now(let answer): .reply(query.requester, .done(answer))
         case .reading(let reading): .read(reading, for: query.requester)
         }

@@ -318,6 +318,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case replacedEditShown
     /// A row of the chat list shows a message as it was sent.
     case listShowsStoredEntry
+    /// A leader keeps a row of a chat list although the chat has changed.
+    case keptRowOutlivesChange
     /// A search finds what the user has cleared.
     case clearedMessageFound
     /// A deleted message still counts as a mention.

@@ -9,6 +9,10 @@ import SystemIO
 struct HistoryThreads {
     /// Readers wait for the disk, so there are more of them than processors.
     static let readersCount = 4
+    /// To wake a reader costs as much as a page. So up to this many readings share one, if they
+    /// begin within this time.
+    private static let sharersMaximum = 8
+    private static let sharingTime: Duration = .microseconds(300)
 
     private let readers: [HistoryThread]
     private let sealing: HistoryThread
@@ -16,6 +20,8 @@ struct HistoryThreads {
     /// The reader of each unfinished reading, and how many each has.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
+    /// The reader that was woken last, and until when it takes further readings.
+    private var woken: (reader: Int, until: Instant)?
 
     init(
         in folder: Folder, settings: HistorySettings, results: Mailbox<ShellMessage>
@@ -39,11 +45,20 @@ struct HistoryThreads {
         case .sealing: sealing.tasks.post((work, step))
         case .upkeep: upkeep.tasks.post((work, step))
         case .reading:
-            let reader = loads.indices.min { loads[$0] < loads[$1] } ?? 0
+            let reader = nextReader(at: SystemClock.instant())
             assigned[work] = reader
             loads[reader] += 1
             readers[reader].tasks.post((work, step))
         }
+    }
+
+    private mutating func nextReader(at now: Instant) -> Int {
+        if let (reader, until) = woken, now < until, loads[reader] < Self.sharersMaximum {
+            return reader
+        }
+        let reader = loads.indices.min { loads[$0] < loads[$1] } ?? 0
+        if loads[reader] == 0 { woken = (reader, now + Self.sharingTime) }
+        return reader
     }
 
     mutating func finished(_ work: WorkID) {

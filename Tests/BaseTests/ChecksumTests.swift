@@ -20,7 +20,7 @@ struct CRC32CTests {
     @Test("is the same by the processor, by table and in pieces")
     func agreement() {
         var random = SeededRandom(seed: 32)
-        for count in 0..<200 {
+        for count in Array(0..<200) + [1_535, 1_536, 1_537, 3_072, 5_003, 16_384] {
             let bytes = Bytes((0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) })
             let whole = CRC32C.checksum(of: bytes)
             #expect(bytes.withUnsafeBytes { CRC32C.checksumByTable(of: $0, after: 0) } == whole)

@@ -123,7 +123,7 @@ extension FormatValues {
     ]
 
     static let messageAnswers: [MessageAnswer] = [
-        .page(entries: [entry], head: seq), .heads(index: index, [head]),
+        .page(entries: [EncodedEntry(entry)], head: seq), .heads(index: index, [head]),
         .members(version: 21, members),
         .silencedMembers(
             SilencedMembers(

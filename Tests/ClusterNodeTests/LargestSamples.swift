@@ -352,7 +352,7 @@ enum LargestSamples {
         .listIn(
             TimelineID(.max), index: LogIndex(.max), [head], isDone: true, totals: UnreadTotals()),
         // A page ends at 512 KiB, or with its first entry.
-        .page(entries: [entry, entry], head: seq),
+        .page(entries: [EncodedEntry(entry), EncodedEntry(entry)], head: seq),
         .heads(index: LogIndex(.max), [ChatHead](repeating: head, count: 32)),
         .members(version: .max, members),
         .silencedMembers(SilencedMembers(version: .max, members: members, silences: silences)),

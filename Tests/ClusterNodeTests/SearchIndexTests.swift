@@ -27,6 +27,9 @@ struct SearchIndexTests {
         var cluster: Cluster
         var random: SeededRandom
         let anna: Person
+        /// He searches, and finds nothing of the chats from which Anna has removed him.
+        let bert: Person
+        var lost: Set<ChatID> = []
         var chats: [ChatID] = []
         var messages: [Message] = []
 
@@ -41,7 +44,7 @@ struct SearchIndexTests {
             plans[0].formats = formats
             (cluster, random) = (try Cluster(plans: plans), SeededRandom(seed: seed))
             anna = try cluster.register("anna")
-            let bert = try cluster.register("bert")
+            bert = try cluster.register("bert")
             for _ in 0..<3 { chats.append(try cluster.createGroup(anna, [bert], at: 0)) }
         }
 
@@ -83,19 +86,26 @@ struct SearchIndexTests {
             return try #require(answer["seq"]?.integer)
         }
 
+        mutating func removeBert() throws {
+            let chat = chats[random.below(chats.count)]
+            _ = try cluster.perform(
+                "DELETE /v1/chats/\(chat.digits)/members/\(bert.user.digits)", by: anna)
+            lost.insert(chat)
+        }
+
         mutating func expectHits(of words: [String]) throws {
             let query = words.joined(separator: " ").utf8.map { "%" + String($0, radix: 16) }
                 .joined()
             var (found, cursor): ([String], String?) = ([], "")
             while let next = cursor {
                 let page = try cluster.perform(
-                    "GET /v1/search?limit=5&q=\(query)&cursor=\(next)", by: anna)
+                    "GET /v1/search?limit=5&q=\(query)&cursor=\(next)", by: bert)
                 for hit in page["entries"]?.array ?? [] {
                     found.append("\(hit["chat"]?.string ?? ""):\(hit["seq"]?.integer ?? 0)")
                 }
                 cursor = page["done"] == true ? nil : page["cursor"]?.string
             }
-            let wanted = messages.reversed().filter { $0.matches(words) }
+            let wanted = messages.reversed().filter { $0.matches(words) && !lost.contains($0.chat) }
             #expect(found == wanted.map { "\($0.chat.digits):\($0.seq)" }, "\(words)")
         }
 
@@ -115,12 +125,13 @@ struct SearchIndexTests {
     }
 
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
-    func `equals a scan after edits, deletions, merges, purges, a split and a crash`(seed: UInt64)
+    func `equals a scan after edits, deletions, removals, purges, a split and a crash`(seed: UInt64)
         throws
     {
         var story = try Story(seed: seed)
         for round in 0..<5 {
             try story.write(50)
+            if round == seed { try story.removeBert() }
             switch round {
             case 1, 4: #expect(try story.cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
             case 2:

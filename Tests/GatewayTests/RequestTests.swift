@@ -125,7 +125,9 @@ import Testing
         let query = MessageQuery.page(
             chat: ChatID(4), user: user, anchor: .before(SequenceNumber(9)), limit: 50)
         #expect(rig.asked.map(\.question) == [.query(query, chat: ChatID(4))])
-        rig.answer(.page(.page(entries: [entry(8, from: user, "x")], head: SequenceNumber(8))))
+        rig.answer(
+            .page(
+                .page(entries: [EncodedEntry(entry(8, from: user, "x"))], head: SequenceNumber(8))))
         rig.text(
             #"{"op":"call","id":"c","method":"GET","path":"/v1/chats/4/messages?before=9"}"#,
             on: client)

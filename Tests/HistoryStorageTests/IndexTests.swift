@@ -27,7 +27,7 @@ struct IndexTests {
 
         var refusal: Bytes { "refused" }
 
-        mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer) {
+        mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
             let keys = words.map { ($0.lowerBound << 56)...($0.upperBound << 56) }
             candidates = ask(IndexQuestion(words: keys, chats: [ChatID(1)], lastSeal: 10))[0]
         }

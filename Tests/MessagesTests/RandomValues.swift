@@ -161,7 +161,7 @@ struct RandomValues {
 
     mutating func answer() -> MessageAnswer {
         switch random.below(9) {
-        case 0: .page(entries: list { $0.entry() }, head: seq())
+        case 0: .page(entries: list { EncodedEntry($0.entry()) }, head: seq())
         case 1: .heads(index: LogIndex(number()), list { $0.head() })
         case 2: .members(version: number(), list { $0.member() })
         case 3:

@@ -111,19 +111,23 @@ struct SearchTests {
 
     @Test func `old entries are read from a view that later commands leave alone`() throws {
         var group = try TestGroup(users: [1])
-        for _ in 0..<300 { _ = try group.post(by: 1) }
+        for _ in 0..<100 { _ = try group.post(by: 1) }
+        try group.restart(isSealed: true)
+        for _ in 0..<10 { _ = try group.post(by: 1) }
         let queries = [PageAnchor.newest, .after(SequenceNumber(101)), .after(SequenceNumber(100))]
             .map {
-                MessageQuery.page(chat: TestGroup.chat, user: UserID(1), anchor: $0, limit: 15)
-                    .encoded()
+                MessageQuery.page(
+                    chat: TestGroup.chat, user: UserID(1), anchor: $0, limit: $0 == .newest ? 5 : 15
+                )
+                .encoded()
             }
-        let (responses, answer) = (
-            queries.map(group.machine.respond), group.machine.answer(queries[2])
-        )
+        var loads = 0
+        let responses = queries.map(group.machine.respond)
+        let answer = group.resolve(responses[2], counting: &loads).0
         _ = try group.post(by: 1)
-        let read: [Bytes?] = try responses.map { response in
-            guard case .reading(let reading) = response else { return nil }
-            return try reading.run { _ in [] }
+        let read: [Bytes?] = responses.map { response in
+            guard case .reading = response else { return nil }
+            return group.resolve(response, counting: &loads).0
         }
         #expect(read == [nil, nil, answer])
     }

@@ -43,7 +43,7 @@ struct TestGroup {
         return try MessageReply(decoding: isRefusal ? bytes : apply(bytes: bytes))
     }
 
-    private func resolve(_ response: MachineResponse, counting loads: inout Int) -> (
+    func resolve(_ response: MachineResponse, counting loads: inout Int) -> (
         Bytes, isRefusal: Bool
     ) {
         switch response {
@@ -166,7 +166,7 @@ struct TestGroup {
         let answer = try ask(
             .page(chat: chat, user: UserID(user), anchor: anchor, limit: limit))
         guard case .page(let entries, _) = answer else { return nil }
-        return entries
+        return entries.map(\.decoded)
     }
 
     func positions(

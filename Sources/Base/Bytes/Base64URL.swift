@@ -31,34 +31,26 @@ public enum Base64URL {
 
     /// Not generic, because it runs for the token of each request.
     private static func decode(utf8: UnsafeBufferPointer<UInt8>) -> Bytes? {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(utf8.count * 3 / 4)
-        var held: UInt32 = 0
-        var heldBits: UInt32 = 0
-        for character in utf8 {
-            guard let value = value(of: character) else { return nil }
-            held = held << 6 | value
-            heldBits += 6
-            if heldBits >= 8 {
-                heldBits -= 8
-                bytes.append(UInt8(truncatingIfNeeded: held >> heldBits))
+        var writer = ByteWriter()
+        var (held, heldBits, seen): (UInt32, UInt32, UInt8) = (0, 0, 0)
+        let values = values
+        writer.write(atMost: utf8.count * 3 / 4) { pen in
+            for character in utf8 {
+                let value = values[Int(character)]
+                (held, heldBits, seen) = (held << 6 | UInt32(value), heldBits + 6, seen | value)
+                if heldBits >= 8 {
+                    heldBits -= 8
+                    pen.write(UInt8(truncatingIfNeeded: held &>> heldBits))
+                }
             }
         }
-        // The last character carries no byte, or has bits after the last byte.
-        guard heldBits < 6, held & ((1 << heldBits) - 1) == 0 else { return nil }
-        return Bytes(bytes)
+        // The last character must carry a byte, and have no bits after the last byte.
+        guard seen < 64, heldBits < 6, held & ((1 << heldBits) - 1) == 0 else { return nil }
+        return writer.take()
     }
 
-    private static func value(of character: UInt8) -> UInt32? {
-        switch character {
-        case UInt8(ascii: "A")...UInt8(ascii: "Z"): UInt32(character - UInt8(ascii: "A"))
-        case UInt8(ascii: "a")...UInt8(ascii: "z"): UInt32(character - UInt8(ascii: "a")) + 26
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(character - UInt8(ascii: "0")) + 52
-        case UInt8(ascii: "-"): 62
-        case UInt8(ascii: "_"): 63
-        default: nil
-        }
-    }
+    /// Of each character; 64 outside the alphabet.
+    private static let values: [UInt8] = (0...255).map { UInt8(alphabet.firstIndex(of: $0) ?? 64) }
 
     private static let alphabet = Array(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)

@@ -94,6 +94,12 @@ public struct ByteReader: Sendable {
         return values
     }
 
+    /// Lends the bytes that have not been read.
+    @inlinable
+    public func withRest<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[position...])) }
+    }
+
     /// Throws unless everything has been read.
     @inlinable
     public func expectEnd() throws(DecodeFailure) {

@@ -1,5 +1,22 @@
+private import CSystem
+
 // Functions for text that is stored as UTF-8.
 extension Bytes {
+    /// Where `byte` first occurs.
+    public func offset(of byte: UInt8) -> Int? {
+        withUnsafeBytes { bytes in
+            guard let start = bytes.baseAddress, let found = memchr(start, Int32(byte), bytes.count)
+            else { return nil }
+            return UnsafeRawPointer(found) - start
+        }
+    }
+
+    /// The bytes on both sides of the first `separator`. Without one, all of them and nil.
+    public func cut(at separator: UInt8) -> (before: Bytes, after: Bytes?) {
+        guard let offset = offset(of: separator) else { return (self, nil) }
+        return (slice(0..<offset), suffix(from: offset + 1))
+    }
+
     /// The number of Unicode scalars in this UTF-8. O(n).
     public var unicodeScalarsCount: Int {
         withUnsafeBytes { bytes in

@@ -37,6 +37,11 @@ public struct FixedByteWriter: ~Copyable {
         advance(MemoryLayout<Value>.size).storeBytes(of: value.bigEndian, as: Value.self)
     }
 
+    @inlinable
+    public mutating func writeLittleEndian<Value: FixedWidthInteger>(_ value: Value) {
+        advance(MemoryLayout<Value>.size).storeBytes(of: value.littleEndian, as: Value.self)
+    }
+
     /// Writes the decimal digits of `number`, 20 at most.
     @inlinable
     public mutating func digits(_ number: UInt64) {

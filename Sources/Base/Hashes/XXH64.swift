@@ -54,7 +54,11 @@ public enum XXH64 {
             offset += 32
         }
         var hash = rotate(a, 1) &+ rotate(b, 7) &+ rotate(c, 12) &+ rotate(d, 18)
-        for lane in [a, b, c, d] { hash = (hash ^ round(0, lane)) &* prime1 &+ prime4 }
+        func merge(_ lane: UInt64) { hash = (hash ^ round(0, lane)) &* prime1 &+ prime4 }
+        merge(a)
+        merge(b)
+        merge(c)
+        merge(d)
         return hash
     }
 

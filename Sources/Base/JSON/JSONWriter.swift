@@ -103,6 +103,13 @@ public struct JSONWriter: Sendable {
         writer.writeRaw(json)
     }
 
+    /// Lets `body` write one whole value.
+    @inline(__always)
+    public mutating func raw(_ body: (inout ByteWriter) -> Void) {
+        separate()
+        body(&writer)
+    }
+
     public mutating func value(_ value: JSONValue) {
         switch value {
         case .null: null()

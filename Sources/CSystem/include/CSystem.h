@@ -32,9 +32,26 @@ static inline const uint8_t *csystem_blank(void) {
 
 // CRC32C (Castagnoli) over `count` bytes, continuing from `crc`. 0 and 0 for an empty input.
 #if defined(__x86_64__)
-__attribute__((target("sse4.2"))) static inline uint32_t csystem_crc32c_hardware(
+__attribute__((target("sse4.2,pclmul"))) static inline uint32_t csystem_crc32c_hardware(
     uint32_t crc, const uint8_t *bytes, size_t count) {
+    typedef long long pair __attribute__((vector_size(16)));
     uint64_t state = ~crc;
+    // The instruction takes three cycles, so three lanes of 512 bytes run side by side. A product
+    // with x^(8n - 33) modulo the polynomial moves the sum of a lane n bytes on.
+    for (; count >= 3 * 512; bytes += 3 * 512, count -= 3 * 512) {
+        uint64_t sums[3] = {state, 0, 0}, word;
+        for (size_t offset = 0; offset < 512; offset += 8) {
+#pragma unroll
+            for (size_t lane = 0; lane < 3; lane++) {
+                memcpy(&word, bytes + lane * 512 + offset, 8);
+                sums[lane] = __builtin_ia32_crc32di(sums[lane], word);
+            }
+        }
+        pair early = {sums[0], sums[1]}, factors = {0x170076FA, 0xDD7E3B0C};
+        pair moved = __builtin_ia32_pclmulqdq128(early, factors, 0x00) ^
+                     __builtin_ia32_pclmulqdq128(early, factors, 0x11);
+        state = __builtin_ia32_crc32di(0, moved[0]) ^ sums[2];
+    }
     while (count >= 8) {
         uint64_t word;
         memcpy(&word, bytes, 8);
@@ -49,7 +66,9 @@ __attribute__((target("sse4.2"))) static inline uint32_t csystem_crc32c_hardware
     }
     return ~(uint32_t)state;
 }
-static inline int csystem_has_crc32c(void) { return __builtin_cpu_supports("sse4.2"); }
+static inline int csystem_has_crc32c(void) {
+    return __builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul");
+}
 #else
 static inline uint32_t csystem_crc32c_hardware(uint32_t crc, const uint8_t *bytes, size_t count) {
     (void)bytes;

@@ -79,7 +79,8 @@ extension NodeInstance {
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
         switch work.end(ticket) {
-        case .reading(let group, let requester):
+        case .reading(let group, let reading, let requester):
+            replicas.keep(bytes, of: reading, in: group)
             reply(.done(bytes), to: requester, of: group, at: moment)
         case .download(let request, let group, _):
             answer(request, with: .decode(bytes, from: group, as: .query), at: moment)

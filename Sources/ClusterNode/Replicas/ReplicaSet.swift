@@ -211,6 +211,12 @@ package struct ReplicaSet: Sendable {
         return messages[index].takeEffects()
     }
 
+    /// A worker has made the answer to a query of the group.
+    mutating func keep(_ answer: Bytes, of reading: any HistoryReading, in group: ReplicaGroupID) {
+        guard case .messages(let index)? = slots[group] else { return }
+        messages[index].keep(answer, of: reading)
+    }
+
     mutating func takeMembershipEffects(
         of group: ReplicaGroupID
     ) -> [AppliedEffect<MembershipEffect>] {

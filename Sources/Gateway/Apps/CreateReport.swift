@@ -30,7 +30,7 @@ struct CreateReport: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch (answer, body.subject) {
         case (.page(.page(let entries, _)), .message(let chat, let seq)):
-            return report(entries.first { $0.seq == seq }, in: chat)
+            return report(entries.first { $0.seq == seq }?.decoded, in: chat)
         case (.membership(.app(.reported(let report, let isNew))), _):
             return .end(.body(status: isNew ? 201 : 200, ReportAnswer(report: report).encoded()))
         default: return nil

@@ -99,9 +99,11 @@ extension GatewayInstance {
     // MARK: - Sending
 
     mutating func send(_ frame: ServerFrame, to connection: ConnectionID) {
-        write(to: connection) { output in
-            WebSocketEncoder.writeText(into: &output) { frame.encode(into: &$0) }
-        }
+        writeText(to: connection) { frame.encode(into: &$0) }
+    }
+
+    mutating func writeText(to connection: ConnectionID, _ body: (inout ByteWriter) -> Void) {
+        write(to: connection) { WebSocketEncoder.writeText(into: &$0, body) }
     }
 
     mutating func sendText(_ text: Bytes, to connection: ConnectionID) {

@@ -54,7 +54,7 @@ struct ShowChat: Operation {
     }
 
     private func result(_ row: ChatHead) -> Step {
-        var head = ConversationHead(row)
+        var head = ConversationHead(row, last: row.last)
         guard let settings else { return .end(.body(status: 200, head.encoded())) }
         head.apply(settings, to: row)
         let accepted = row.hasLostAcceptance(settings) ? [row] : []
@@ -68,7 +68,7 @@ struct ListChats: Operation {
     private var list: ChatList
     private var isReset = false
     /// While its people are looked up.
-    private var page: ConversationPage?
+    private var page: ChatList.Page?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         self.init(
@@ -86,10 +86,7 @@ struct ListChats: Operation {
     func start() -> Step { .ask(.list(list.request(of: user))) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
-        if var page {
-            page.people = answer.people
-            return .end(.conversations(page))
-        }
+        if let page { return .end(.page(page.encoded(people: answer.people))) }
         guard case .list(let found) = answer else { return nil }
         guard !found.isOutdated || list.isContinued else {
             list = ChatList(cursor: SyncCursor(), limit: list.limit)
@@ -97,12 +94,13 @@ struct ListChats: Operation {
             return start()
         }
         var (page, people) = list.page(of: found)
-        page.isReset = isReset
-        let accepted = found.heads.filter { row in
-            found.settings[row.chat].map(row.hasLostAcceptance) == true
-        }
+        page.rest.isReset = isReset
+        let accepted = found.heads.indices.filter { row in
+            guard let settings = found.settings[found.heads[row].chat] else { return false }
+            return found.heads[row].hasLostAcceptance(settings)
+        }.map { found.heads[$0] }
         guard !people.isEmpty else {
-            return Step.end(.conversations(page)).accepting(accepted, for: user)
+            return Step.end(.page(page.encoded(people: []))).accepting(accepted, for: user)
         }
         self.page = page
         return Step.ask(.lookUp(.people(people, for: user))).accepting(accepted, for: user)
@@ -116,7 +114,7 @@ struct ReadPage: Operation {
     private let query: MessageQuery
     private let format: ClusterFormat
     /// While the group is asked whether the user may read anything before it.
-    private var page: EntryPage?
+    private var page: (entries: [EncodedEntry], head: SequenceNumber)?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let query = request.query
@@ -151,19 +149,36 @@ struct ReadPage: Operation {
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
-        if var page {
-            if case .page(.start(let seq, let digest)) = answer, seq == page.entries.first?.seq {
-                page.digestBefore = digest
+        if let (entries, head) = page {
+            guard case .page(.start(let seq, let digest)) = answer, seq == entries.first?.seq else {
+                return show(entries, head: head)
             }
-            return .end(.page(page))
+            return show(entries, head: head, digestBefore: digest)
         }
         guard case .page(.page(let entries, let head)) = answer else { return nil }
-        let page = EntryPage(entries: entries.map { EntryFrame($0, chat: chat) }, head: head)
         guard let first = entries.first, first.kind == .join, first.seq.rawValue > 1,
-            first.users.contains(user)
-        else { return .end(.page(page)) }
-        self.page = page
+            first.decoded.users.contains(user)
+        else { return show(entries, head: head) }
+        page = (entries, head)
         return .ask(.query(.start(chat: chat, user: user), chat: chat))
+    }
+
+    private func show(_ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil)
+        -> Step
+    {
+        var page = EntryPage(entries: [], head: head)
+        page.digestBefore = digestBefore
+        let bytes = entries.indices.reduce(256) { $0 + 160 + entries[$1].bytesCount }
+        let document = page.encoded(reserving: bytes) { json in
+            for entry in entries {
+                if let plain = entry.plain(in: chat) {
+                    json.value(plain)
+                } else {
+                    json.value(EntryFrame(entry.decoded, chat: chat))
+                }
+            }
+        }
+        return .end(.page(document))
     }
 }
 

@@ -28,8 +28,14 @@ extension HistoryStore {
             jobs[job] = .indexing(
                 Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
             let writer = IndexWriter(of: file, indexer: indexer, settings: settings)
-            return work(job, .index(writer), .upkeep)
+            return beginStep(of: job, with: writer)
         }
+        isIndexMissed = false
+    }
+
+    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
+    private mutating func beginStep(of job: HistoryJob, with writer: IndexWriter) {
+        work(job, .index(writer), isIndexMissed ? .sealing : .upkeep)
     }
 
     mutating func continueIndexing(
@@ -49,7 +55,7 @@ extension HistoryStore {
             guard space.isAmple, let writer = indexing.writer.take() else {
                 return dropIndex(of: name)
             }
-            work(job, .index(writer), .upkeep)
+            beginStep(of: job, with: writer)
         case .worked(.damaged(let damage)):
             dropIndex(of: name)
             if !noteDamage(damage, at: now) { indexIfDue() }

@@ -51,6 +51,7 @@ extension HistoryStore {
         reading.runs = groups[reading.group]?.runs.readable ?? []
         if reading.sealed.reading.indexer != nil {
             reading.sealed.indexes = indexes(of: reading.runs)
+            if reading.sealed.indexes.count < reading.runs.count { isIndexMissed = true }
         }
         jobs[job] = .reading(reading)
         work(job, .read(reading.sealed, in: reading.runs, cluster: cluster), .reading)

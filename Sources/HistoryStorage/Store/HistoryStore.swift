@@ -107,6 +107,8 @@ public struct HistoryStore: Sendable {
     private var leftovers: [FileName]?
     var merging: HistoryJob?
     var indexing: HistoryJob?
+    /// Whether a search has met a run without an index since all indexes were last complete.
+    var isIndexMissed = false
     /// The size of each search index. Only used for look-ups.
     var indexBytes: [RunName: Int] = [:]
     /// Whether a purge has come or a run was purged, and the end was not reported yet.

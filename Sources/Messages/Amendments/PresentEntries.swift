@@ -41,6 +41,26 @@ struct PresentEntries {
         return shown
     }
 
+    /// Decodes only an entry that amendments have changed.
+    @inline(__always)
+    mutating func show(_ entry: EncodedEntry, _ load: ChunkLoader) throws(SealedPlace)
+        -> EncodedEntry
+    {
+        guard entry.seq <= lastAmendment else { return entry }
+        if entry.kind == .message, entry.seq >= first, try isUnchanged(entry.seq, load) {
+            return entry
+        }
+        return EncodedEntry(try show(entry.decoded, load))
+    }
+
+    private mutating func isUnchanged(_ message: SequenceNumber, _ load: ChunkLoader)
+        throws(SealedPlace) -> Bool
+    {
+        guard try amendments.state(of: message, load) == AmendedState() else { return false }
+        guard let reader else { return true }
+        return try amendments.reactions(of: message, to: reader, load).isEmpty
+    }
+
     /// A message or an edit with everything that later edits have replaced.
     private mutating func edited(
         _ entry: ChatEntry, by state: AmendedState, _ load: ChunkLoader

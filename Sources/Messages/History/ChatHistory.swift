@@ -22,12 +22,19 @@ struct ChatHistory: Sendable {
     }
 }
 
+/// A chat as one member may read it.
+struct ReadableChat: Sendable {
+    var history: ChatHistory
+    /// The first entry that the member may read.
+    let first: SequenceNumber
+}
+
 /// Reads entries of one chat. It keeps the last block, so neighbours cost no further read.
 struct EntryCursor {
     let history: ChatHistory
     private var block: [EntryChunk] = []
-    /// Of one of its chunks.
-    private var decoded: [ChatEntry] = []
+    /// One of its chunks.
+    private var unpacked = UnpackedChunk()
 
     init(_ history: ChatHistory) { self.history = history }
 
@@ -35,40 +42,46 @@ struct EntryCursor {
     mutating func entry(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> ChatEntry {
-        var entry = try stored(at: seq, load)
+        var entry = try stored(at: seq, load).decoded
         if history.erased[entry.from] != nil { entry = entry.withoutContent }
         return entry
     }
 
+    /// The same entry, not decoded.
+    mutating func encoded(
+        at seq: SequenceNumber, _ load: ChunkLoader
+    ) throws(SealedPlace) -> EncodedEntry {
+        let entry = try stored(at: seq, load)
+        guard !history.erased.isEmpty, history.erased[entry.from] != nil else { return entry }
+        return EncodedEntry(entry.decoded.withoutContent)
+    }
+
     private mutating func stored(
         at seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry {
-        if history.newest.contains(seq) { return history.newest.entry(at: seq) }
-        if let first = decoded.first?.seq, seq >= first,
-            seq.rawValue - first.rawValue < decoded.count
-        {
-            return decoded[Int(seq.rawValue - first.rawValue)]
+    ) throws(SealedPlace) -> EncodedEntry {
+        if unpacked.contains(seq) { return unpacked.entry(at: seq) }
+        if history.newest.contains(seq) { return history.newest.encoded(at: seq) }
+        for log in history.older.indices where history.older[log].contains(seq) {
+            return history.older[log].encoded(at: seq)
         }
-        if let log = history.older.first(where: { $0.contains(seq) }) { return log.entry(at: seq) }
         let place = SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
         if !block.contains(where: { $0.contains(seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place }
         do throws(DecodeFailure) {
             // A chat list needs only the last entry.
-            decoded =
-                seq == history.head && decoded.isEmpty
-                ? [try chunk.entry(at: history.end)] : try chunk.entries()
+            if seq == history.head, unpacked.isEmpty {
+                return EncodedEntry(try chunk.entry(at: history.end))
+            }
+            unpacked = try UnpackedChunk(chunk)
         } catch {
             throw place
         }
-        return decoded[Int(seq.rawValue - decoded[0].seq.rawValue)]
+        return unpacked.entry(at: seq)
     }
 
-    /// Decodes no entry that is in memory.
     mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> WallTime
     {
-        history.newest.contains(seq)
-            ? history.newest.withContent(at: seq, ChatEntry.time) : try entry(at: seq, load).time
+        try stored(at: seq, load).time
     }
 
     /// The first position in `range` whose entry `isBefore` rejects, or the end of the range.

@@ -6,12 +6,12 @@ internal import ChatTypes
 extension EntryCursor {
     private static let longStep: UInt64 = 16
 
-    /// The number of messages up to and including `seq`. Decodes no entry that is in memory.
+    /// The number of messages up to and including `seq`.
     mutating func ord(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> UInt64 {
         if seq == .zero { return 0 }
         if let ord = history.end.ord(at: seq) ?? history.newest.base.ord(at: seq) { return ord }
         if history.newest.contains(seq) { return history.newest.ord(at: seq) }
-        return try entry(at: seq, load).ord
+        return try encoded(at: seq, load).ord
     }
 
     /// The newest message at or before `seq`.

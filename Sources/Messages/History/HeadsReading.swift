@@ -20,7 +20,9 @@ struct HeadsReading: EntryReading {
     let list: (chatsCount: Int, totals: PendingTotals)?
     /// Of `index`, where a cursor is made of it.
     var timeline = TimelineID.unnamed
-    private var hasWholeRows = false
+    /// Whose list it is, if it has rows that are not kept yet.
+    var keeper: ShownChats?
+    private(set) var hasWholeRows = false
     private var heads: [ChatHead] = []
     /// Of the heads that are not complete, in their order.
     private var sources: [Source] = []
@@ -28,7 +30,7 @@ struct HeadsReading: EntryReading {
     init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: PendingTotals)?) {
         index = machine.applied.index
         self.list = list
-        heads.reserveCapacity(min(list?.chatsCount ?? 0, MessageMachine.listChatsMaximum))
+        heads.reserveCapacity(list?.chatsCount ?? 0)
     }
 
     var isQuick: Bool { true }
@@ -40,6 +42,9 @@ struct HeadsReading: EntryReading {
         return reading
     }
 
+    /// Adds a row that an earlier answer has completed.
+    mutating func add(kept head: ChatHead) { heads.append(head) }
+
     /// - Parameter cleared: how far the member has cleared the chat.
     mutating func add(
         _ head: ChatHead, of state: borrowing ChatState, for member: Int,
@@ -48,7 +53,9 @@ struct HeadsReading: EntryReading {
         heads.append(head)
         let isClearing = cleared > head.read && head.unread > 0
         let endsWithOther = head.ord > 0 && state.entries.end.lastOther == head.head
-        guard !head.hasLast || endsWithOther || isClearing || mayBeErased(head, chats.erasures)
+        guard
+            head.encodedLast == nil || endsWithOther || isClearing
+                || mayBeErased(head, chats.erasures)
         else { return }
         sources.append(
             Source(
@@ -58,7 +65,7 @@ struct HeadsReading: EntryReading {
     }
 
     private func mayBeErased(_ head: ChatHead, _ erasures: borrowing Erasures) -> Bool {
-        guard !erasures.users.isEmpty, let sender = head.last?.from else { return false }
+        guard !erasures.users.isEmpty, let sender = head.encodedLast?.from else { return false }
         return erasures.users[sender] != nil || head.details?.pins.isEmpty == false
     }
 
@@ -66,12 +73,10 @@ struct HeadsReading: EntryReading {
         var (heads, sources) = (heads, sources[...])
         var bytes = 0
         for row in heads.indices {
-            if sources.first?.history.chat == heads[row].chat {
+            if !sources.isEmpty, sources[sources.startIndex].history.chat == heads[row].chat {
                 try complete(&heads[row], from: sources.removeFirst(), load)
-                bytes += heads[row].details?.lastMessage?.encodedBytesEstimate ?? 0
             }
-            bytes +=
-                128 + heads[row].title.utf8.count + (heads[row].last?.encodedBytesEstimate ?? 0)
+            bytes += heads[row].bytesEstimate
             if list != nil, bytes > Self.listBytesMaximum, row > 0 {
                 heads.removeSubrange(row...)
                 break
@@ -89,8 +94,8 @@ struct HeadsReading: EntryReading {
     ) throws(SealedPlace) {
         var cursor = EntryCursor(source.history)
         var present = PresentEntries(source.history, from: source.first)
-        let last = try present.show(try cursor.entry(at: row.head, load), load)
-        row.last = last
+        let last = try present.show(try cursor.encoded(at: row.head, load), load)
+        row.encodedLast = last
         if hasWholeRows, last.kind != .message, source.first < row.head,
             let seq = try cursor.lastMessage(upTo: row.head, load), seq >= source.first
         {
@@ -107,5 +112,13 @@ struct HeadsReading: EntryReading {
         for seq in row.details?.pins ?? [] where try cursor.entry(at: seq, load).body == nil {
             row.details?.pins.removeAll { $0 == seq }
         }
+    }
+}
+
+extension ChatHead {
+    /// About what the row takes in an answer.
+    var bytesEstimate: Int {
+        128 + title.utf8.count + (encodedLast?.bytesCount ?? 0)
+            + (details?.lastMessage?.encodedBytesEstimate ?? 0)
     }
 }

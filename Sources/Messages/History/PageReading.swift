@@ -14,14 +14,8 @@ struct PageReading: EntryReading {
     /// Whether it passes over all entries that are no messages.
     var isOnlyMessages = false
 
-    /// Apps ask for the newest entries when they open a chat. These wait for no worker.
-    var isQuick: Bool {
-        switch anchor {
-        case .newest: true
-        case .after(let seq), .before(let seq), .at(let seq):
-            seq >= history.head || history.head.rawValue - seq.rawValue <= Self.pageEntriesMaximum
-        }
-    }
+    /// Entries in memory are copied sooner than a worker wakes.
+    var isQuick: Bool { bounds?.start ?? .max > history.sealedEnd.head.rawValue }
 
     /// Entries around `anchor`, in ascending order, up to the limits of a page. A page has at least
     /// one entry if there is one to show.
@@ -33,23 +27,25 @@ struct PageReading: EntryReading {
         if nearest == nil { nearest = try position(after: middle, in: range, &down, load) }
         guard let start = nearest else { return .page(entries: [], head: history.head) }
         var present = PresentEntries(history, to: user, from: first)
-        var lower = [try present.show(try down.entry(at: SequenceNumber(start), load), load)]
-        var (up, upper) = (down, [ChatEntry]())
+        var lower = [try present.show(try down.encoded(at: SequenceNumber(start), load), load)]
+        var (up, upper) = (down, [EncodedEntry]())
         var bytesLeft = Self.pageBytesMaximum - Self.weight(of: lower[0])
         var below = try position(upTo: start - 1, in: range, &down, load)
         var above = try position(after: start, in: range, &up, load)
         let limit = min(Int(limit), Self.pageEntriesMaximum)
+        lower.reserveCapacity(limit)
         // The shorter side grows first, so that the anchor stays in the middle if possible.
         while lower.count + upper.count < limit {
             let goesDown = below != nil && (above == nil || lower.count - 1 <= upper.count)
             guard let seq = goesDown ? below : above else { break }
             let stored =
                 goesDown
-                ? try down.entry(at: SequenceNumber(seq), load)
-                : try up.entry(at: SequenceNumber(seq), load)
+                ? try down.encoded(at: SequenceNumber(seq), load)
+                : try up.encoded(at: SequenceNumber(seq), load)
             let entry = try present.show(stored, load)
-            let fits = Self.weight(of: entry) <= bytesLeft
-            if fits { bytesLeft -= Self.weight(of: entry) }
+            let weight = Self.weight(of: entry)
+            let fits = weight <= bytesLeft
+            if fits { bytesLeft -= weight }
             if goesDown {
                 if fits { lower.append(entry) }
                 below = fits ? try position(upTo: seq - 1, in: range, &down, load) : nil
@@ -85,8 +81,10 @@ struct PageReading: EntryReading {
     }
 
     /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.
-    private static func weight(of entry: ChatEntry) -> Int {
-        entry.encodedBytesEstimate + 3 * (entry.data?.count ?? 0)
+    private static func weight(of encoded: EncodedEntry) -> Int {
+        if encoded.plainText != nil { return encoded.bytesCount + 20 }
+        let entry = encoded.decoded
+        return entry.encodedBytesEstimate + 3 * (entry.data?.count ?? 0)
     }
 
     /// The entry at which the page begins, and how far it may grow; nil if it is empty.

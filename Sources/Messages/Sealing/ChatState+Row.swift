@@ -51,6 +51,31 @@ extension ChatState {
         return nil
     }
 
+    /// The first entry that a member may read, and the end of the chat.
+    struct ReadableSpan {
+        let first: SequenceNumber
+        let end: ChatPosition
+    }
+
+    /// Nil if the user is no member.
+    static func readableSpan(for user: UserID, in row: Bytes) throws(DecodeFailure) -> ReadableSpan?
+    {
+        var reader = ByteReader(row.suffix(from: 8))
+        let end: ChatPosition = try reader.read()
+        _ = try reader.readVarint()
+        var (member, joined): (UInt64, SequenceNumber?) = (0, nil)
+        for _ in 0..<(try reader.readVarintCount()) {
+            member &+= try reader.readVarint()
+            if member == user.rawValue {
+                joined = try MemberState(user, packedIn: &reader, at: end).joined
+            } else {
+                try MemberState.skipPacked(in: &reader)
+            }
+        }
+        let (_, history): (ChatKind, HistoryAccess) = try reader.readFields()
+        return joined.map { ReadableSpan(first: history.lowestReadable(joined: $0), end: end) }
+    }
+
     func packRow(into writer: inout ByteWriter) {
         let end = entries.end
         writer.write(chat)

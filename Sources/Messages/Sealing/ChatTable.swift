@@ -19,6 +19,7 @@ struct ChatTable: Sendable {
     private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
     private(set) var lastSeal = Seal.none
     var erasures = Erasures()
+    var lists = KeptLists()
     /// Entries that were added up to this log index are not in memory.
     private(set) var forgottenThrough = LogIndex.zero
     private(set) var rowBytes = 0
@@ -42,8 +43,10 @@ struct ChatTable: Sendable {
 
     // MARK: Changing
 
-    /// The chat's place among the open chats, to which it is added if need be.
+    /// The chat's place among the open chats, to which it is added if need be. Each change of a
+    /// chat begins here.
     mutating func openSlot(of chat: ChatID, in partition: Int) -> Int? {
+        lists.noteChange(of: chat)
         if let slot = open[partition].slot(of: chat) { return slot }
         guard var state = sealedChat(chat, in: partition) else { return nil }
         state.reopen()
@@ -70,6 +73,7 @@ struct ChatTable: Sendable {
     /// that are not open lose these when they are lent or opened.
     mutating func erase(_ user: UserID, at time: WallTime) {
         erasures.erase(user, seal: lastSeal.number + 1, at: time)
+        lists = KeptLists()
         for partition in open.indices {
             for slot in open[partition].chats.indices
             where open[partition].chats[slot].authors.hasMessages(of: erasures.users) {
@@ -165,6 +169,42 @@ struct ChatTable: Sendable {
         return unpacked ?? sheets[partition].summary(of: chat, for: user)
     }
 
+    /// Nil if the chat does not exist or `user` is no member. It unpacks no row.
+    func readable(_ chat: ChatID, by user: UserID) -> ReadableChat? {
+        let partition = Self.partition(of: chat)
+        let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
+            guard let member = state.memberIndex(of: user) else { return nil }
+            return ReadableChat(
+                history: history(of: state), first: state.lowestReadable(by: member))
+        }
+        if let unpacked { return unpacked }
+        guard let span = sheets[partition].readableSpan(of: chat, for: user) else {
+            return nil
+        }
+        let sealed = ChatHistory(
+            chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users)
+        return ReadableChat(history: sealed, first: span.first)
+    }
+
+    func isOpen(_ chat: ChatID) -> Bool { open[Self.partition(of: chat)].slot(of: chat) != nil }
+
+    /// The table as of the last seal. A worker may hold it: no command changes what it refers to.
+    var sealedPart: ChatTable {
+        var table = self
+        (table.open, table.forgotten, table.lists) = (Self.emptyPartitions, [], KeptLists())
+        return table
+    }
+
+    /// The chat's head at the last held table among `seals` that has the chat.
+    func heldHead(of chat: ChatID, in seals: ClosedRange<UInt64>) -> SequenceNumber? {
+        let partition = Self.partition(of: chat)
+        for table in held.indices.reversed() where seals.contains(held[table].seal.number) {
+            guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
+            return held[table].partitions[partition].chats[slot].head
+        }
+        return nil
+    }
+
     /// The chat's states in the held tables, the newest first.
     func heldStates(of chat: ChatID) -> [ChatState] {
         let partition = Self.partition(of: chat)
@@ -175,8 +215,15 @@ struct ChatTable: Sendable {
 
     /// - Parameter state: as `withChat` has it.
     func history(of state: borrowing ChatState) -> ChatHistory {
-        let start = state.entries.base.head
-        let older = heldStates(of: state.chat).map(\.entries).filter { $0.base.head < start }
+        let (chat, start) = (state.chat, state.entries.base.head)
+        let partition = Self.partition(of: chat)
+        var older: [EntryLog] = []
+        for table in held.indices.reversed() {
+            guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
+            held[table].partitions[partition].withChat(at: slot) {
+                if $0.entries.base.head < start { older.append($0.entries) }
+            }
+        }
         return ChatHistory(
             chat: state.chat, newest: state.entries, older: older, erased: erasures.users)
     }

@@ -60,6 +60,30 @@ struct ChunkScanner {
         return reader.offset - count..<reader.offset
     }
 
+    /// Writes the present entry as `ChatEntry.encodeContent` does, without checking `rest`.
+    func writeContent(into writer: inout ByteWriter) {
+        let maximum = ChatEntry.textOffset + text.count + rest.count + ChatEntry.emptyFieldsBytes
+        chunk.bytes.withUnsafeBytes { bytes in
+            writer.write(atMost: maximum) { pen in
+                pen.writeLittleEndian(milliseconds)
+                pen.writeLittleEndian(sender.rawValue)
+                if form != .other {
+                    pen.write(ChatEntry.Kind.message.rawValue)
+                    pen.write(UInt8(1))
+                    pen.writeBigEndian(id.high)
+                    pen.writeBigEndian(id.low)
+                    pen.write(UInt8(1))
+                    pen.writeLittleEndian(UInt32(text.count))
+                    pen.write(UnsafeRawBufferPointer(rebasing: bytes[text]))
+                }
+                guard form == .plain else {
+                    return pen.write(UnsafeRawBufferPointer(rebasing: bytes[rest]))
+                }
+                for _ in 0..<ChatEntry.emptyFieldsBytes { pen.write(UInt8(0)) }
+            }
+        }
+    }
+
     /// The present entry. `ord` and `digest` are 0 until the caller sets them.
     func entry() throws(DecodeFailure) -> ChatEntry {
         var entry = ChatEntry(
@@ -74,6 +98,7 @@ struct ChunkScanner {
             try entry.body?.readAfterText(from: &reader)
         }
         try entry.readAfterBody(from: &reader)
+        try reader.expectEnd()
         return entry
     }
 }

@@ -10,7 +10,7 @@ internal import Base
 extension EntryChunk {
     enum Form: UInt8, ByteCodable { case plain = 0, message = 1, other = 2 }
 
-    /// A chunk ends with the entry that reaches this size. A page decodes whole chunks.
+    /// A chunk ends with the entry that reaches this size. A page unpacks whole chunks.
     private static let bytesMaximum = 2 << 10
 
     /// Packs entries of `log` from `first` on.
@@ -53,22 +53,6 @@ extension EntryChunk {
         writer.writeVarint(count: text.count)
         writer.writeRaw(text)
         if form == .message { write(counted: rest) }
-    }
-
-    /// Its entries, with their positions and digests.
-    func entries() throws(DecodeFailure) -> [ChatEntry] {
-        var scanner = try ChunkScanner(self)
-        var (ord, digest) = (scanner.ordBefore, scanner.digestBefore)
-        var entries: [ChatEntry] = []
-        entries.reserveCapacity(count)
-        while try scanner.advance() {
-            var entry = try scanner.entry()
-            if entry.kind == .message { ord &+= 1 }
-            digest = EntryDigest.digest(of: entry, at: entry.seq, ord: ord, after: digest)
-            (entry.ord, entry.digest) = (ord, digest)
-            entries.append(consume entry)
-        }
-        return entries
     }
 
     /// The entry at a known position. Those before it are neither decoded nor hashed.

@@ -52,6 +52,17 @@ struct Sheet: Sendable {
         }
     }
 
+    func readableSpan(of chat: ChatID, for user: UserID) -> ChatState.ReadableSpan? {
+        if let state = unpacked[chat] {
+            return state.memberIndex(of: user).map {
+                ChatState.ReadableSpan(first: state.lowestReadable(by: $0), end: state.entries.end)
+            }
+        }
+        return read(chat) { (row) throws(DecodeFailure) in
+            try ChatState.readableSpan(for: user, in: row)
+        }
+    }
+
     private func read<Value>(
         _ chat: ChatID, _ body: (Bytes) throws(DecodeFailure) -> Value?
     ) -> Value? {

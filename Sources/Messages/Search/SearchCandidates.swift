@@ -3,18 +3,22 @@ internal import ChatTypes
 
 /// The entries of one chat that a search must look at. It passes over all others.
 struct SearchCandidates {
-    /// The entries in memory, the newest first.
+    /// The entries in memory that no index covers, the newest first.
     private let logs: [EntryLog]
     /// The first entry that the user may read.
-    private let first: UInt64
+    let first: UInt64
+    /// `logs` have the entries after this one.
+    private let indexedHead: UInt64
     /// Sealed entries that may match, and messages with an edit in memory. Ascending, and apart.
     private var listed: [Range<UInt64>] = []
 
     /// - Parameter indexed: the answer of the indexes; nil if there is none.
-    init(in history: ChatHistory, from first: SequenceNumber, indexed: [Range<UInt64>]?) {
-        logs = history.newest.count > 0 ? [history.newest] + history.older : history.older
-        self.first = first.rawValue
-        let sealed = 1..<history.sealedEnd.head.rawValue + 1
+    /// - Parameter head: the last entry that the answer covers.
+    init(in chat: ReadableChat, indexed: [Range<UInt64>]?, through head: SequenceNumber) {
+        var logs = chat.history.older.filter { $0.head > head }
+        if chat.history.head > head { logs.insert(chat.history.newest, at: 0) }
+        (self.logs, first, indexedHead) = (logs, chat.first.rawValue, head.rawValue)
+        let sealed = 1..<head.rawValue + 1
         var ranges = indexed?.map { $0.clamped(to: sealed) } ?? [sealed]
         for log in logs {
             for place in 0..<log.amendments.count {
@@ -34,17 +38,29 @@ struct SearchCandidates {
 
     var isEmpty: Bool { logs.isEmpty && listed.isEmpty }
 
+    /// No candidate up to `seq` is newer. It reads no entry, and returns 0 if there is none.
+    func lastPossible(upTo seq: UInt64) -> UInt64 {
+        seq > indexedHead ? seq : lastListed(below: seq + 1)
+    }
+
+    private func lastListed(below end: UInt64) -> UInt64 {
+        let count = listed.indices.lowerBound { listed[$0].lowerBound < end }
+        return count == 0 ? 0 : min(listed[count - 1].upperBound, end) - 1
+    }
+
     /// The newest candidate below `end`.
     func last(below end: SequenceNumber, for matcher: WordMatcher) -> SequenceNumber? {
-        let count = listed.indices.lowerBound { listed[$0].lowerBound < end.rawValue }
-        let nearest = count == 0 ? 0 : min(listed[count - 1].upperBound, end.rawValue) - 1
+        let nearest = lastListed(below: end.rawValue)
         let between = min(max(first, nearest + 1), end.rawValue)..<end.rawValue
+        let probe = matcher.probe
         for place in logs.indices where !between.isEmpty {
             let found = logs[place].lastEntry(in: between) { content in
                 guard let text = ChatEntry.text(in: content) else { return false }
                 // The names of files stand in a JSON object after the text.
-                let rest = content[(ChatEntry.textOffset + text.count)...]
-                return matcher.mayMatch(text) || rest.contains(UInt8(ascii: "{"))
+                return probe.mayMatch(text)
+                    || ChatEntry.plainMessage(in: content) == nil
+                        && content[(ChatEntry.textOffset + text.count)...].contains(
+                            UInt8(ascii: "{"))
             }
             if let found { return SequenceNumber(found) }
         }

@@ -2,26 +2,6 @@ internal import Base
 
 /// One page of a search. It reads all chats backwards together, always the newest candidate next.
 struct SearchReading: EntryReading {
-    struct Source: Sendable {
-        let history: ChatHistory
-        /// The first entry that the user may read.
-        let first: SequenceNumber
-
-        /// The newest readable entry below `end`.
-        func place(before end: EntryPlace?, _ load: ChunkLoader) throws(SealedPlace) -> EntryPlace?
-        {
-            let last = EntryPlace(time: history.end.time, chat: history.chat, seq: history.head)
-            guard let end, end <= last else { return last }
-            var cursor = EntryCursor(history)
-            let above = try cursor.lowerBound(in: first.rawValue..<history.head.rawValue, load) {
-                FoundEntry(chat: history.chat, entry: $0).place < end
-            }
-            guard above > first.rawValue else { return nil }
-            let entry = try cursor.entry(at: SequenceNumber(above - 1), load)
-            return FoundEntry(chat: history.chat, entry: entry).place
-        }
-    }
-
     /// The way through one chat.
     private struct Walk {
         let candidates: SearchCandidates
@@ -29,11 +9,43 @@ struct SearchReading: EntryReading {
         /// One element once a message may be amended, so that other walks stay small.
         var present: [PresentEntries] = []
 
+        /// Where the walk begins: no candidate between there and `end` is newer.
+        mutating func start(
+            before end: EntryPlace?, for matcher: WordMatcher, _ load: ChunkLoader
+        ) throws(SealedPlace) -> EntryPlace? {
+            let head = try place(at: cursor.history.head, load)
+            guard let end, end <= head else { return head }
+            // It compares only candidates, so that it loads no other block.
+            var (low, high) = (candidates.first, head.seq.rawValue)
+            while low < high {
+                let middle = low + (high - low) / 2
+                let probe = candidates.lastPossible(upTo: middle)
+                if probe >= low, try place(at: SequenceNumber(probe), load) >= end {
+                    high = probe
+                } else {
+                    low = middle + 1
+                }
+            }
+            guard let seq = candidates.last(below: SequenceNumber(low), for: matcher) else {
+                return nil
+            }
+            return try place(at: seq, load)
+        }
+
+        mutating func place(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+            -> EntryPlace
+        {
+            let time =
+                seq == cursor.history.head
+                ? cursor.history.end.time : try cursor.time(at: seq, load)
+            return EntryPlace(time: time, chat: cursor.history.chat, seq: seq)
+        }
+
         /// A message has its present state.
         mutating func entry(
             at seq: SequenceNumber, for user: UserID, _ load: ChunkLoader
-        ) throws(SealedPlace) -> ChatEntry {
-            let entry = try cursor.entry(at: seq, load)
+        ) throws(SealedPlace) -> EncodedEntry {
+            let entry = try cursor.encoded(at: seq, load)
             guard entry.kind == .message, cursor.history.end.amendments.last > seq else {
                 return entry
             }
@@ -47,38 +59,64 @@ struct SearchReading: EntryReading {
 
     /// A page ends after candidates of this size, which takes a few milliseconds.
     static let bytesMaximum = 512 << 10
-    /// What an entry counts besides its text or its users.
-    private static let entryBytes = 53
 
-    let search: Search
-    /// Ascending by chat.
-    let sources: [Source]
+    private let search: Search
+    /// Ascending.
+    private let chats: [ChatID]
+    /// Those of them that are open. The worker looks up the others, if they have candidates.
+    private var open = HashTable<ChatID, ReadableChat>()
+    private let sealed: ChatTable
     /// Programs of earlier formats would keep an index, and its words, after a purge.
-    let mayIndex: Bool
-    var indexed: IndexAnswer?
+    private let mayIndex: Bool
+    /// What the indexes say of the entries up to a seal.
+    private var indexed: (seal: UInt64, answer: IndexAnswer)?
+
+    init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, mayIndex: Bool) {
+        (self.search, self.chats, self.mayIndex) = (search, chats, mayIndex)
+        sealed = table.sealedPart
+        for chat in chats where table.isOpen(chat) {
+            open[chat] = table.readable(chat, by: search.user)
+        }
+    }
 
     var isQuick: Bool { false }
 
     var indexer: (any ChunkIndexer)? { mayIndex ? WordIndexer() : nil }
 
-    mutating func narrow(by ask: (IndexQuestion) -> IndexAnswer) {
+    mutating func narrow(through lastIndexed: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
         guard let words = WordMatcher(search.words)?.keys else { return }
-        let seal = sources.reduce(0) { max($0, $1.history.sealedEnd.seal) }
-        let chats = sources.map { $0.history.chat }
-        indexed = ask(IndexQuestion(words: words, chats: chats, lastSeal: seal))
+        // Held entries without an index are scanned in memory.
+        let last = sealed.lastSeal.number
+        let seal = max(min(lastIndexed, last), last - UInt64(sealed.held.count))
+        indexed = (seal, ask(IndexQuestion(words: words, chats: chats, lastSeal: seal)))
+    }
+
+    /// Nil if the chat at this place of `chats` has no candidates.
+    private func walk(throughChatAt place: Int) -> Walk? {
+        let (chat, seal, ranges) = (chats[place], indexed?.seal ?? 0, indexed?.answer[place])
+        var source = open[chat]
+        if source == nil,
+            ranges?.isEmpty != true || sealed.heldHead(of: chat, in: (seal + 1)...(.max)) != nil
+        {
+            source = sealed.readable(chat, by: search.user)
+        }
+        guard let source else { return nil }
+        let head = sealed.heldHead(of: chat, in: 0...seal) ?? source.history.sealedEnd.head
+        let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
+        return candidates.isEmpty
+            ? nil : Walk(candidates: candidates, cursor: EntryCursor(source.history))
     }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
         guard var matcher = WordMatcher(search.words) else { return .refused(.invalidField("q")) }
         // A binary heap with the newest entry on top. A sorted array is one.
         var (heap, walks) = ([Next](), [Walk]())
-        for (index, source) in sources.enumerated() {
-            let candidates = SearchCandidates(
-                in: source.history, from: source.first, indexed: indexed?[index])
-            guard !candidates.isEmpty, let place = try source.place(before: search.before, load)
+        for index in chats.indices {
+            guard var walk = walk(throughChatAt: index),
+                let place = try walk.start(before: search.before, for: matcher, load)
             else { continue }
             heap.append((place, walks.count))
-            walks.append(Walk(candidates: candidates, cursor: EntryCursor(source.history)))
+            walks.append(walk)
         }
         heap.sort { $1.place < $0.place }
         var page = SearchPage(hits: [], reached: nil)
@@ -90,18 +128,17 @@ struct SearchReading: EntryReading {
             var next = walks[index].candidates.last(below: place.seq.next, for: matcher)
             if next == place.seq {
                 let entry = try walks[index].entry(at: place.seq, for: search.user, load)
-                bytes += Self.entryBytes + (entry.body?.text.count ?? 8 * entry.users.count)
-                bytes += entry.data?.count ?? 0
+                bytes += entry.content.count
                 if entry.kind == .message,
-                    entry.searchedText?.withUnsafeBytes({ matcher.matches($0) }) == true
+                    let text = entry.plainMessage?.text ?? entry.decoded.searchedText,
+                    text.withUnsafeBytes({ matcher.matches($0) })
                 {
-                    page.hits.append(FoundEntry(chat: place.chat, entry: entry))
+                    page.hits.append(FoundEntry(chat: place.chat, entry: entry.decoded))
                 }
                 next = walks[index].candidates.last(below: place.seq, for: matcher)
             }
             if let next {
-                heap[0].place = EntryPlace(
-                    time: try walks[index].cursor.time(at: next, load), chat: place.chat, seq: next)
+                heap[0].place = try walks[index].place(at: next, load)
             } else {
                 heap.swapAt(0, heap.count - 1)
                 heap.removeLast()

@@ -35,14 +35,13 @@ struct WordMatcher {
 
     /// A few of them narrow a search enough, and more would only take longer.
     private static let keysMaximum = 16
-    private static let probeBytesMaximum = 16
 
     private var words: [Word] = []
     private var folded = FoldedText()
     /// The keys that an index must have for a text that matches.
     private(set) var keys: [ClosedRange<IndexKey>] = []
     /// Letters that each such text has in a row.
-    private var probe: [UInt8] = []
+    private(set) var probe = WordProbe([0])
 
     /// Nil without words, or with too many.
     init?(_ search: Bytes) {
@@ -62,39 +61,12 @@ struct WordMatcher {
         }
         keys += beginnings.suffix(1)
         let longest = all.split(separator: FoldedText.space).max { $0.count < $1.count } ?? []
-        probe = Array(longest.prefix(Self.probeBytesMaximum))
+        probe = WordProbe(longest)
     }
 
     mutating func matches(_ text: UnsafeRawBufferPointer) -> Bool {
-        guard mayMatch(text) else { return false }
+        guard probe.mayMatch(text) else { return false }
         folded.replace(with: text)
         return words.allSatisfy { $0.occurs(in: folded.bytes) }
-    }
-
-    /// False only for a text of ASCII that lacks the probe. It folds nothing, and looks for the
-    /// probe's first and last letter at eight places at once.
-    func mayMatch(_ text: UnsafeRawBufferPointer) -> Bool {
-        func hasProbe(at starts: Range<Int>) -> Bool {
-            starts.contains { start in
-                probe.indices.allSatisfy { text[start + $0] | 0x20 == probe[$0] }
-            }
-        }
-        let (ones, reach) = (UInt64.max / 255, probe.count - 1)
-        let lastStart = text.count - reach - 8
-        guard lastStart >= reach else {
-            return text.contains { $0 >= 0x80 } || hasProbe(at: 0..<max(0, text.count - reach))
-        }
-        let (first, last) = (ones &* UInt64(probe[0]), ones &* UInt64(probe[reach]))
-        var (next, seen) = (0, UInt64(0))
-        while next < lastStart &+ 8 {
-            let start = min(next, lastStart)
-            let front = text.loadUnaligned(fromByteOffset: start, as: UInt64.self)
-            let back = text.loadUnaligned(fromByteOffset: start &+ reach, as: UInt64.self)
-            let difference = ((front | ones << 5) ^ first) | ((back | ones << 5) ^ last)
-            let hasZeroByte = (difference &- ones) & ~difference & ones << 7 != 0
-            if hasZeroByte, hasProbe(at: start..<start + 8) { return true }
-            (next, seen) = (next &+ 8, seen | front | back)
-        }
-        return seen & ones << 7 != 0
     }
 }

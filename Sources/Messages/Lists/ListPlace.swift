@@ -26,6 +26,6 @@ extension ListPlace: ByteCodable {
 
 extension ChatHead {
     public var place: ListPlace {
-        ListPlace(time: last?.time ?? WallTime(milliseconds: 0), chat: chat)
+        ListPlace(time: encodedLast?.time ?? WallTime(milliseconds: 0), chat: chat)
     }
 }

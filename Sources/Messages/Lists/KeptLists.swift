@@ -1,0 +1,148 @@
+internal import Base
+internal import Settings
+
+/// The chat lists that this replica has served lately, with their newest rows. They follow from the
+/// state, so no snapshot has them and no answer depends on them.
+///
+/// A list watches its chats. The first change of a chat marks it in these lists and ends the
+/// watches. So a message costs one look-up, and the next page looks only at the marked chats.
+struct KeptLists: Sendable {
+    struct Kept: Sendable {
+        var list = UserList()
+        /// Whole rows, as a user sees them who has cleared nothing unread.
+        var rows = HashTable<ChatID, ChatHead>()
+        /// Chats whose lines may be wrong or missing. The list watches all its others.
+        fileprivate var changed = HashTable<ChatID, Bool>()
+        /// The log index at which the lines were last brought up to date.
+        fileprivate var refreshedAt = LogIndex.zero
+        fileprivate var rowBytes = 0
+        /// Whether it was served since it last came up for eviction.
+        fileprivate var isUsed = false
+
+        fileprivate var bytesEstimate: Int { 512 + 144 * list.lines.count + rowBytes }
+    }
+
+    /// Beyond it, lists go that were not served lately. The last one stays, whatever its size.
+    static let bytesMaximum = 4 << 20
+    /// Rows are kept for so many of a list's newest chats, unless they are large.
+    private static let rowsMaximum = 64
+    private static let rowBytesMaximum = 4 << 10
+    /// Marks in a list that nobody asks for must not pile up.
+    private static let joinsMaximum = 16
+
+    private var lists = HashTable<UserID, Kept>()
+    private var watchers = HashTable<ChatID, [UserID]>()
+    /// The users of `lists`, the next to come up for eviction first.
+    private var queue: ArraySlice<UserID> = []
+    private(set) var bytesCount = 0
+
+    /// Nil unless it is up to date.
+    subscript(user: UserID) -> Kept? {
+        guard let kept = lists[user], kept.changed.isEmpty else { return nil }
+        return kept
+    }
+
+    // MARK: Changes
+
+    mutating func noteChange(of chat: ChatID) {
+        guard !watchers.isEmpty, let users = watchers.removeValue(forKey: chat) else { return }
+        for user in users { mark(chat, of: user) }
+    }
+
+    /// Call it after `noteChange`, for a user who may be new in the chat.
+    mutating func noteJoin(of user: UserID, in chat: ChatID) {
+        mark(chat, of: user)
+        guard let kept = lists[user], kept.changed.count > kept.list.lines.count + Self.joinsMaximum
+        else { return }
+        queue.removeAll { $0 == user }
+        removeList(of: user)
+    }
+
+    private mutating func mark(_ chat: ChatID, of user: UserID) {
+        update(user) { kept in
+            kept.changed[chat] = true
+            if isPlanted(.keptRowOutlivesChange) { return }
+            kept.rowBytes -= kept.rows.removeValue(forKey: chat).map(Self.bytes) ?? 0
+        }
+    }
+
+    // MARK: Serving
+
+    /// The chats whose lines `refresh` needs; nil for all of the user's.
+    func changedChats(of user: UserID) -> [ChatID]? { lists[user]?.changed.sortedKeys() }
+
+    /// - Parameter lines: of those changed chats in which the user is a member.
+    mutating func refresh(_ user: UserID, with lines: [UserList.Line], at index: LogIndex) {
+        let isNew = lists[user] == nil
+        if isNew {
+            lists[user] = Kept()
+            bytesCount += Kept().bytesEstimate
+            queue.append(user)
+        }
+        for line in lines { watchers[line.place.chat, default: []].append(user) }
+        update(user) { kept in
+            kept.isUsed = true
+            guard isNew || !kept.changed.isEmpty else { return }
+            kept.list.replace(kept.changed, by: lines)
+            (kept.changed, kept.refreshedAt) = (HashTable(), index)
+        }
+        evict(sparing: user)
+    }
+
+    /// Takes rows that were read at `index`, unless one of the user's chats has changed since.
+    mutating func keep(_ rows: [ChatHead], of user: UserID, readAt index: LogIndex) {
+        update(user) { kept in
+            guard kept.changed.isEmpty, kept.refreshedAt <= index,
+                let lowest = kept.list.lines.suffix(Self.rowsMaximum).first?.place
+            else { return }
+            // Rows sink as other chats get messages.
+            if kept.rows.count > 2 * Self.rowsMaximum {
+                (kept.rows, kept.rowBytes) = (HashTable(), 0)
+            }
+            for var row in rows where row.place >= lowest && kept.rows[row.chat] == nil {
+                guard row.bytesEstimate <= Self.rowBytesMaximum else { continue }
+                row.encodedLast?.detach()
+                if let message = row.details?.lastMessage {
+                    row.details?.lastMessage = EncodedEntry(message).decoded
+                }
+                kept.rowBytes += Self.bytes(of: row)
+                kept.rows[row.chat] = row
+            }
+        }
+        evict(sparing: user)
+    }
+
+    // MARK: Memory
+
+    private static func bytes(of row: ChatHead) -> Int {
+        row.bytesEstimate + 2 * MemoryLayout<ChatHead>.stride
+    }
+
+    private mutating func update(_ user: UserID, _ body: (inout Kept) -> Void) {
+        let growth = lists.update(user) { kept in
+            let before = kept.bytesEstimate
+            body(&kept)
+            return kept.bytesEstimate - before
+        }
+        bytesCount += growth ?? 0
+    }
+
+    private mutating func evict(sparing served: UserID) {
+        while bytesCount > Self.bytesMaximum, queue.count > 1, let user = queue.popFirst() {
+            let isUsed = lists.update(user) { exchange(&$0.isUsed, with: false) }
+            if isUsed == true || user == served { queue.append(user) } else { removeList(of: user) }
+        }
+    }
+
+    private mutating func removeList(of user: UserID) {
+        guard let kept = lists.removeValue(forKey: user) else { return }
+        bytesCount -= kept.bytesEstimate
+        for line in kept.list.lines {
+            let isLast = watchers.update(line.place.chat) { users in
+                users.removeAll { $0 == user }
+                return users.isEmpty
+            }
+            if isLast == true { watchers[line.place.chat] = nil }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+internal import Base
+
+/// The chats of one user in this group, in the order of the list.
+struct UserList: Sendable {
+    /// What decides whether a page has a chat, and what the chat adds to the totals.
+    struct Line: Sendable {
+        let place: ListPlace
+        let changedAt: LogIndex
+        let unreadCount: UInt32
+
+        init(of chat: ChatID, _ summary: ChatState.Summary) {
+            place = ListPlace(time: summary.end.time, chat: chat)
+            changedAt = max(summary.changedAt, summary.readAt)
+            unreadCount = summary.unreadCount
+        }
+    }
+
+    /// Ascending, so the newest chat is the last.
+    private(set) var lines: [Line] = []
+    /// Of all chats, also of those that the user has muted or cleared.
+    private(set) var totals = UnreadTotals()
+    private var lastChange = LogIndex.zero
+
+    /// Takes out the lines of `chats`, and puts in the new ones.
+    mutating func replace(_ chats: HashTable<ChatID, Bool>, by new: [Line]) {
+        lines.removeAll { chats[$0.place.chat] != nil }
+        lines += new
+        // The sort passes over what is in order already.
+        lines.sort { $0.place < $1.place }
+        totals = lines.reduce(UnreadTotals()) { $0 + UnreadTotals(ofChat: $1.unreadCount) }
+        lastChange = new.reduce(lastChange) { max($0, $1.changedAt) }
+    }
+
+    /// The chats that changed after `since`, from `before` down.
+    func chats(since: LogIndex, before: ListPlace?, limit: Int) -> [ChatID] {
+        guard lastChange > since else { return [] }
+        let end = before.map { end in lines.indices.lowerBound { lines[$0].place < end } }
+        var chats: [ChatID] = []
+        chats.reserveCapacity(limit)
+        for line in (0..<(end ?? lines.count)).reversed() where lines[line].changedAt > since {
+            chats.append(lines[line].place.chat)
+            if chats.count == limit { break }
+        }
+        return chats
+    }
+}
+
+extension UnreadTotals {
+    init(ofChat unreadCount: UInt32) {
+        self.init(messages: UInt64(unreadCount), chats: unreadCount > 0 ? 1 : 0)
+    }
+}

@@ -1,0 +1,54 @@
+internal import Base
+
+/// The entries of a sealed chunk as memory has them, with their positions and digests. Plain
+/// messages are copied, and only the others are decoded.
+struct UnpackedChunk {
+    private struct Place {
+        let ord: UInt64
+        let digest: UInt64
+        let content: Range<Int>
+    }
+
+    private var first: UInt64 = 0
+    private var places: [Place] = []
+    private var contents = Bytes()
+
+    /// Has no entry.
+    init() {}
+
+    init(_ chunk: EntryChunk) throws(DecodeFailure) {
+        var scanner = try ChunkScanner(chunk)
+        var writer = ByteWriter(reserving: chunk.bytes.count + 40 * (chunk.count + 1))
+        var (ord, digest) = (scanner.ordBefore, scanner.digestBefore)
+        places.reserveCapacity(chunk.count)
+        while try scanner.advance() {
+            let (start, seq) = (writer.count, scanner.seq)
+            scanner.writeContent(into: &writer)
+            let plain = writer.withUnsafeBytes {
+                EntryDigest.digest(
+                    ofPlain: UnsafeRawBufferPointer(rebasing: $0[start...]), at: seq, ord: ord &+ 1,
+                    after: digest)
+            }
+            if let plain {
+                (ord, digest) = (ord &+ 1, plain)
+            } else {
+                let entry = try scanner.entry()
+                if entry.kind == .message { ord &+= 1 }
+                digest = EntryDigest.digest(of: entry, at: seq, ord: ord, after: digest)
+            }
+            places.append(Place(ord: ord, digest: digest, content: start..<writer.count))
+        }
+        (first, contents) = (chunk.first.rawValue, writer.take())
+    }
+
+    var isEmpty: Bool { places.isEmpty }
+
+    func contains(_ seq: SequenceNumber) -> Bool { seq.rawValue &- first < places.count }
+
+    /// - Precondition: it contains the entry.
+    func entry(at seq: SequenceNumber) -> EncodedEntry {
+        let place = places[Int(seq.rawValue - first)]
+        return EncodedEntry(
+            seq: seq, ord: place.ord, digest: place.digest, content: contents.slice(place.content))
+    }
+}

@@ -1,0 +1,50 @@
+/// Passes over texts that cannot have a word, without folding them. It looks for three letters of
+/// the word at sixteen places at once.
+struct WordProbe {
+    private typealias Lanes = SIMD16<UInt8>
+
+    /// The beginning of the word, folded.
+    private var letters = Lanes()
+    /// The place of the last of them.
+    private let reach: Int
+
+    /// - Precondition: `word` is not empty.
+    init(_ word: ArraySlice<UInt8>) {
+        reach = min(word.count, Lanes.scalarCount) - 1
+        for place in 0...reach { letters[place] = word[word.startIndex + place] }
+    }
+
+    /// False only for a text of ASCII that lacks the letters.
+    @inline(__always)
+    func mayMatch(_ text: UnsafeRawBufferPointer) -> Bool {
+        let (width, middle) = (Lanes.scalarCount, reach / 2)
+        let lastStart = text.count &- reach &- width
+        guard lastStart >= 0 else { return mayMatch(text, at: 0..<max(0, text.count - reach)) }
+        func lanes(at offset: Int) -> Lanes {
+            text.loadUnaligned(fromByteOffset: offset, as: Lanes.self)
+        }
+        let (one, two, three) = (letters[0], letters[middle], letters[reach])
+        var next = 0
+        while next < lastStart &+ width {
+            let start = min(next, lastStart)
+            let (front, back) = (lanes(at: start), lanes(at: start &+ reach))
+            let ends: Lanes = ((front | 0x20) ^ one) | ((back | 0x20) ^ three)
+            let difference: Lanes = ends | ((lanes(at: start &+ middle) | 0x20) ^ two)
+            // The highest bit marks a difference of zero, or a byte outside ASCII.
+            let marks: Lanes = ((difference &- 1) & ~difference) | front | back
+            let words = unsafeBitCast(marks & 0x80, to: SIMD2<UInt64>.self)
+            if words.x | words.y != 0, mayMatch(text, at: start..<start &+ width) { return true }
+            next &+= width
+        }
+        return false
+    }
+
+    /// The same, byte by byte, for the letters from one of `starts` on.
+    @inline(never)
+    private func mayMatch(_ text: UnsafeRawBufferPointer, at starts: Range<Int>) -> Bool {
+        text[starts.lowerBound..<min(starts.upperBound + reach, text.count)].contains { $0 >= 0x80 }
+            || starts.contains { start in
+                (0...reach).allSatisfy { text[start + $0] | 0x20 == letters[$0] }
+            }
+    }
+}
