@@ -65,17 +65,21 @@ extension Bytes {
     /// Whether a JSON string can contain these bytes without escapes.
     fileprivate var isPlainJSON: Bool {
         withUnsafeBytes { buffer in
-            var offset = 0
-            while offset < buffer.count {
-                offset = JSONText.skipPlainWords(buffer, from: offset)
-                guard offset < buffer.count else { break }
-                let byte = buffer[offset]
-                if byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") {
-                    return false
-                }
-                offset += 1
+            typealias Lanes = SIMD16<UInt8>
+            let (quote, backslash) = (UInt8(ascii: "\""), UInt8(ascii: "\\"))
+            let last = buffer.count - Lanes.scalarCount
+            guard last >= 0 else {
+                return buffer.allSatisfy { $0 >= 0x20 && $0 != quote && $0 != backslash }
             }
-            return true
+            var marks = Lanes()
+            for start in stride(from: 0, to: buffer.count, by: Lanes.scalarCount) {
+                let bytes = buffer.loadUnaligned(fromByteOffset: min(start, last), as: Lanes.self)
+                // A byte of ASCII that is less than what is subtracted gets its highest bit set.
+                let equals: Lanes = ((bytes ^ quote) &- 1) | ((bytes ^ backslash) &- 1)
+                marks |= (equals | (bytes &- 0x20)) & ~bytes
+            }
+            let words = unsafeBitCast(marks & 0x80, to: SIMD2<UInt64>.self)
+            return words.x | words.y == 0
         }
     }
 }

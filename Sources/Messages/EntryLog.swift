@@ -184,6 +184,8 @@ struct EntryLog: Sendable {
         guard let last = own.last else { return nil }
         for piece in pieces[...find(SequenceNumber(last)).piece].reversed() {
             let first = base.head.rawValue + 1 + UInt64(piece.first)
+            // The processor does not foresee a way backwards through entries of many sizes.
+            if own.contains(first + UInt64(piece.places.count) - 1) { piece.content.prefetch() }
             let found = piece.content.withUnsafeBytes { bytes in
                 own.clamped(to: first..<first + UInt64(piece.places.count)).last { seq in
                     isWanted(

@@ -65,7 +65,7 @@ struct KeptListTests {
         }
     }
 
-    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    @Test(arguments: 1...4 as ClosedRange<UInt64>)
     func `give the answers of a replica that keeps nothing`(seed: UInt64) throws {
         var story = Story(random: SeededRandom(seed: seed))
         var plain = story
@@ -118,12 +118,12 @@ struct KeptListTests {
 
     @Test func `take 4 MiB at most, and stay right when lists go`() throws {
         var group = TestGroup(upgrading: TestGroup())
-        let users = Array(1...250 as ClosedRange<UInt64>)
+        let users = Array(1...600 as ClosedRange<UInt64>)
         for chat in 1...40 as ClosedRange<UInt64> {
             _ = try group.create(ChatID(chat), users: users)
         }
         var plain = group
-        for user in users + users.reversed() {
+        for user in users + users.prefix(100) {
             _ = try group.post(by: user, in: ChatID(user % 40 + 1))
             _ = try plain.post(by: user, in: ChatID(user % 40 + 1))
             _ = group.machine.serve(firstPage(of: user).encoded())

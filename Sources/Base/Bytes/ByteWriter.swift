@@ -146,6 +146,9 @@ public struct ByteWriter: Sendable {
         return Bytes(storage: storage, start: range.lowerBound, end: range.upperBound)
     }
 
+    /// Begins to load the written bytes into the processor's cache.
+    public func prefetch() { withUnsafeBytes { csystem_prefetch($0.baseAddress, $0.count) } }
+
     // MARK: Capacity
 
     /// Makes room for about `count` more bytes at once, instead of in many steps.

@@ -14,13 +14,13 @@ public struct FixedByteWriter: ~Copyable {
         end = start + space.count
     }
 
-    @inlinable
+    @inlinable @inline(__always)
     public mutating func write(_ byte: UInt8) {
         advance(1).storeBytes(of: byte, as: UInt8.self)
     }
 
     /// Writes the characters of a literal without escaping them.
-    @inlinable
+    @inlinable @inline(__always)
     public mutating func write(_ text: StaticString) {
         let count = text.utf8CodeUnitCount
         advance(count).copyMemory(from: text.utf8Start, byteCount: count)

@@ -41,6 +41,7 @@ public enum XXH64 {
         return avalanche(rotate(hash, 27) &* prime1 &+ prime4)
     }
 
+    @inline(__always)
     private static func stripes(
         _ bytes: UnsafeRawBufferPointer, seed: UInt64, offset: inout Int
     ) -> UInt64 {

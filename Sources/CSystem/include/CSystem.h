@@ -30,6 +30,13 @@ static inline const uint8_t *csystem_blank(void) {
     return blank;
 }
 
+// Asks the processor to load the bytes into its cache, and does not wait for them.
+static inline void csystem_prefetch(const void *bytes, size_t count) {
+    for (size_t offset = 0; offset < count; offset += 64) {
+        __builtin_prefetch((const char *)bytes + offset);
+    }
+}
+
 // CRC32C (Castagnoli) over `count` bytes, continuing from `crc`. 0 and 0 for an empty input.
 #if defined(__x86_64__)
 __attribute__((target("sse4.2,pclmul"))) static inline uint32_t csystem_crc32c_hardware(
