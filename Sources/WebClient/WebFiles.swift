@@ -16,7 +16,7 @@ public enum WebFiles {
             "/style.css": joined("style.css", with: "styles"),
             "/app.js": PageJoiner.withoutComments(scripts.file),
             "/screens.js": scripts.addition,
-            "/client.js": joined("client.js", with: "client"),
+            "/client.js": PageJoiner.withoutComments(joined("client.js", with: "client")),
             "/worker.js": PageJoiner.withoutComments(joined("worker.js", with: "worker")),
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
