@@ -113,7 +113,7 @@ class Attachments(Check):
 
         def disturb(route):
             offset = int(route.request.url.split("=")[1])
-            requests.append((offset // CHUNK_BYTES, bool(route.request.post_data_buffer)))
+            requests.append((offset, len(route.request.post_data_buffer or b"")))
             return faults.pop(0)(route) if offset and faults else route.continue_()
 
         anna = self.log_in(self.anna, self.chat, self.new_device(service_workers="block"))
@@ -123,9 +123,10 @@ class Attachments(Check):
         self.choose(anna, file("tides.bin", "application/octet-stream", content))
         anna.press("Enter")
         expect(anna.messages).to_have_count(1)
-        # The chunk that has failed comes again in quarters.
-        failed = [(1, True), *[(1, False)] * 3]
-        self.assertEqual(requests, [(0, True), *failed, *[(1, True)] * 4, (2, True)])
+        # The client asks where to go on, and sends a quarter of the chunk that has failed.
+        offsets, sizes = zip(*requests[1:6])
+        self.assertEqual((set(offsets), sizes[1:4]), ({requests[0][1]}, (0, 0, 0)))
+        self.assertLessEqual(sizes[4], max(sizes[0] // 4, 64 << 10))
         self.assertIn("/v1/sessions/refresh", proxy.paths)
         mara = self.log_in(self.mara, self.chat)
         proxy.cuts_answer_after = CHUNK_BYTES

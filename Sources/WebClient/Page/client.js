@@ -39,7 +39,9 @@
  */
 import { Account } from "./client/account.js";
 import { Attachments } from "./client/attachments.js";
+import { BackEnd } from "./client/back-end.js";
 import { Chats } from "./client/chats.js";
+import { confirmation, flushMessages, isOnItsWay } from "./client/confirmations.js";
 import { Connection } from "./client/connection.js";
 import { Contacts } from "./client/contacts.js";
 import { Drafts } from "./client/drafts.js";
@@ -49,8 +51,13 @@ import { Features } from "./client/features.js";
 import { Front } from "./client/front.js";
 import { Groups } from "./client/groups.js";
 import { StoredHistory } from "./client/history.js";
+import { answerID } from "./client/identifiers.js";
+import { Inbox } from "./client/inbox.js";
 import { Messages } from "./client/messages.js";
+import { readOptions } from "./client/options.js";
 import { Outbox } from "./client/outbox.js";
+import { OwnAccount } from "./client/own-account.js";
+import { OwnData } from "./client/own-data.js";
 import { People } from "./client/people.js";
 import { Presence } from "./client/presence.js";
 import { Properties } from "./client/properties.js";
@@ -64,30 +71,35 @@ import { Typing } from "./client/typing.js";
 
 export { RookeryError };
 
+const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
+
 /**
- * Logs in, or continues the stored log-in if there is no `name`. The latter needs no network.
+ * Logs in, or continues the stored log-in if there are no credentials. That needs no network.
  *
  * @param {object} [options]
  * @param {string} [options.name]
  * @param {string} [options.password]
  * @param {boolean} [options.register] Creates the account first.
- * @param {string} [options.url] Any node. Default: the one that served this file.
+ * @param {string | (() => string | Promise<string>)} [options.assertion] From the app's server.
+ * @param {string} [options.key] A server key.
+ * @param {string | string[]} [options.url] Any nodes. Default: the one that served this file.
  * @param {boolean} [options.cookie] Keeps the refresh token in a cookie that scripts cannot read.
  *     Only for pages with the origin of `url`.
  * @param {?string} [options.storage] Names the local database, which holds one user. Tabs with
  *     the same name share a connection. `null` keeps everything in memory.
  * @param {{name: string, version: string}} [options.app] Appears in the list of devices.
- * @returns {Promise<?Client>} `null` if there is neither a name nor a stored log-in.
+ * @returns {Promise<?Client>} `null` if there are neither credentials nor a stored log-in.
  */
 export async function connect(options = {}) {
-  const url = String(options.url ?? new URL(".", import.meta.url)).replace(/\/$/, "");
-  const { storage = `rookery ${url}`, cookie = false } = options;
+  // Bundlers take `new URL(".", import.meta.url)` for a file that they must include.
+  const origin = String(import.meta.url ?? "file:/").replace(/[^/?#]*([?#].*)?$/, "");
+  const { urls, storage, cookie, logsIn } = readOptions(options, origin);
   const store = await openStore(storage);
-  const account = new Account({ url, store, cookie });
+  const account = new Account({ urls, store, cookie });
   let client = null;
   try {
-    if (options.name === undefined) await account.restore();
-    else await account.logIn(options);
+    if (logsIn) await account.logIn(options);
+    else await account.restore();
     if (account.user) client = await Client.start(account, store, options.app);
     return client;
   } finally {
@@ -101,6 +113,7 @@ export async function connect(options = {}) {
 class Client {
   #context;
   #history;
+  #closed = null;
 
   static async start(account, store, app) {
     const client = new Client(account, store, app);
@@ -137,6 +150,10 @@ class Client {
     this.receipts = new Receipts(context);
     this.front = new Front(context);
     this.push = new Push(context);
+    this.inbox = new Inbox(context, this.chats);
+    this.account = new OwnAccount(context);
+    this.data = new OwnData(context);
+    this.backEnd = new BackEnd(account, this);
     events.on("refused", ({ chat }) => this.people.outdate(this.chats.get(chat)?.users ?? []));
     events.on("ended", (reason) => events.background(this.#erase(reason)));
     store.onErased = () => events.emit("ended", "erased");
@@ -179,6 +196,28 @@ class Client {
   send(chat, text, fields = {}) {
     this.typing.stop(chat);
     return this.outbox.add(chat, { ...fields, text });
+  }
+
+  /**
+   * Like `send`, but resolves when the cluster has stored the message, and throws its refusal.
+   *
+   * @type {(chat: string, text: string, fields?: object) => Promise<{chat: string, seq: number}>}
+   */
+  async sendConfirmed(chat, text, fields) {
+    return confirmation(this.#context, this.outbox, await this.send(chat, text, fields));
+  }
+
+  /**
+   * Like `sendConfirmed`, but a repeat for this message and `part` adds nothing, in any run.
+   *
+   * @param {{chat: string, time: number, digest: string}} message
+   * @param {string} text
+   * @param {{part?: number}} [fields] And those of `send`.
+   */
+  async answerOnce(message, text, { part = 0, ...fields } = {}) {
+    this.typing.stop(message.chat);
+    const queued = this.outbox.add(message.chat, { ...fields, text }, answerID(message, part));
+    return confirmation(this.#context, this.outbox, await queued);
   }
 
   /** Opens a `Timeline` of the chat at its newest entries, or around `seq`. Close it after use. */
@@ -227,10 +266,39 @@ class Client {
     return this.#end("/v1/users/me", password === undefined ? undefined : { password });
   }
 
-  /** Disconnects. The log-in and unsent messages stay in the store. */
-  close() {
-    this.#context.link.stop();
-    this.#context.store.close();
+  /**
+   * Sends what waits, then disconnects. The log-in and unsent messages stay in a database. Without
+   * one, it throws `unsent` for those that are refused, or unanswered after the timeout.
+   */
+  close(options) {
+    // Only the first call reports a failure.
+    if (this.#closed) return this.#closed;
+    let finish;
+    this.#closed = new Promise((resolve) => (finish = resolve));
+    return this.#close(options?.timeoutMilliseconds ?? CLOSE_TIMEOUT_MILLISECONDS).finally(finish);
+  }
+
+  /** @param {number} milliseconds */
+  async #close(milliseconds) {
+    const { events, store } = this.#context;
+    // Their listeners would try to answer.
+    for (const name of ["message", "change"]) events.silence(name);
+    events.emit("closing");
+    const waiting = store.name && !this.isOnline ? [] : this.outbox.list().filter(isOnItsWay);
+    try {
+      if (waiting.length > 0) await flushMessages(this.#context, waiting, milliseconds);
+    } finally {
+      this.#disconnect();
+    }
+  }
+
+  #disconnect() {
+    const { events, link, store } = this.#context;
+    this.#closed ??= Promise.resolve();
+    events.emit("closing");
+    link.stop();
+    store.close();
+    events.emit("closed");
   }
 
   async #end(path, body) {
@@ -248,7 +316,7 @@ class Client {
 
   async #erase(reason) {
     const cleared = this.#context.store.clear();
-    this.close();
+    this.#disconnect();
     try {
       await cleared;
     } finally {

@@ -1,16 +1,26 @@
+import { fetchAssertion } from "./assertions.js";
+import { Endpoints } from "./endpoints.js";
+import { RookeryError } from "./errors.js";
 import { fetchJSON } from "./http.js";
 
 const KNOWN_NODES_MAXIMUM = 8;
+/** A refresh token is valid for 30 days. */
+const REFRESH_OLD_MILLISECONDS = 29 * 86_400_000;
 
 /** The log-in of this device: its tokens, and the nodes that it knows. */
 export class Account {
+  hasKey = false;
+  #urls;
+  #assertionSource;
   #store;
   #usesCookie;
   #state = {};
   #refreshing = null;
 
-  constructor({ url, store, cookie }) {
-    this.url = url;
+  constructor({ urls, store, cookie }) {
+    this.url = urls[0];
+    this.#urls = urls;
+    this.endpoints = new Endpoints(urls, () => this.nodes);
     this.#store = store;
     this.#usesCookie = cookie;
   }
@@ -25,15 +35,21 @@ export class Account {
 
   /** Addresses to try, the last good one first. */
   get nodes() {
-    return [...new Set([...(this.#state.nodes ?? []), this.url])];
+    return [...new Set([...(this.#state.nodes ?? []), ...this.#urls])];
   }
 
-  async logIn({ name, password, register }) {
-    if (register) await fetchJSON("POST", `${this.url}/v1/users`, { body: { name, password } });
+  async logIn({ name, password, register, assertion, key }) {
+    if (key) return this.#useKey(key);
+    let credentials = { name, password };
+    if (assertion !== undefined) {
+      ({ subject: name, ...credentials } = await fetchAssertion(assertion));
+      this.#assertionSource = assertion;
+    } else if (register) {
+      await this.endpoints.fetch("POST", "/v1/users", { body: credentials });
+    }
     const earlier = await this.#store.get("account");
     const device = earlier?.name === name ? earlier.device : undefined;
-    const body = { name, password, device, cookie: this.#usesCookie };
-    const { gateway, ...login } = await fetchJSON("POST", `${this.url}/v1/sessions`, { body });
+    const { gateway, ...login } = await this.#createSession({ ...credentials, device });
     if (!earlier) await this.#store.clear();
     else if (earlier.user !== login.user) await this.#store.recreate();
     this.#state = { ...login, name, refreshedAt: Date.now() };
@@ -64,12 +80,45 @@ export class Account {
   /** Whether half of the token's lifetime has passed. `clockOffset` leads to the cluster's time. */
   needsRefresh(clockOffset) {
     const { refreshedAt, expires } = this.#state;
-    return Date.now() > (refreshedAt + expires - clockOffset) / 2;
+    return !this.hasKey && Date.now() > (refreshedAt + expires - clockOffset) / 2;
   }
 
   refresh() {
-    this.#refreshing ??= this.#exchangeTokens().finally(() => (this.#refreshing = null));
+    this.#refreshing ??= this.#renewTokens().finally(() => (this.#refreshing = null));
     return this.#refreshing;
+  }
+
+  /** @param {string} token A server key, which stays out of the store. */
+  async #useKey(token) {
+    const { user } = await this.endpoints.fetch("GET", "/v1/users/me", { token });
+    this.#state = { user, token };
+    this.hasKey = true;
+  }
+
+  /** @param {object} credentials */
+  #createSession(credentials) {
+    const body = { ...credentials, cookie: this.#usesCookie };
+    if (this.#usesCookie) return fetchJSON("POST", `${this.url}/v1/sessions`, { body });
+    return this.endpoints.fetch("POST", "/v1/sessions", { body });
+  }
+
+  async #renewTokens() {
+    if (this.hasKey) {
+      throw new RookeryError({ code: "unauthenticated", retry: "no", message: "key revoked" });
+    }
+    try {
+      await this.#exchangeTokens();
+    } catch (error) {
+      const { name, device, refreshedAt } = (await this.#store.get("account")) ?? {};
+      // A younger token was revoked. A new log-in would undo a log-out or an account's deletion.
+      const isExpired = error.retry === "no" && Date.now() - refreshedAt > REFRESH_OLD_MILLISECONDS;
+      if (!isExpired || !this.#assertionSource) throw error;
+      const { assertion, subject } = await fetchAssertion(this.#assertionSource);
+      if (subject !== name) throw error;
+      const { gateway, ...login } = await this.#createSession({ assertion, device });
+      if (login.user !== this.user) throw error;
+      await this.#save({ ...login, refreshedAt: Date.now() });
+    }
   }
 
   async #exchangeTokens() {

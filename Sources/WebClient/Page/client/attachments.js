@@ -1,9 +1,7 @@
+import { ChunkSize } from "./chunks.js";
 import { RookeryError } from "./errors.js";
 import { pause } from "./timing.js";
 
-const CHUNK_BYTES_MAXIMUM = 2 << 20;
-/** The cluster takes no smaller chunk, except the last one of a file. */
-const CHUNK_BYTES_MINIMUM = 64 << 10;
 const TRANSFER_MILLISECONDS = 180_000;
 /** Failures without progress. Those without a session do not count. */
 const FAILURES_MAXIMUM = 8;
@@ -31,7 +29,8 @@ export class Attachments {
     const { server } = this.#context;
     signal?.throwIfAborted();
     const { attachment: id } = await server.call("POST", "/v1/attachments", { name, type, size });
-    let [offset, chunkBytes] = [0, CHUNK_BYTES_MAXIMUM];
+    const chunkSize = new ChunkSize();
+    let offset = 0;
     const put = async (body) => {
       const response = await this.#fetch(`${id}?offset=${offset}`, { method: "PUT", body, signal });
       ({ offset } = await response.json());
@@ -40,12 +39,13 @@ export class Attachments {
     await this.#repeat(signal, () => offset, async (isRepeat) => {
       if (isRepeat) await put();
       while (offset < size) {
-        const chunk = await readChunk(file, offset, chunkBytes);
+        const chunk = await readChunk(file, offset, chunkSize.bytes);
+        const start = performance.now();
         await put(chunk).catch((failure) => {
-          // A slow link may never carry a large chunk within the time limits on its way.
-          chunkBytes = Math.max(CHUNK_BYTES_MINIMUM, chunk.byteLength >> 2);
+          chunkSize.failed(chunk.byteLength);
           throw failure;
         });
+        chunkSize.succeeded(performance.now() - start);
       }
     });
     return { id, name, type, size };
@@ -96,8 +96,9 @@ export class Attachments {
 
   async #repeat(signal, position, transfer) {
     const { link } = this.#context;
+    const { endpoints } = this.#account;
     for (let failures = 0, isRepeat = false; ; isRepeat = true) {
-      const before = position();
+      const [before, url] = [position(), endpoints.urls[0]];
       try {
         signal?.throwIfAborted();
         return await transfer(isRepeat);
@@ -106,15 +107,16 @@ export class Attachments {
         const error = failure.retry ? failure : RookeryError.offline(failure.message);
         failures = position() > before || !link.isOnline ? 0 : failures + 1;
         if (!error.isTemporary || link.isStopped || failures === FAILURES_MAXIMUM) throw error;
+        if (error.code !== "rate_limited") endpoints.avoid(url);
         await pause(error.after_ms ?? (link.isOnline ? 100 * 2 ** failures : 1000));
       }
     }
   }
 
   async #fetch(path, options, mayRefresh = true) {
-    const { url, token } = this.#account;
+    const { endpoints, token } = this.#account;
     const ends = [options.signal, this.#context.link.signal].filter(Boolean);
-    const response = await fetch(`${url}/v1/attachments/${path}`, {
+    const response = await fetch(`${endpoints.urls[0]}/v1/attachments/${path}`, {
       ...options,
       headers: { ...options.headers, Authorization: `Bearer ${token}` },
       signal: AbortSignal.any([...ends, AbortSignal.timeout(TRANSFER_MILLISECONDS)]),

@@ -1,4 +1,4 @@
-import { isUnreadableEdit } from "./changes.js";
+import { isChange, isUnreadableEdit } from "./changes.js";
 import { Marks } from "./marks.js";
 import { activityTime, mentionsUser, newestMessageOf } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
@@ -145,8 +145,8 @@ export class Chats {
   }
 
   /** Resolves to the id of a new group. `history` is "all" or "joined". */
-  createGroup({ title, members, history = "all" }) {
-    return this.#create({ kind: "group", title: title || undefined, members, history });
+  createGroup({ title, members, history = "all", reuse }) {
+    return this.#create({ kind: "group", title: title || undefined, members, history, reuse });
   }
 
   /** Changes `muted_until`, `notify`, `pinned`, `archived` or `hidden_through`. */
@@ -204,7 +204,8 @@ export class Chats {
     this.#apply(frame);
     this.#changed();
     if (frame.op !== "entry") return;
-    if (frame.target && !isUnreadableEdit(frame)) events.emit("change", frame);
+    const isKnownChange = isChange(frame) || frame.kind === "pin";
+    if (isKnownChange && !isUnreadableEdit(frame)) events.emit("change", frame);
     if (frame.kind !== "message") return;
     if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq);
     events.emit("message", frame);

@@ -22,8 +22,10 @@ export class Connection {
   #account;
   #app;
   #report;
-  /** `{session, url, since}` */
+  /** `{session, transport, url, since}` */
   #current = null;
+  /** The `goaway` of the current session. */
+  #goaway = null;
   #isSearching = false;
   #failedRounds = 0;
   #timer = null;
@@ -76,11 +78,23 @@ export class Connection {
     this.#isSearching = true;
     let isOpen = false;
     for (const url of urls) isOpen ||= await this.#tryNode(socketTransport, url);
-    // Browsers show HTTP answers of other nodes only to listed origins, so polling stays here.
-    if (!this.#current) await this.#tryNode(pollingTransport, this.#account.url);
+    if (!isOpen) await this.#tryPolling();
     this.#isSearching = false;
     if (!this.#current) this.#searchAfter(this.#backoff(), this.#account.nodes);
     else if (!isOpen) this.#searchAfter(SOCKET_RETRY_MILLISECONDS, this.#account.nodes);
+  }
+
+  /** Begins a polled session if there is no session, or if a polled one has to move. */
+  async #tryPolling() {
+    const [current, { endpoints }] = [this.#current, this.#account];
+    if (current && !(this.#goaway && current.transport === pollingTransport)) return;
+    const target = current && this.#goaway.url?.replace(/\/$/, "");
+    if (target) this.#account.rememberNodes([target]).catch(console.error);
+    const isWanted = (url) => url !== current?.url && (!target || url === target);
+    for (const url of endpoints.urls.filter(isWanted)) {
+      if (await this.#tryNode(pollingTransport, url)) return;
+      endpoints.avoid(url);
+    }
   }
 
   #searchAfter(milliseconds, urls) {
@@ -102,24 +116,27 @@ export class Connection {
     });
     try {
       const hello = { token: this.#account.token, client: this.#app };
-      return this.#adopt(session, url, await session.open(transport, url, hello));
+      return this.#adopt(session, transport, url, await session.open(transport, url, hello));
     } catch (error) {
       const isTokenRefused = ["token_expired", "unauthenticated"].includes(error.code);
       if (!isTokenRefused || !mayRefresh) return false;
       const refusal = await this.#refresh();
       if (!refusal) return this.#tryNode(transport, url, { mayRefresh: false });
       if (refusal.retry === "no") this.#report("ended", "revoked");
+      // The app's function for assertions may have failed.
+      else if (!refusal.retry) console.error(refusal);
       return false;
     }
   }
 
-  #adopt(session, url, welcome) {
+  #adopt(session, transport, url, welcome) {
     // All ports of a host share cookies, so a refresh can return another user's token.
     if (welcome.user !== this.#account.user) this.#report("ended", "revoked");
     if (this.#isStopped) session.close();
     if (session.isClosed) return false;
     const previous = this.#current;
-    this.#current = { session, url, since: performance.now() };
+    this.#current = { session, transport, url, since: performance.now() };
+    this.#goaway = null;
     previous?.session.close();
     this.#account.rememberNodes([url, ...(welcome.others ?? [])]).catch(console.error);
     this.#report("session", { ...welcome, clockOffset: welcome.time - Date.now() });
@@ -142,6 +159,7 @@ export class Connection {
     if (frame.op === "pong") {
       this.#refreshEarly(frame.time);
     } else if (frame.op === "goaway") {
+      this.#goaway = frame;
       const urls = frame.url ? [frame.url.replace(/\/$/, "")] : this.#othersFirst();
       this.#searchAfter(frame.after_ms ?? 0, urls);
     } else {
@@ -152,6 +170,7 @@ export class Connection {
   #closed(session, code) {
     if (code === CLOSE_ACCOUNT_DISABLED) this.#report("ended", "disabled");
     if (session !== this.#current?.session) return;
+    this.#account.endpoints.avoid(this.#current.url);
     const wasStable = performance.now() - this.#current.since > STABLE_MILLISECONDS;
     this.#failedRounds = 0;
     this.#searchAfter(wasStable ? 0 : this.#backoff(), this.#othersFirst());

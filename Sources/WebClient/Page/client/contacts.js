@@ -30,6 +30,11 @@ export class Contacts {
     return this.#change("POST", "/v1/friends", { user });
   }
 
+  /** @param {string} user Unlike `befriend`, it never makes a request. */
+  accept(user) {
+    return this.#change("POST", `/v1/friends/${user}/accept`);
+  }
+
   decline(user) {
     return this.#change("POST", `/v1/friends/${user}/decline`);
   }

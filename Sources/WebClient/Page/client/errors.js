@@ -3,6 +3,7 @@
  * The library adds the code `offline`: no node answered, so the outcome is unknown.
  */
 export class RookeryError extends Error {
+  /** @param {Record<string, any>} error */
   constructor({ op, id, message, ...fields }) {
     super(message ?? fields.code);
     Object.assign(this, fields, { name: "RookeryError" });

@@ -19,6 +19,11 @@ export class Events {
     return this.on("status", (isOnline) => isOnline && listener());
   }
 
+  /** @param {string} name Loses all its listeners. */
+  silence(name) {
+    this.#listeners.get(name)?.clear();
+  }
+
   /** Calls all listeners, even if one throws. */
   emit(name, value) {
     for (const listener of [...(this.#listeners.get(name) ?? [])]) {

@@ -8,18 +8,22 @@ export function encodeJSON(value) {
 }
 
 /** Makes one HTTP request. Resolves to the body of the answer, or throws a `RookeryError`. */
-export async function fetchJSON(method, url, { body, token, timeout = 15_000 } = {}) {
-  const headers = {};
+export async function fetchJSON(method, url, options = {}) {
+  const { body, token, timeout = 15_000, request = new AbortController() } = options;
+  const headers = { ...options.headers };
   if (body) headers["Content-Type"] = "application/json";
   if (token) headers.Authorization = `Bearer ${token}`;
   let response, answer;
+  const timer = setTimeout(() => request.abort(new Error("the request timed out")), timeout);
   try {
-    const signal = AbortSignal.timeout(timeout);
+    const { signal } = request;
     response = await fetch(url, { method, headers, body: encodeJSON(body), signal });
     answer = JSON.parse((await response.text()) || "{}");
   } catch (error) {
     // This includes the error pages of proxies, which are not JSON.
     throw RookeryError.offline(error.message);
+  } finally {
+    clearTimeout(timer);
   }
   if (response.ok) return answer;
   throw answer?.code ? new RookeryError(answer) : RookeryError.offline(`HTTP ${response.status}`);

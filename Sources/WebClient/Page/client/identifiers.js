@@ -10,6 +10,18 @@ export function createClientID(time) {
   return `${clock.slice(0, 8)}-${clock.slice(8)}-${random}`;
 }
 
+/**
+ * The id of an answer to an entry. It must be the same in every run and release.
+ *
+ * @type {(entry: {time: number, digest: string}, part: number) => string}
+ */
+export function answerID({ time, digest }, part) {
+  if (!time || !digest) throw new TypeError("an answer needs the whole message that it answers");
+  if ((part & 0xfff) !== part) throw new RangeError('"part" must be an integer from 0 to 4095');
+  const start = createClientID(time).slice(0, 15) + part.toString(16).padStart(3, "0");
+  return `${start}-9${digest.slice(0, 3)}-${digest.slice(3, 15)}`;
+}
+
 export function timeOfClientID(id) {
   return parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
 }

@@ -25,10 +25,12 @@ export class Outbox {
   #context;
   #messages = new Map();
   #busyChats = new Set();
+  #isClosed = false;
 
   constructor(context) {
     const { events } = (this.#context = context);
     events.onSession(() => events.background(this.restore()));
+    events.on("closing", () => (this.#isClosed = true));
     events.on("outbox changed", (message) => this.#take(message));
   }
 
@@ -52,11 +54,12 @@ export class Outbox {
   }
 
   /** See `client.send`. Throws if the store cannot keep the message. */
-  async add(chat, content) {
-    if (this.#context.link.isStopped) throw RookeryError.offline("the client is closed");
+  async add(chat, content, client_id) {
+    if (this.#isClosed) throw RookeryError.offline("the client is closed");
     // Times order the messages, so they rise even if the clock goes back.
     const time = Math.max(Date.now(), (this.list().at(-1)?.time ?? 0) + 1);
     const message = { key: `outbox/${randomHex(16)}`, chat, time, content };
+    if (client_id) Object.assign(message, { client_id, isAnswer: true });
     const stored = this.#context.store.put(message.key, message);
     this.#take(message);
     try {
@@ -151,7 +154,9 @@ export class Outbox {
 
   async #handleRefusal(message, error) {
     if (!(error instanceof RookeryError)) throw error;
-    if (error.code === "client_id_early" || error.code === "client_id_expired") {
+    // An earlier run of the program has answered with another text.
+    const isAnswered = message.isAnswer && error.code === "client_id_conflict";
+    if (isAnswered || error.code === "client_id_early" || error.code === "client_id_expired") {
       await this.#renewID(message, error).catch((failure) => this.#handleRefusal(message, failure));
     } else if (!error.isTemporary) {
       await this.#update(message, () => ({ error: { ...error, message: error.message } }));
@@ -188,9 +193,9 @@ export class Outbox {
     }
   }
 
-  async #renewID(message, { code, time }) {
+  async #renewID(message, { code, time = Date.now() }) {
     const refused = message.client_id;
-    const entry = code === "client_id_expired" && (await this.#findEntry(message));
+    const entry = code !== "client_id_early" && (await this.#findEntry(message));
     if (entry) return this.discard({ ...message, seq: entry.seq });
     // A tab with its own connection may have renewed the id already.
     const renew = ({ client_id }) => client_id === refused && { client_id: createClientID(time) };

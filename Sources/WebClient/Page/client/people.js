@@ -47,6 +47,13 @@ export class People {
     return [...this.#profiles.values()];
   }
 
+  /** @param {string} user Resolves to the profile as the cluster has it now. */
+  async fetch(user) {
+    const profile = await this.#context.server.call("GET", `/v1/users/${user}`);
+    this.add([profile]);
+    return profile;
+  }
+
   /** Resolves to the profile with exactly this account name, or `undefined`. */
   async find(name) {
     if (!/^[\w.-]{1,64}$/.test(name)) return undefined;
@@ -86,7 +93,7 @@ export class People {
   async changeOwn(changes) {
     const { server, user } = this.#context;
     await server.call("PATCH", "/v1/users/me", changes);
-    this.add([await server.call("GET", `/v1/users/${user}`)]);
+    await this.fetch(user);
   }
 
   /** Takes the `people` of an answer. */

@@ -37,13 +37,17 @@ export class Receipts {
     return positions?.delivered >= seq ? "delivered" : "sent";
   }
 
+  /** @param {string} chat Resolves to `[{user, delivered, read}]` of its other members. */
+  async fetch(chat) {
+    return (await this.#context.server.call("GET", `/v1/chats/${chat}/receipts`)).receipts ?? [];
+  }
+
   async #fetchNext() {
     const chat = this.#wanted.pop();
     if (!chat) return;
     this.#fetchSoon();
     try {
-      const answer = await this.#context.server.call("GET", `/v1/chats/${chat}/receipts`);
-      this.#raise(chat, answer.receipts ?? []);
+      this.#raise(chat, await this.fetch(chat));
     } catch (error) {
       // The user may have left the chat in the meantime.
       if (error.code !== "not_found") throw error;

@@ -65,6 +65,7 @@ export class Requests {
       };
       const timer = setTimeout(finish, SESSION_WAIT_MILLISECONDS);
       const subscriptions = [this.#events.onSession(finish), this.#events.on("logout", finish)];
+      subscriptions.push(this.#events.on("closed", finish));
     });
   }
 }

@@ -1,0 +1,49 @@
+import { fetchJSON } from "./http.js";
+
+/** The nodes to which HTTP requests may go, in the order in which to try them. */
+export class Endpoints {
+  #given;
+  #known;
+  /** @type {string[]} The latest failure comes last. */
+  #failed = [];
+
+  /**
+   * @param {string[]} given The option `url`.
+   * @param {() => string[]} known The nodes that the cluster has named.
+   */
+  constructor(given, known) {
+    this.#given = given;
+    this.#known = known;
+  }
+
+  get urls() {
+    // Browsers show HTTP answers of other nodes only to listed origins, so the app must name them.
+    const urls = new Set([...this.#given, ...(globalThis.location ? [] : this.#known())]);
+    const rank = (/** @type {string} */ url) => this.#failed.indexOf(url);
+    return [...urls].sort((left, right) => rank(left) - rank(right));
+  }
+
+  /** @param {string} url Is tried last from now on. */
+  avoid(url) {
+    const others = this.urls.filter((other) => other !== url && this.#failed.includes(other));
+    this.#failed = [...others, url];
+  }
+
+  /**
+   * Like `fetchJSON`, at the first node that can answer.
+   *
+   * @type {(method: string, path: string, options: object) => Promise<any>}
+   */
+  async fetch(method, path, options) {
+    const { urls } = this;
+    for (const url of urls) {
+      try {
+        return await fetchJSON(method, url + path, options);
+      } catch (/** @type {any} */ error) {
+        if (!error.isTemporary || error.code === "rate_limited") throw error;
+        this.avoid(url);
+        if (url === urls.at(-1)) throw error;
+      }
+    }
+  }
+}
