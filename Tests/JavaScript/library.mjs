@@ -1,0 +1,327 @@
+// The library in Node.js. test_package.py starts the cluster and runs this file.
+import assert from "node:assert/strict";
+import { createHmac, randomBytes, randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { afterEach, mock, test } from "node:test";
+import { connect } from "rookery-client";
+
+const { urls, key, secret } = JSON.parse(process.env.ROOKERY_CLUSTER);
+const password = "correct horse";
+const timeout = 60_000;
+const clients = [];
+
+// As in Node.js 20. So all traffic passes `network`, which a test can replace.
+delete globalThis.WebSocket;
+const realFetch = fetch;
+let network = realFetch;
+globalThis.fetch = (url, request) => network(url, request);
+
+afterEach(async () => {
+  network = realFetch;
+  mock.reset();
+  await Promise.all(clients.splice(0).map((client) => client?.close()));
+});
+
+const check = (name, work) => test(name, { timeout }, work);
+const numbered = (count) => Array.from({ length: count }, (_, index) => String(index));
+const texts = (messages) => messages.map(({ text }) => text);
+const unreachable = () => Promise.reject(new TypeError("fetch failed"));
+const refusal = (status, code, retry = "no") => Response.json({ code, retry }, { status });
+const next = (client, event, isWanted = () => true) =>
+  new Promise((resolve) => client.on(event, (value) => isWanted(value) && resolve(value)));
+
+async function open(options) {
+  const client = await connect({ url: urls[0], ...options });
+  clients.push(client);
+  return client;
+}
+
+const person = (options) => open({ name: randomUUID(), password, register: true, ...options });
+
+async function pair() {
+  const [anna, ben] = await Promise.all([person(), person({ url: urls[1] })]);
+  const chat = await anna.chats.createGroup({ members: [ben.user] });
+  await ben.chats.refresh(chat);
+  return { anna, ben, chat };
+}
+
+function sign(sub, signingKey = secret) {
+  const parts = [{ alg: "HS256" }, { sub, exp: Math.floor(Date.now() / 1000) + 600 }];
+  const text = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"));
+  const signature = createHmac("sha256", signingKey).update(text.join(".")).digest("base64url");
+  return [...text, signature].join(".");
+}
+
+async function take(inbox, count) {
+  const messages = [];
+  while (messages.length < count) messages.push((await inbox.next()).value);
+  return messages;
+}
+
+/** Replaces each frame that a node sends by the list `change(frame)`. */
+function rewriteFrames(change) {
+  network = async (url, request) => {
+    const response = await realFetch(url, request);
+    if (!url.includes("?ack=") || !response.ok) return response;
+    const answer = await response.json();
+    return Response.json({ ...answer, frames: answer.frames?.flatMap(change) });
+  };
+}
+
+check("an assertion logs in, as a text or from a function", async () => {
+  const first = await open({ assertion: async () => sign("Åsa?>") });
+  assert.equal((await open({ assertion: sign("Åsa?>") })).user, first.user);
+  await assert.rejects(open({ assertion: sign("1", "forged") }), { code: "wrong_credentials" });
+  await assert.rejects(open({ assertion: () => "<html>" }), /no JSON Web Token/);
+});
+
+check("a log-in that has expired goes on with a new assertion", async () => {
+  const [signed, later] = [sign("expired"), Date.now() + 31 * 86_400_000];
+  const assertion = mock.fn(() => signed);
+  network = (url, request) => {
+    if (!/poll|refresh/.test(url) || assertion.mock.callCount() > 1) return realFetch(url, request);
+    if (url.endsWith("refresh")) mock.method(Date, "now", () => later);
+    return refusal(401, "unauthenticated");
+  };
+  const client = await open({ assertion });
+  assert.equal((await client.account.devices()).length, 1);
+  assert.equal(assertion.mock.callCount(), 2);
+});
+
+check("a removed device does not return with a new assertion", async () => {
+  const assertion = () => sign("removed");
+  const [lost, kept] = [await open({ assertion }), await open({ assertion })];
+  await lost.account.fetch();
+  const ended = assert.rejects(lost.inbox.read().next(), /revoked/);
+  await kept.account.removeDevice(lost.session.device);
+  await ended;
+  assert.equal((await kept.account.devices()).length, 1);
+});
+
+check("a key logs in as its bot", async () => {
+  assert.equal((await (await open({ key })).call("GET", "/v1/users/me")).name, "echo");
+  await assert.rejects(open({ key: "wrong" }), { code: "unauthenticated" });
+});
+
+check("wrong options throw", async () => {
+  for (const [options, message] of [
+    [{ token: key }, /unknown option "token"/],
+    [{ key, name: "anna" }, /only one of/],
+    [{ key: undefined }, /"key" must/],
+    [{ key, storage: "bot" }, /never stored/],
+    [{ assertion: 7 }, /"assertion" must/],
+    [{ key, url: [] }, /"url" must/],
+    [{ key, url: undefined }, /"url" must/],
+  ]) {
+    await assert.rejects(open(options), { name: "TypeError", message });
+  }
+});
+
+check("close first sends what waits", async () => {
+  const { anna, ben, chat } = await pair();
+  for (const text of numbered(8)) await anna.send(chat, text);
+  const closed = anna.close();
+  await assert.rejects(anna.send(chat, "late"), { code: "offline" });
+  await closed;
+  assert.deepEqual(texts(await ben.messages.list(chat)), numbered(8));
+});
+
+check("close names the messages that it could not send", async () => {
+  const { anna, ben, chat } = await pair();
+  await ben.send("999999", "refused");
+  await assert.rejects(ben.close(), ({ unsent }) => Boolean(unsent[0].error));
+  network = unreachable;
+  const confirmed = assert.rejects(anna.sendConfirmed(chat, "lost"), { code: "offline" });
+  await assert.rejects(anna.close({ timeoutMilliseconds: 1 }), { code: "unsent" });
+  await confirmed;
+});
+
+check("sendConfirmed awaits the cluster's answer", async () => {
+  const { anna, chat } = await pair();
+  await anna.send(chat, "first");
+  assert.deepEqual(await anna.sendConfirmed(chat, "second"), { chat, seq: 3 });
+  await assert.rejects(anna.sendConfirmed("999999", "refused"), { code: "not_found" });
+  assert.deepEqual(anna.outbox.list(), []);
+});
+
+check("the inbox fetches what was not pushed, and goes on from a position", async () => {
+  const { anna, ben, chat } = await pair();
+  const received = take(ben.inbox.read(), 10);
+  rewriteFrames((frame) => (frame.text === "4" ? [] : [frame]));
+  for (const text of numbered(10)) await anna.sendConfirmed(chat, text);
+  assert.deepEqual(texts(await received), numbered(10));
+  const later = ben.inbox.read({ [chat]: (await received)[7].position });
+  assert.deepEqual(texts(await take(later, 2)), ["8", "9"]);
+  const end = later.next();
+  await ben.close();
+  assert.ok((await end).done);
+});
+
+check("the inbox has the whole messages of others since the join", async () => {
+  const [{ anna, chat }, cleo] = await Promise.all([pair(), person()]);
+  await anna.sendConfirmed(chat, "before the join");
+  await anna.chats.setMember(chat, cleo.user);
+  await anna.messages.delete(await anna.sendConfirmed(chat, "deleted"));
+  await cleo.sendConfirmed(chat, "own");
+  const long = ["🐦", "🌊", "🌴"].map((letter) => letter.repeat(100_000));
+  for (const text of long) await anna.sendConfirmed(chat, text);
+  await cleo.call("PUT", `/v1/chats/${chat}/marks`, { read: 99 });
+  await cleo.chats.refresh(chat);
+  assert.ok(texts(await take(cleo.inbox.read(), 3)).join() === long.join());
+  const reading = new AbortController();
+  const future = cleo.inbox.read(await cleo.inbox.heads(), { signal: reading.signal });
+  await anna.send(chat, "new");
+  assert.deepEqual(texts(await take(future, 1)), ["new"]);
+  const end = future.next();
+  reading.abort();
+  assert.ok((await end).done);
+  await assert.rejects(cleo.inbox.read({ [chat]: 3 }).next(), /position of chat/);
+});
+
+check("the inbox goes on by the time if a restore has lost its position", async () => {
+  const { anna, ben, chat } = await pair();
+  for (const text of numbered(8)) await anna.sendConfirmed(chat, text);
+  const messages = await ben.messages.list(chat);
+  const { time } = messages[0];
+  for (const seq of [9, 50]) {
+    const [first] = await take(ben.inbox.read({ [chat]: `${seq}-${time}-${"0".repeat(16)}` }), 1);
+    assert.equal(first.seq, messages.find((message) => message.time > time).seq);
+  }
+});
+
+check("answerOnce adds one message for each part, whatever its text", async () => {
+  const { anna, ben, chat } = await pair();
+  await anna.sendConfirmed(chat, "Tea?");
+  const [question] = await ben.messages.list(chat);
+  for (const text of ["Yes", "Yes", "No"]) {
+    assert.deepEqual(await ben.answerOnce(question, text), { chat, seq: 3 });
+  }
+  await ben.answerOnce(question, "Now", { part: 1 });
+  await ben.answerOnce({ ...question, time: question.time - 8 * 86_400_000 }, "Late");
+  assert.deepEqual(texts(await anna.messages.list(chat)), ["Tea?", "Yes", "Now", "Late"]);
+  await assert.rejects(ben.answerOnce(question, "", { part: -1 }), /"part" must/);
+});
+
+check("polling and files move to another node", async () => {
+  const { anna, chat } = await pair();
+  network = (url, request) => (url.startsWith(urls[0]) ? unreachable() : realFetch(url, request));
+  await Promise.all([next(anna, "sent"), anna.send(chat, "moved")]);
+  const { id } = await anna.attachments.upload(new Blob(["a map"]));
+  assert.equal(await (await anna.attachments.download(id)).text(), "a map");
+});
+
+check("url takes a list, whose first node may be down", async () => {
+  network = (url, request) => (url.startsWith(urls[0]) ? unreachable() : realFetch(url, request));
+  for (const client of [await person({ url: urls }), await open({ url: urls, key })]) {
+    assert.equal((await client.call("GET", "/v1/users/me")).user, client.user);
+  }
+});
+
+check("polling follows a goaway, and outlasts a rate limit", async () => {
+  const { anna, chat } = await pair();
+  const goaway = { op: "goaway", reason: "restart", url: urls[2] };
+  rewriteFrames((frame) => (frame.text === "second" ? [frame, goaway] : [frame]));
+  const moved = next(anna, "status", () => anna.session?.node === 3);
+  // The poll that waits already passes the earlier `network`.
+  for (const text of ["first", "second"]) await anna.sendConfirmed(chat, text);
+  await moved;
+  const { session } = anna.session;
+  const limited = new Set(["GET", "POST"]);
+  network = (url, request) =>
+    url.includes(session) && limited.delete(request.method)
+      ? refusal(429, "rate_limited", "same")
+      : realFetch(url, request);
+  for (const text of numbered(2)) await anna.sendConfirmed(chat, text);
+  assert.deepEqual([anna.session.session, limited.size], [session, 0]);
+});
+
+check("unknown kinds, frames, codes and values are passed over", async () => {
+  const disguise = (entry) =>
+    entry.text === "1" ? { ...entry, kind: "hologram", target: 2 } : entry;
+  rewriteFrames((frame) => [
+    { op: "weather" },
+    { op: "error", code: "eclipse", retry: "tomorrow" },
+    ...(frame.op === "entry" ? [{ op: "chat", chat: frame.chat, change: "painted" }] : []),
+    { ...disguise(frame), entries: frame.entries?.map(disguise), novelty: [1] },
+  ]);
+  const { anna, ben, chat } = await pair();
+  const surprises = [];
+  for (const name of ["change", "error"]) ben.on(name, () => surprises.push(name));
+  ben.on("status", (isOnline) => isOnline || surprises.push("offline"));
+  const arrived = next(ben, "chats", () => ben.chats.get(chat).head === 4);
+  for (const text of numbered(3)) await anna.send(chat, text);
+  await arrived;
+  assert.deepEqual(surprises, []);
+  assert.deepEqual(texts(await take(ben.inbox.read(), 2)), ["0", "2"]);
+});
+
+check("chunks fit a line of 400 kbit/s, and grow on a fast one", async () => {
+  const [anna, content] = [await person(), randomBytes(3_000_000)];
+  let now = performance.now();
+  mock.method(performance, "now", () => now);
+  async function chunksAt(bytesPerMillisecond) {
+    const sizes = [];
+    network = (url, request) => {
+      if (request.method === "PUT" && request.body) {
+        sizes.push(request.body.byteLength);
+        now += request.body.byteLength / bytesPerMillisecond;
+      }
+      return realFetch(url, request);
+    };
+    const { id } = await anna.attachments.upload(new Blob([content]));
+    const copy = await anna.attachments.download(id);
+    assert.ok(content.equals(Buffer.from(await copy.arrayBuffer())));
+    return sizes;
+  }
+  const seconds = Math.max(...(await chunksAt(50))) / 50_000;
+  assert.ok(seconds < 6, `a chunk took ${seconds} s`);
+  assert.equal((await chunksAt(10_000))[1], 2 << 20);
+});
+
+check("the calls for the account, own data, friends and receipts work", async () => {
+  const { anna, ben, chat } = await pair();
+  await anna.account.changePassword({ old: password, new: "battery staple 7" });
+  const { name } = await anna.account.fetch();
+  await open({ name, password: "battery staple 7" });
+  assert.equal((await ben.people.fetch(anna.user)).name, name);
+  assert.ok(urls.includes((await anna.account.homeNode()).url));
+  const version = await anna.data.set("theme", { dark: true });
+  await assert.rejects(anna.data.set("theme", 1, { version: 0 }), { code: "version_conflict" });
+  assert.deepEqual(await anna.data.get("theme"), { value: { dark: true }, version });
+  assert.deepEqual(await anna.data.list(), [{ key: "theme", version }]);
+  await anna.data.delete("theme");
+  assert.deepEqual([await anna.data.get("theme"), await anna.data.list()], [undefined, []]);
+  await anna.contacts.befriend(ben.user);
+  const accepted = next(ben, "contacts", () => ben.contacts.relation(anna.user) === "friend");
+  await Promise.all([ben.contacts.accept(anna.user), accepted]);
+  assert.equal((await anna.receipts.fetch(chat))[0].user, ben.user);
+  assert.equal(await anna.chats.createGroup({ members: [ben.user], reuse: true }), chat);
+});
+
+check("a key creates users, imports, and acts on behalf of them", async () => {
+  const { backEnd } = await open({ key });
+  const user = await backEnd.createUser({ external: "a&b" });
+  assert.equal((await backEnd.findUser("a&b")).user, user);
+  const asUser = (path, body) => backEnd.call("POST", path, body, { onBehalfOf: user });
+  const group = { kind: "group", members: [], external: "order", time: 1e12 };
+  const { chat } = await asUser("/v1/chats", group);
+  const entry = { source: "1", time: 1e12 + 1, from: user, kind: "message", text: "Old" };
+  assert.equal((await backEnd.import(chat, [entry])).head, 2);
+  assert.equal((await asUser(`/v1/chats/${chat}/messages`, { text: "New" })).seq, 3);
+  await assert.rejects(backEnd.call("GET", "v1/chats"), /must begin with/);
+  await assert.rejects((await person()).backEnd.findUser("1"), /server key/);
+});
+
+check("the types declare exactly the members that a client has", async () => {
+  const { anna, chat } = await pair();
+  const types = readFileSync("node_modules/rookery-client/client.d.ts", "utf8");
+  const internal = ["constructor", "restore", "add"];
+  const parts = { ...anna, client: anna, timeline: anna.open(chat) };
+  delete parts.user;
+  for (const [name, part] of Object.entries(parts)) {
+    const [body] = types.match(new RegExp(`interface ${name} {.*?\n}`, "is"));
+    const declared = [...body.matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map((match) => match[1]);
+    const members = [part, Object.getPrototypeOf(part)].flatMap(Object.getOwnPropertyNames);
+    assert.deepEqual(declared.sort(), members.filter((one) => !internal.includes(one)).sort());
+  }
+});

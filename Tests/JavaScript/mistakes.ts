@@ -1,0 +1,17 @@
+// The types must refuse each marked line.
+import { connect } from "rookery-client";
+
+const client = await connect({ assertion: async () => "signed" });
+// @ts-expect-error
+await connect({ token: "secret" });
+// @ts-expect-error
+await connect({ name: "anna" });
+// @ts-expect-error
+(await connect()).close();
+// @ts-expect-error
+client.send(17, "Hello");
+// @ts-expect-error
+client.on("mesage", console.log);
+// @ts-expect-error
+client.on("change", (change) => change.emoji);
+client.on("change", (change) => change.kind === "react" && change.emoji);
