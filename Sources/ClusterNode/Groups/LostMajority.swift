@@ -86,7 +86,7 @@ enum LostMajority {
                 "not_registered",
                 "\(node.id) is not registered: the coordination group needs its quorum first")
         }
-        // A learner starts no election, so it still names a leader whose node is gone.
+        // Until its election timeout, a replica still names a leader whose node is gone.
         if let leader = group.leader, registrations[leader] != nil {
             return GroupRefusal("has_quorum", "\(leader) leads \(group.id): nothing to recover")
         }

@@ -168,7 +168,7 @@ public struct RaftInstance: Sendable {
         }
         if isRemoved { return nil }
         let waits = electorate.ownPosition != nil || canCampaign || bootstrap != nil
-        return waits ? electionDeadline : nil
+        return waits || leaderMember != nil ? electionDeadline : nil
     }
 
     /// Time passed. Call it at `nextDeadline` or soon after; calls at other times are harmless.
@@ -184,7 +184,9 @@ public struct RaftInstance: Sendable {
             } else if canCampaign {
                 electionTimeoutElapsed(at: now, into: &directives)
             } else {
-                announceToVoters(at: now, into: &directives)
+                // A voter forgets a silent leader when it campaigns. This replica cannot.
+                leaderMember = nil
+                if electorate.ownPosition != nil { announceToVoters(at: now, into: &directives) }
             }
         }
         finishStep(at: now, into: &directives)

@@ -297,6 +297,20 @@ extension ConfigurationChecklistTests {
         #expect(removed.instance.nextDeadline == nil)
     }
 
+    @Test(
+        "a learner forgets a silent leader, also before it has its configuration",
+        arguments: [true, false])
+    func learnerForgetsItsLeader(isConfigured: Bool) {
+        var bench = Bench(
+            configuration: configuration([2, 3, 4], learners: isConfigured ? [1] : []))
+        for round: UInt64 in [1, 2] {
+            bench.receive(heartbeat(1, round: round), from: 2)
+            #expect(bench.instance.leader == n(2))
+            bench.wait(5_000)
+            #expect(bench.instance.leader == nil)
+        }
+    }
+
     @Test("a replica without a configuration follows and votes, and never campaigns")
     func passiveReplicaDoesNotCampaign() {
         var bench = Bench(configuration: .empty)
