@@ -38,7 +38,9 @@ struct GroupPlanner {
 
     /// The most urgent change; nil if all groups are as they should be, or must wait.
     func next() -> ControllerChange? {
-        if let change = moving.firstResult(redirection) { return change }
+        if let change = moving.firstResult(reversal) ?? moving.firstResult(redirection) {
+            return change
+        }
         let free = moving.count < settings.groupsMovingMaximum ? settled.filter(hasQuorum) : []
         if let change = free.firstResult(repair) ?? free.firstResult(addition) { return change }
         if let change = free.firstResult(evacuation) ?? leader() { return change }
@@ -47,6 +49,20 @@ struct GroupPlanner {
     }
 
     // MARK: Voters
+
+    /// A move whose new node stays away would hold up splits and other moves. The replica stays
+    /// where it is, if it can. An operator's move waits until the node is lost.
+    private func reversal(of group: ReplicaGroupID) -> ControllerChange? {
+        guard let assignment = groups[group], assignment.orderedEpoch == nil,
+            let voters = picture.facts.votersInForce[group],
+            let target = assignment.voters.first(where: {
+                !voters.contains($0) && watch.isAway($0, for: settings.leaderGrace, at: now)
+            }),
+            let source = voters.first(where: { !assignment.voters.contains($0) && isUsable($0) })
+        else { return nil }
+        let next = assignment.replacing(target, with: source)
+        return change((group, next), .move(group, from: target, to: source), given: source)
+    }
 
     /// A move whose new node is lost or leaves would never end. It gets another one.
     private func redirection(of group: ReplicaGroupID) -> ControllerChange? {

@@ -192,6 +192,24 @@ extension World {
         #expect(world.tree.record(4)?.state == .gone)
     }
 
+    @Test(
+        "a move to a node that stays away is called off, unless ordered", arguments: [false, true])
+    func callingOff(isOrdered: Bool) throws {
+        var world = World.running(1...3, shards: 2)
+        world.join(4)
+        world.run(for: .seconds(20))
+        let group = try #require(world.tree.groups.first { world.voters($0).contains(4) })
+        if isOrdered { try world.edit(group) { $0.orderedEpoch = $0.epoch } }
+        world.stop(4)
+        world.run(for: .seconds(9))
+        #expect(world.held(4) == 1)
+        world.run(for: .seconds(3))
+        #expect((world.voters(group) == [1, 2, 3]) == !isOrdered)
+        world.join(4)
+        world.follow(seconds: 20)
+        #expect(world.held(4) == 1)
+    }
+
     @Test("groups follow the number of replicas", arguments: [1, 4])
     func count(replicas: Int) throws {
         var world = World.running(1...4, shards: 2)

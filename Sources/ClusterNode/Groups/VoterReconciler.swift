@@ -21,6 +21,9 @@ package struct VoterReconciler: Sendable {
     private var differsSince: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     /// The voters with which this node, as the leader in that term, last saw the table agree.
     private var agreed: SortedMap<ReplicaGroupID, (term: Term, voters: [NodeID])> = SortedMap()
+    /// The nodes that the table wanted as new voters. One whose move is called off must not stay a
+    /// learner, unlike those that an operator has added.
+    private var newcomers: SortedMap<ReplicaGroupID, (term: Term, nodes: Set<NodeID>)> = SortedMap()
 
     // MARK: Following the table
 
@@ -36,12 +39,16 @@ package struct VoterReconciler: Sendable {
             directives.append(.writeVoters(group.id, NodeList(voters).encoded(), to: path))
         }
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
+        if newcomers[group.id]?.term != raft.term { newcomers[group.id] = nil }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             votersMatchTable(of: group.id)
             if group.assignment != nil { agreed[group.id] = (raft.term, voters) }
             let gone = raft.configuration.learners.first {
                 group.node.roster[$0.node]?.state == .gone
+                    || group.assignment != nil
+                        && newcomers[group.id]?.nodes.contains($0.node) == true
             }
+            if gone == nil { newcomers[group.id] = nil }
             return directives + (gone.map { [.change(group.id, .remove($0.node))] } ?? [])
         }
         // The table has changed and the voters have not, so no order can be on its way.
@@ -49,6 +56,10 @@ package struct VoterReconciler: Sendable {
             differsSince[group.id] = now + (.zero - Self.tableDelay)
         }
         guard votersDiffer(of: group.id, at: now) else { return directives }
+        if !group.isCoordinationGroup {
+            let nodes = Set(assigned).union(newcomers[group.id]?.nodes ?? [])
+            newcomers[group.id] = (raft.term, nodes.subtracting(voters))
+        }
         guard group.isCoordinationGroup, group.node.format >= .third else {
             return directives + Self.move(group.id, from: raft.configuration, to: assigned)
         }
@@ -128,6 +139,7 @@ package struct VoterReconciler: Sendable {
     ) -> [GroupDirective] {
         guard let voters = group.raft?.configuration.voterNodes else { return [] }
         orders[group.id] = voters
+        newcomers[group.id] = nil
         return writeOrders(tables: tables)
     }
 
