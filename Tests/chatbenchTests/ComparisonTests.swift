@@ -18,7 +18,7 @@ struct ComparisonTests {
         peer=etcd case=put_8x32 ops_s=10000
         peer=rabbitmq case=pub_1x256 ops_s=20000
         peer=rookery case=1x256 ops_s=60000 srv_cpu_s_100k=2.0 longest_turn_us=12000
-        peer=nats case=nofsync_pub_1x256 ops_s=55000
+        peer=nats case=nofsync_pub_1x256 ops_s=37000
         peer=rookery case=1x1 ops_s=2000 p50_us=400
         peer=etcd case=put_c1 ops_s=900 p50_us=1000
         peer=rookery case=8x32_logins10 ops_s=42000 longest_turn_us=9000
@@ -30,6 +30,15 @@ struct ComparisonTests {
         peer=rookery case=loss12000 reconnect_us=15000000 silence_us=1000000
         peer=rookery case=search100000 p99_us=50000 whole_search_us=1000000
         peer=rookery case=lists200 ops_s=3000
+        peer=rookery case=page50 ops_s=2000 node_rss_mb=100
+        peer=postgres case=page50 ops_s=1000
+        peer=rookery case=list50 ops_s=2000
+        peer=postgres case=list50 ops_s=1000
+        peer=rookery case=search_rare ops_s=250 node_rss_mb=100
+        peer=postgres case=search_rare ops_s=1000
+        peer=rookery case=sync100 ops_s=1000
+        peer=rookery case=sync10000 ops_s=900
+        peer=rookery case=uploads4 p99_times=5 upload_mb_s=10 upload_alone_mb_s=50
         this line is none
         # processor: a fast one
         peer=rookery case=256x1 ops_s=34000 p50_us=7200 longest_turn_us=8000 srv_cpu_s_100k=3.20
@@ -55,7 +64,8 @@ struct ComparisonTests {
             table.cases(of: "rookery") == [
                 "256x1", "8x32", "256x1_online", "8x32_online", "1x256_online", "16x16_any",
                 "1x256", "1x1", "8x32_logins10", "members64", "accounts1000000", "fanout100x8",
-                "idle18000", "loss12000", "search100000", "lists200",
+                "idle18000", "loss12000", "search100000", "lists200", "page50", "list50",
+                "search_rare", "sync100", "sync10000", "uploads4",
             ])
     }
 
@@ -89,8 +99,12 @@ struct ComparisonTests {
             ("peer=zookeeper case=set_256x1 ops_s=14000", "ops_s=15600", "256x1"),
             ("peer=etcd case=put_8x32 ops_s=10000", "ops_s=12100", "8x32"),
             ("peer=rabbitmq case=pub_1x256 ops_s=20000", "ops_s=40100", "8x32"),
-            ("peer=nats case=nofsync_pub_1x256 ops_s=55000", "ops_s=60100", "1x256"),
+            ("peer=nats case=nofsync_pub_1x256 ops_s=37000", "ops_s=37600", "1x256"),
             ("peer=etcd case=put_c1 ops_s=900 p50_us=1000", "p50_us=390", "1x1"),
+            ("peer=postgres case=page50", "ops_s=1010", "page50"),
+            ("peer=postgres case=list50", "ops_s=1010", "list50"),
+            ("peer=postgres case=search_rare", "ops_s=1010", "search_rare"),
+            ("peer=rookery case=sync10000", "ops_s=790", "sync10000"),
         ])
     func falls(_ line: String, _ better: String, _ caseName: String) throws {
         let words = line.split(separator: " ").prefix(2).joined(separator: " ")
@@ -154,7 +168,7 @@ struct ComparisonTests {
     func unmeasured() {
         let text = Self.good.split(separator: "\n").filter { !$0.contains("peer=etcd") }
         let shortfalls = ComparisonReport(Self.table(text.joined(separator: "\n"))).shortfalls
-        #expect(shortfalls.count == 3)
+        #expect(shortfalls.count == 4)
         #expect(shortfalls.allSatisfy { $0.hasSuffix("not measured") })
     }
 
@@ -260,6 +274,6 @@ struct ComparisonTests {
                 }
             }
         }
-        #expect(Comparison.peers == ["etcd", "zookeeper", "rabbitmq", "nats"])
+        #expect(Comparison.peers == ["etcd", "zookeeper", "rabbitmq", "nats", "postgres"])
     }
 }

@@ -41,6 +41,9 @@ public enum Comparison {
                 other("etcd", "put_1x256"), other("zookeeper", "set_1x256"),
                 other("rabbitmq", "pub_1x256"), other("nats", "nofsync_pub_1x256"),
             ]),
+        Row(
+            caseName: "16x16_any", what: "16 WebSockets at all nodes, 16 in flight each",
+            others: [other("etcd", "put_c256"), other("nats", "nofsync_pub_1x256")]),
         Row(caseName: "1x1", what: "one WebSocket, one at a time", others: oneAtATime),
         Row(caseName: "1x1_http", what: "one HTTP connection, one at a time", others: oneAtATime),
         Row(
@@ -57,6 +60,15 @@ public enum Comparison {
             others: [
                 other(ceilingName, "fanout1000"), other(ceilingName, "fanout1000_by8"),
             ]),
+        Row(
+            caseName: "page50", what: "pages of 50 old messages",
+            others: [other("postgres", "page50")]),
+        Row(
+            caseName: "list50", what: "first pages of a list of 200 chats",
+            others: [other("postgres", "list50")]),
+        Row(
+            caseName: "search_rare", what: "searches for a rare word in 100,000 messages",
+            others: [other("postgres", "search_rare")]),
     ]
 
     private static let by256 = [

@@ -40,9 +40,28 @@ public struct Target: Sendable {
             Target(["8x32_online"], "delivery_p50_us", .stated),
             Target(["1x256_online"], "ops_s", .stated),
             Target(["1x256_online"], "delivery_p50_us", .stated),
-            Target(["16x16_any"], "ops_s", .stated),
             Target(["16x16_any"], "srv_cpu_s_100k", .stated),
-        ] + accounts + live
+        ] + accounts + live + reading + uploads
+
+    private static let reading = [
+        Target(["page50"], "ops_s", .timesAtLeast(2, Comparison.other("postgres", "page50"))),
+        Target(["list50"], "ops_s", .timesAtLeast(2, Comparison.other("postgres", "list50"))),
+        Target(
+            ["search_rare"], "ops_s",
+            .timesAtLeast(0.25, Comparison.other("postgres", "search_rare"))),
+        // The same cost, as far as rounds can tell.
+        Target(
+            ["sync10000"], "ops_s",
+            .timesAtLeast(0.8, Comparison.other(Comparison.ourName, "sync100"))),
+        Target(["page50"], "node_rss_mb", .stated),
+        Target(["search_rare"], "node_rss_mb", .stated),
+    ]
+
+    private static let uploads = [
+        Target(["uploads4"], "p99_times", .atMost(5)),
+        Target(["uploads4"], "upload_mb_s", .stated),
+        Target(["uploads4"], "upload_alone_mb_s", .stated),
+    ]
 
     private static let live = [
         Target(
@@ -76,7 +95,11 @@ public struct Target: Sendable {
         Target(["8x32"], "ops_s", .timesAtLeast(5, Comparison.other("etcd", "put_8x32"))),
         Target(["8x32"], "ops_s", .timesAtLeast(1.5, Comparison.other("rabbitmq", "pub_1x256"))),
         Target(
-            ["1x256"], "ops_s", .timesAtLeast(1, Comparison.other("nats", "nofsync_pub_1x256"))),
+            ["1x256"], "ops_s", .timesAtLeast(1.6, Comparison.other("nats", "nofsync_pub_1x256"))),
+        Target(["16x16_any"], "ops_s", .timesAtLeast(6, Comparison.other("etcd", "put_c256"))),
+        Target(
+            ["16x16_any"], "ops_s",
+            .timesAtLeast(1.2, Comparison.other("nats", "nofsync_pub_1x256"))),
         Target(
             ["1x1", "1x1_http"], "p50_us", .timesAtMost(1, Comparison.other("etcd", "put_c1"))),
     ]

@@ -89,7 +89,10 @@ extension Target {
 
     private var name: String {
         switch figure {
-        case "ops_s" where caseNames[0].hasPrefix("lists"): "lists/s"
+        case "ops_s" where caseNames[0].hasPrefix("list"): "lists/s"
+        case "ops_s" where caseNames[0].hasPrefix("page"): "pages/s"
+        case "ops_s" where caseNames[0].hasPrefix("search"): "searches/s"
+        case "ops_s" where caseNames[0].hasPrefix("sync"): "syncs/s"
         case "ops_s": caseNames[0].hasPrefix("members") ? "changes/s" : "messages/s"
         case "account_bytes": "bytes for each account and node"
         case "restart_us": "restart"
@@ -105,24 +108,31 @@ extension Target {
         case "srv_cpu_s_100k": "servers' CPU for 100,000"
         case "longest_turn_us": "longest turn"
         case "delivery_p50_us": "delivery p50"
+        case "node_rss_mb": "resident MiB of the largest node"
+        case "p99_times": "p99 of sends in times the quiet one"
+        case "upload_mb_s": "MB/s of uploads beside sends"
+        case "upload_alone_mb_s": "MB/s of uploads alone"
         case let other: other
         }
     }
 
     fileprivate func value(_ value: Double) -> String {
         guard 0..<1e15 ~= value else { return "-" }
-        if figure.hasSuffix("_percent") { return Figure.hundredths(value) }
+        if ["_percent", "_times", "_mb_s"].contains(where: figure.hasSuffix) {
+            return Figure.hundredths(value)
+        }
         if figure.hasSuffix("_us") { return Figure.microseconds(UInt64(value + 0.5)) }
-        return figure == "ops_s" || figure.hasSuffix("_bytes")
+        return figure == "ops_s" || figure.hasSuffix("_bytes") || figure.hasSuffix("_mb")
             ? Int(value + 0.5).groupedDigits : "\(Figure.hundredths(value)) s"
     }
 }
 
 extension TargetReport.Line {
     fileprivate var markdown: String {
-        let isHTTP = ["_http", "members", "accounts", "lists", "search"].contains {
-            caseName.contains($0)
-        }
+        let overHTTP = [
+            "_http", "members", "accounts", "list", "search", "page", "sync", "uploads",
+        ]
+        let isHTTP = overHTTP.contains { caseName.contains($0) }
         let cells = [
             target.text, "\(caseName), \(isHTTP ? "HTTP" : "WebSocket")",
             ours.map(target.value) ?? "-", wanted,
