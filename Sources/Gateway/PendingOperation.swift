@@ -15,6 +15,7 @@ enum PendingOperation: Sendable {
     /// Whose message this post has deleted.
     indirect case deleted(Post)
     indirect case download(Download, RequestContext)
+    indirect case part(PendingPart, since: Instant)
     /// Nobody waits for the answer.
     case unanswered
 

@@ -79,7 +79,7 @@ struct PutChunk: Operation {
         let command = AttachmentCommand.append(
             id, by: user, offset: offset, part, chunkEnd: offset + UInt64(rest.count))
         (rest, offset) = (rest.suffix(from: part.count), offset + UInt64(part.count))
-        return .ask(.command(.attachment(command), chat: id.route))
+        return .store(.command(.attachment(command), chat: id.route), bytes: part.count)
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {

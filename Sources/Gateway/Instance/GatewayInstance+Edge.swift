@@ -182,6 +182,7 @@ extension GatewayInstance {
         sendDueGoaways()
         askForMissed()
         continuePresence()
+        sendDueParts()
     }
 
     private mutating func handleDeadline(of connection: ConnectionID) {

@@ -9,6 +9,8 @@ extension HistoryStore {
         /// Nil while a worker has it.
         var sealer: RunSealer?
         var rows: (any Sendable)?
+        /// Nil once they are written.
+        var parts: PartWriting?
     }
 
     mutating func sealIfDue(_ group: ReplicaGroupID, at now: Instant) {
@@ -17,14 +19,28 @@ extension HistoryStore {
         else { return }
         let job = nextJob()
         let name = RunName(group: group, first: next.seal.number, last: next.seal)
-        groups.update(group) { $0.sealing = job }
+        groups.update(group) { ($0.sealing, $0.sealedAt) = (job, now) }
         let sealer = RunSealer(next, into: name, cluster: cluster, settings: settings)
         let parts = next.changes.addedParts
-        jobs[job] = .sealing(
-            Sealing(output: RunOutput(name, by: job), sealer: parts.isEmpty ? nil : sealer))
-        guard !parts.isEmpty else { return work(job, .seal(sealer), .sealing) }
-        // The run comes last, and its sync of the directory makes their names durable.
-        directives.append(.disk(parts.flatMap { $0.part.write($0.bytes) } + [.complete(job.token)]))
+        var sealing = Sealing(output: RunOutput(name, by: job))
+        if parts.isEmpty {
+            work(job, .seal(sealer), .sealing)
+        } else {
+            // The run comes last, and its sync of the directory makes their names durable.
+            sealing.sealer = sealer
+            sealing.parts = PartWriting(parts, previousSeal: state.sealedAt, at: now)
+            writeParts(of: &sealing, by: job, at: now)
+        }
+        jobs[job] = .sealing(sealing)
+    }
+
+    private mutating func writeParts(of sealing: inout Sealing, by job: HistoryJob, at now: Instant)
+    {
+        guard let step = sealing.parts?.nextStep(at: now) else {
+            unreachable("\(sealing.output.name) has no parts left")
+        }
+        if sealing.parts?.isAtEnd == true { sealing.parts = nil }
+        directives.append(.disk(step + [.complete(job.token)]))
     }
 
     mutating func continueSealing(
@@ -37,6 +53,10 @@ extension HistoryStore {
             (sealing.sealer, sealing.rows) = (rows == nil ? sealer : nil, rows)
             write(piece, isLast: rows != nil, to: &sealing.output, by: job)
             counts.sealedBytes += UInt64(piece.count)
+        case .written where sealing.parts != nil:
+            if let end = sealing.parts?.endOfRest(at: now) { return pause(job, until: end) }
+            writeParts(of: &sealing, by: job, at: now)
+        case .woke: writeParts(of: &sealing, by: job, at: now)
         case .written:
             guard let sealer = sealing.sealer.take() else { return finish(job, sealing, at: now) }
             work(job, .seal(sealer), .sealing)
@@ -48,7 +68,7 @@ extension HistoryStore {
             groups.update(name.group) { $0.sealing = nil }
             directives.append(.observe(.outOfSpace(name)))
             return end(job)
-        case .worked, .woke, .answered: unreachable("\(name) is sealed, and got \(event)")
+        case .worked, .answered: unreachable("\(name) is sealed, and got \(event)")
         }
         jobs[job] = .sealing(sealing)
     }

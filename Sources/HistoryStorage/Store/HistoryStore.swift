@@ -75,6 +75,8 @@ public struct HistoryStore: Sendable {
         var isEnded = false
         /// Seals without a run, the oldest first.
         var unwritten: [any MachineSealing] = []
+        /// When the writing of the last seal began.
+        var sealedAt: Instant?
         var sealing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
