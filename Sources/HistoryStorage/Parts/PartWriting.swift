@@ -3,8 +3,8 @@ package import LogStorage
 
 /// Writes the parts of a seal in steps, with rests in which the log has the disk to itself.
 ///
-/// Seals that queue up would stop the group's messages. So the rests end after half of the time that
-/// lay between this seal and the previous one.
+/// Seals that queue up would stop the group's messages. So the rests end after half of the time
+/// that lay between this seal and the previous one.
 package struct PartWriting: Sendable {
     private static let stepBytes = 256 << 10
     /// A split waits for the seal, so the rests never go on for longer.
