@@ -107,6 +107,13 @@ extension ReplicatedMachine {
 /// A reply to a command. It is encoded only where a request waits for it.
 public protocol MachineReply: Sendable {
     func encoded() -> Bytes
+
+    /// The same bytes, which may be made in `arena`.
+    func encoded(in arena: inout ByteArena) -> Bytes
+}
+
+extension MachineReply {
+    public func encoded(in arena: inout ByteArena) -> Bytes { encoded() }
 }
 
 extension Bytes: MachineReply {
@@ -135,9 +142,9 @@ public protocol MachineRestoration: Sendable {
 
 /// Where in the log a command stands, the log time there, and the rules in force.
 public struct AppliedPosition: Hashable, Sendable {
-    public let index: LogIndex
+    public var index: LogIndex
     /// The group's log time. It goes back only when the clocks of the voters were set back.
-    public let time: WallTime
+    public var time: WallTime
     public let rules: MachineRules
 
     public init(index: LogIndex, time: WallTime, rules: MachineRules = MachineRules()) {

@@ -55,8 +55,7 @@ public struct ByteWriter: Sendable {
     /// Writes a 32-bit length, then the bytes.
     @inlinable
     public mutating func writeCounted(_ bytes: Bytes) {
-        write(UInt32(bytes.count))
-        writeRaw(bytes)
+        write(atMost: 4 + bytes.count) { $0.writeCounted(bytes) }
     }
 
     /// Writes a 32-bit length, then the text as UTF-8.

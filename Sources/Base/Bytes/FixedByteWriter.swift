@@ -37,6 +37,18 @@ public struct FixedByteWriter: ~Copyable {
         advance(MemoryLayout<Value>.size).storeBytes(of: value.bigEndian, as: Value.self)
     }
 
+    @inlinable @inline(__always)
+    public mutating func writeLittleEndian<Value: FixedWidthInteger>(_ value: Value) {
+        advance(MemoryLayout<Value>.size).storeBytes(of: value.littleEndian, as: Value.self)
+    }
+
+    /// Writes a 32-bit length, then the bytes.
+    @inlinable
+    public mutating func writeCounted(_ bytes: Bytes) {
+        writeLittleEndian(UInt32(bytes.count))
+        bytes.withUnsafeBytes { write($0) }
+    }
+
     /// Writes the decimal digits of `number`, 20 at most.
     @inlinable
     public mutating func digits(_ number: UInt64) {

@@ -7,8 +7,8 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
     @usableFromInline var chunks: [[Element]] = []
     @usableFromInline var length = 0
 
-    @usableFromInline static var chunkBits: Int { 7 }
-    @usableFromInline static var chunkMask: Int { (1 << chunkBits) - 1 }
+    @inlinable static var chunkBits: Int { 7 }
+    @inlinable static var chunkMask: Int { (1 << chunkBits) - 1 }
 
     @inlinable
     public init() {}

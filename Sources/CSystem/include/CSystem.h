@@ -30,6 +30,11 @@ static inline const uint8_t *csystem_blank(void) {
     return blank;
 }
 
+// Adds `count` to an aligned counter in one step, and returns its value before.
+static inline intptr_t csystem_fetch_add(void *counter, intptr_t count) {
+    return __atomic_fetch_add((intptr_t *)counter, count, __ATOMIC_RELAXED);
+}
+
 // CRC32C (Castagnoli) over `count` bytes, continuing from `crc`. 0 and 0 for an empty input.
 #if defined(__x86_64__)
 __attribute__((target("sse4.2"))) static inline uint32_t csystem_crc32c_hardware(
