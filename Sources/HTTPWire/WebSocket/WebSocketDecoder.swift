@@ -36,6 +36,12 @@ public struct WebSocketDecoder: Sendable {
     private var validator = UTF8Validator()
     private var failure: WebSocketFailure?
     private var hasClosed = false
+    /// A copy of the first frames of `input`: whole texts, with their payloads unmasked.
+    private var unmasked = Bytes()
+    private var isUnmaskedASCII = false
+
+    /// Texts share a copy up to this size. One that is kept keeps the whole copy in memory.
+    private static let sharedBytesMaximum = 4 << 10
 
     public init(role: Role, limits: WebSocketLimits) {
         self.role = role
@@ -78,6 +84,7 @@ public struct WebSocketDecoder: Sendable {
 
     private mutating func forgetAll() {
         input.removeAll()
+        unmasked = Bytes()
         message = []
         control = []
         frame = nil
@@ -160,17 +167,35 @@ extension WebSocketDecoder {
         else { return nil }
         let whole = input.take(atMost: shape.headCount + shape.payloadCount)
         let payload = whole.suffix(from: shape.headCount)
-        guard let key = shape.key else {
+        guard role == .server else {
             try check(payload)
             return payload
         }
-        var array = payload.withUnsafeBytes { [UInt8]($0) }
-        let isASCII = array.withUnsafeMutableBytes {
-            WebSocketMask.apply(key, at: 0, from: UnsafeRawBufferPointer($0), to: $0)
-        }
-        let text = Bytes(array)
-        if !isASCII { try check(text) }
+        if unmasked.isEmpty { unmaskTexts(at: front, firstCount: whole.count) }
+        let text = unmasked.slice(shape.headCount..<whole.count)
+        unmasked = whole.count < unmasked.count ? unmasked.suffix(from: whole.count) : Bytes()
+        if !isUnmaskedASCII { try check(text) }
         return text
+    }
+
+    /// Unmasks the first text of `front`, and the small ones that follow it, in one copy.
+    private mutating func unmaskTexts(at front: Bytes, firstCount: Int) {
+        let source = front.slice(0..<max(firstCount, min(front.count, Self.sharedBytesMaximum)))
+        var copy = source.withUnsafeBytes { [UInt8]($0.assumingMemoryBound(to: UInt8.self)) }
+        var (end, isASCII) = (0, true)
+        copy.withUnsafeMutableBytes { copy in
+            while let shape = WholeText(at: source.suffix(from: end), isMasked: true),
+                let key = shape.key
+            {
+                let start = end + shape.headCount
+                end = start + shape.payloadCount
+                let text = UnsafeMutableRawBufferPointer(rebasing: copy[start..<end])
+                if !WebSocketMask.apply(key, at: 0, from: UnsafeRawBufferPointer(text), to: text) {
+                    isASCII = false
+                }
+            }
+        }
+        (unmasked, isUnmaskedASCII) = (Bytes(copy).slice(0..<end), isASCII)
     }
 
     private func check(_ text: Bytes) throws(WebSocketFailure) {

@@ -58,6 +58,25 @@ struct WebSocketDecoderTests {
         }
     }
 
+    @Test("texts that arrive together keep their masks, and an invalid one ends them")
+    func manyTexts() {
+        var (stream, expected) = (ByteWriter(), [WebSocketMessage]())
+        for count in 0..<200 {
+            let text = Bytes(String(repeating: count % 70 == 1 ? "é" : "a", count: count))
+            stream.writeRaw(WebSocketEncoder.text(text, mask: UInt32(count) &* 0x9E37_79B9))
+            expected.append(.text(text))
+            guard count % 90 == 0 else { continue }
+            stream.writeRaw(WebSocketEncoder.binary(text, mask: 7))
+            expected.append(.binary(text))
+        }
+        stream.writeRaw(WebSocketEncoder.text([0xFF], mask: 7))
+        let bytes = stream.take()
+        let wanted = SocketOutcome(messages: expected, closeCode: 1_007)
+        for cut in stride(from: 0, to: bytes.count, by: 997) {
+            #expect(messages(in: bytes, cutAt: [cut], role: .server) == wanted)
+        }
+    }
+
     @Test("payloads of every length are unmasked, in pieces of any size")
     func masks() {
         var random = SeededRandom(seed: 6_455)
