@@ -111,14 +111,21 @@ public struct OpenFile: ~Copyable {
 
     /// Writes `count` zeros from the start of the file, also in synced pieces.
     public func writeZeros(_ count: Int, afterPiece: () -> Void = {}) throws(SystemCallFailure) {
-        let zeros = [UInt8](repeating: 0, count: min(count, Self.pieceBytes))
+        // Linux caches a file in units as large as the writes that made it. Each later write and
+        // sync visits all blocks of its unit, so small units make the log's batches cheaper.
+        let zeros = [UInt8](repeating: 0, count: 32 << 10)
         var offset = 0
         while offset < count {
-            let piece = min(zeros.count, count - offset)
-            let code = zeros.withUnsafeBytes {
-                writeAll(UnsafeRawBufferPointer(rebasing: $0[..<piece]), at: offset)
+            let piece = min(Self.pieceBytes, count - offset)
+            for start in stride(from: 0, to: piece, by: zeros.count) {
+                let code = zeros.withUnsafeBytes {
+                    let part = UnsafeRawBufferPointer(rebasing: $0.prefix(piece - start))
+                    return writeAll(part, at: offset + start)
+                }
+                guard code == 0 else {
+                    throw SystemCallFailure("pwrite", code: code, subject: path)
+                }
             }
-            guard code == 0 else { throw SystemCallFailure("pwrite", code: code, subject: path) }
             try synchronizeData()
             afterPiece()
             offset += piece

@@ -152,6 +152,7 @@ public struct ReadBuffer: ~Copyable {
 
     /// Copies the first `count` bytes.
     public func bytes(_ count: Int) -> Bytes {
-        Bytes([UInt8](UnsafeRawBufferPointer(rebasing: space[..<count])))
+        // An array that is made from raw bytes looks up its own type each time.
+        withBytes(count) { Bytes([UInt8]($0.assumingMemoryBound(to: UInt8.self))) }
     }
 }
