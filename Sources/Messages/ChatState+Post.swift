@@ -35,14 +35,52 @@ extension ChatState {
             noteMentions(in: post.body, by: post.sender, at: head, except: blockers)
             if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
         }
+        return announceMessage(of: member, seen: seen, at: position.index, into: &effects)
+    }
+
+    /// Does the same for a plain message that is new and breaks no rule. Otherwise it returns nil
+    /// and changes nothing.
+    mutating func post(
+        _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
+        into effects: inout [AppliedChange]
+    ) -> MessageOutcome? {
+        let (key, hash) = (post.key, post.key.hash)
+        guard post.text.count <= rules.limits.textScalarsMaximum,
+            let member = memberIndex(of: key.sender),
+            case nil = key.id.refusal(at: position.time),
+            case nil = refusalToWrite(by: member, at: position.time, isMessage: true),
+            index.position(of: key, hash: hash, in: entries) == nil
+        else { return nil }
+        if let id = post.follows,
+            index.position(of: MessageKey(sender: key.sender, id: id), in: entries) == nil
+        {
+            return nil
+        }
+        noteID(key, of: member, rules, into: &effects)
+        let seen = post.seen.flatMap {
+            raise(member, delivered: nil, read: $0, at: position.index, knowing: Findings())
+        }
+        let time = entryTime(at: position.time)
+        entries.append(post, at: time)
+        aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
+        index.noteLast(of: entries, key: key, hash: hash)
+        noteMessage(by: key.sender)
+        changedAt = position.index
+        return announceMessage(of: member, seen: seen, at: position.index, into: &effects)
+    }
+
+    /// The effects and the reply of the newest entry, which is a message of this member.
+    @inline(__always)
+    private mutating func announceMessage(
+        of member: Int, seen: Mark?, at index: LogIndex, into effects: inout [AppliedChange]
+    ) -> MessageOutcome {
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let mark = noteOwnMessage(of: member, at: position.index) ?? seen {
+        if let mark = noteOwnMessage(of: member, at: index) ?? seen {
             effects.append(.marked(mark, left: unread(of: member)))
         }
         return MessageOutcome(
-            posted: Posted(
-                seq: head, ord: entries.ord, time: time, isDuplicate: false, recipients: []),
-            by: post.sender, to: members.count <= Self.recipientsMembersMaximum ? readers : [])
+            messageAt: entries.end, by: members[member].user,
+            to: members.count <= Self.recipientsMembersMaximum ? readers : [])
     }
 
     /// The refusal of the post's id, or the answer to a repeat. Nil for a new id.
@@ -76,12 +114,21 @@ extension ChatState {
         _ member: Int, of post: Post, at position: AppliedPosition, _ rules: MessageRules,
         _ findings: Findings, into effects: inout [AppliedChange]
     ) -> Mark? {
-        if rules.isThirdFormat, members[member].newestID == .zero {
-            effects.append(.answered(chat: chat, user: post.sender, membersVersion: membersVersion))
-        }
-        members[member].newestID = max(members[member].newestID, post.clientID.time)
+        noteID(
+            MessageKey(sender: post.sender, id: post.clientID), of: member, rules, into: &effects)
         guard let seen = post.seen else { return nil }
         return raise(member, delivered: nil, read: seen, at: position.index, knowing: findings)
+    }
+
+    @inline(__always)
+    private mutating func noteID(
+        _ key: MessageKey, of member: Int, _ rules: MessageRules,
+        into effects: inout [AppliedChange]
+    ) {
+        if rules.isThirdFormat, members[member].newestID == .zero {
+            effects.append(.answered(chat: chat, user: key.sender, membersVersion: membersVersion))
+        }
+        members[member].newestID = max(members[member].newestID, key.id.time)
     }
 
     /// The open entry that `post` repeats.

@@ -12,6 +12,27 @@ public enum DeliveryEvent: Hashable, Sendable {
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
 }
 
+extension [DeliveryEvent] {
+    /// Of the last event, if that has an entry.
+    var lastReaders: [UserID] {
+        guard !isEmpty, case .appended(_, _, let readers, _) = self[count - 1] else { return [] }
+        return readers
+    }
+}
+
+extension ByteReader {
+    fileprivate mutating func readUsers(probably known: [UserID]) throws(DecodeFailure) -> [UserID]
+    {
+        var ahead = self
+        guard try ahead.read(UInt32.self) == known.count else { return try readList() }
+        for user in known {
+            guard try ahead.read(UserID.self) == user else { return try readList() }
+        }
+        self = ahead
+        return known
+    }
+}
+
 extension DeliveryEvent: ByteCodable {
     enum Tag {
         static let appended: UInt8 = 0
@@ -28,8 +49,18 @@ extension DeliveryEvent: ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        try self.init(from: &reader, after: [])
+    }
+
+    /// Shares its list of readers with the last of `events`, if they are the same.
+    public init(from reader: inout ByteReader, after events: [DeliveryEvent]) throws(DecodeFailure)
+    {
         switch try reader.read(UInt8.self) {
-        case Tag.appended: self = try reader.readCase(Self.appended)
+        case Tag.appended:
+            self = .appended(
+                chat: try reader.read(), entry: try reader.read(),
+                readers: try reader.readUsers(probably: events.lastReaders),
+                removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
         case let tag: throw reader.unknown("message effect", tag: tag)
         }

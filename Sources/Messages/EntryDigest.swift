@@ -18,9 +18,28 @@ public enum EntryDigest {
     static func digest(
         of entry: borrowing ChatEntry, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
     ) -> UInt64 {
-        let (time, from, kind, id) = (entry.time, entry.from, entry.kind, entry.clientID)
-        let body = bodyHash(of: entry)
         let target = entry.details.isEmpty ? 0 : entry.amendment?.target.rawValue ?? 0
+        let fields = Fields(
+            time: entry.time, from: entry.from, kind: entry.kind, id: entry.clientID,
+            target: target, body: bodyHash(of: entry))
+        return digest(of: fields, at: seq, ord: ord, after: previous)
+    }
+
+    /// What the header has of an entry besides its position.
+    struct Fields {
+        let time: WallTime
+        let from: UserID
+        let kind: ChatEntry.Kind
+        let id: ClientMessageID?
+        let target: UInt64
+        let body: UInt64
+    }
+
+    static func digest(
+        of fields: Fields, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
+    ) -> UInt64 {
+        let (time, from, kind, id) = (fields.time, fields.from, fields.kind, fields.id)
+        let (target, body) = (fields.target, fields.body)
         return withUnsafeTemporaryAllocation(byteCount: headerBytes, alignment: 8) { header in
             header.storeBytes(of: seq.rawValue.bigEndian, toByteOffset: 0, as: UInt64.self)
             header.storeBytes(of: ord.bigEndian, toByteOffset: 8, as: UInt64.self)

@@ -18,6 +18,8 @@ struct EntryLog: Sendable {
     private struct Piece: Sendable {
         /// The number of entries in the pieces before.
         let first: Int
+        /// It takes no more entries than fit into so many bytes.
+        let limit: Int
         var places: [Place] = []
         var content: ByteWriter
 
@@ -74,6 +76,24 @@ struct EntryLog: Sendable {
         let piece = openPiece(for: entry.encodedBytesEstimate)
         let start = pieces[piece].content.count
         entry.encodeContent(into: &pieces[piece].content)
+        noteContent(from: start, in: piece)
+    }
+
+    /// The same for the entry of a plain message.
+    mutating func append(_ post: PlainPost, at time: WallTime) {
+        (end.head, end.ord, end.time) = (end.head.next, end.ord + 1, time)
+        let fields = EntryDigest.Fields(
+            time: time, from: post.key.sender, kind: .message, id: post.key.id, target: 0,
+            body: XXH64.hash(post.text))
+        end.digest = EntryDigest.digest(of: fields, at: end.head, ord: end.ord, after: end.digest)
+        let piece = openPiece(for: post.contentBytes)
+        let start = pieces[piece].content.count
+        post.encodeContent(at: time, into: &pieces[piece].content)
+        noteContent(from: start, in: piece)
+    }
+
+    /// The bytes of the piece from `start` on are the entry at `end`.
+    private mutating func noteContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count
         count += 1
         bytesCount += stop - start
@@ -83,13 +103,16 @@ struct EntryLog: Sendable {
 
     /// The index of the piece for an entry of this size.
     private mutating func openPiece(for bytes: Int) -> Int {
-        let limit = min(max(bytesCount / 8, Self.pieceBytesMinimum), Self.pieceBytesMaximum)
-        if let last = pieces.indices.last, pieces[last].content.count + bytes <= limit {
+        if let last = pieces.indices.last, pieces[last].content.count + bytes <= pieces[last].limit
+        {
             return last
         }
+        let limit = min(max(bytesCount / 8, Self.pieceBytesMinimum), Self.pieceBytesMaximum)
         // Most chats are short, so the first piece reserves no more than its first entry needs.
         let content = ByteWriter(reserving: pieces.isEmpty ? bytes : max(limit, bytes))
-        pieces.append(Piece(first: count, content: content))
+        var piece = Piece(first: count, limit: limit, content: content)
+        if count > 0 { piece.places.reserveCapacity(limit / (bytesCount / count)) }
+        pieces.append(piece)
         return pieces.count - 1
     }
 
@@ -218,10 +241,16 @@ struct EntryLog: Sendable {
     /// Writes an entry as `ChatEntry.encode(into:)` does.
     func encodeEntry(at seq: SequenceNumber, into writer: inout ByteWriter) {
         let (piece, offset) = find(seq)
-        writer.write(seq)
-        writer.write(ord(at: seq))
-        writer.write(pieces[piece].places[offset].digest)
-        writer.writeRaw(content(of: offset, in: piece))
+        let (place, range) = (pieces[piece].places[offset], pieces[piece].range(of: offset))
+        let ord = base.ord + UInt64(place.messages)
+        pieces[piece].content.withUnsafeBytes { content in
+            writer.write(atMost: 24 + range.count) { pen in
+                pen.writeLittleEndian(seq.rawValue)
+                pen.writeLittleEndian(ord)
+                pen.writeLittleEndian(place.digest)
+                pen.write(UnsafeRawBufferPointer(rebasing: content[range]))
+            }
+        }
     }
 
     /// Writes the contents of all entries.

@@ -35,6 +35,9 @@ extension MessageCommand {
 }
 
 extension MessageCommand: ByteCodable {
+    static let postTag: UInt8 = 0
+    static let followingPostTag: UInt8 = 3
+
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .post(let post):
@@ -44,7 +47,7 @@ extension MessageCommand: ByteCodable {
                 return writer.write(
                     extras.editedFields, extras.reactor, extras.key, extras.blockers)
             }
-            writer.write(UInt8(post.follows == nil ? 0 : 3))
+            writer.write(post.follows == nil ? Self.postTag : Self.followingPostTag)
             writer.write(post)
             if let follows = post.follows { writer.write(follows) }
         case .change(let change): writer.write(tag: 1, change)
@@ -59,10 +62,10 @@ extension MessageCommand: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
-        case 0: self = .post(try reader.read())
+        case Self.postTag: self = .post(try reader.read())
         case 1: self = .change(try reader.read())
         case 2: self = .mark(try reader.readList())
-        case 3:
+        case Self.followingPostTag:
             var post: Post = try reader.read()
             post.follows = try ClientMessageID(from: &reader)
             self = .post(post)

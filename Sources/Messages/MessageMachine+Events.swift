@@ -14,8 +14,7 @@ extension MessageMachine {
     ) {
         switch change {
         case .appended(let chat, let seq, let readers, let removed):
-            // Usually these are all readers. Then nothing is copied.
-            let here = readers.allSatisfy(isHere) ? readers : readers.filter(isHere)
+            let here = Self.readers(among: readers, where: isHere, after: events)
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard !here.isEmpty || removedHere != nil else { return }
             // A closure that uses `self` would copy the whole machine for each entry.
@@ -32,6 +31,21 @@ extension MessageMachine {
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
         case .answered: break
         }
+    }
+
+    /// Usually these are all readers, or those of the event before. Then nothing is copied.
+    private static func readers(
+        among all: [UserID], where isHere: (UserID) -> Bool, after events: [DeliveryEvent]
+    ) -> [UserID] {
+        let count = all.count(where: isHere)
+        guard count > 0 else { return [] }
+        guard count < all.count else { return all }
+        let earlier = events.lastReaders
+        var sharedCount = 0
+        for user in all where sharedCount < earlier.count && user == earlier[sharedCount] {
+            if isHere(user) { sharedCount += 1 }
+        }
+        return sharedCount == count && earlier.count == count ? earlier : all.filter(isHere)
     }
 
     /// Writes the bytes of the same events, and returns their number. It decodes no plain entry.

@@ -78,8 +78,7 @@ public struct MessageMachine: ReplicatedMachine {
     public mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
-        applied = AppliedPosition(
-            index: max(applied.index, position.index), time: position.time)
+        (applied.index, applied.time) = (max(applied.index, position.index), position.time)
         rules.limits = position.rules.limits
         rules.isThirdFormat = position.rules.format >= .third
         guard !hooks.isEmpty else { return outcome(of: command, into: &effects) }
@@ -201,6 +200,34 @@ public struct MessageMachine: ReplicatedMachine {
 
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
+    ) -> MessageOutcome {
+        let plain = command.withUnsafeBytes { bytes in
+            PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
+        }
+        return plain ?? outcome(decoding: command, into: &effects)
+    }
+
+    /// Nil unless the message is added: repeats and refusals take the general path.
+    private mutating func carryOut(
+        _ post: PlainPost, into effects: inout [AppliedChange]
+    ) -> MessageOutcome? {
+        let number = PartitionID.of(chat: post.chat).rawValue
+        let partition = Int(number)
+        guard ownPartitions.contains(number),
+            let slot = chats.openSlot(of: post.chat, in: partition)
+        else { return nil }
+        let before = chats.open[partition].chats[slot].entries.memoryBytes
+        let outcome = chats.open[partition].chats[slot].post(
+            post, at: applied, under: rules, into: &effects)
+        if noteGrowth(from: before, partition, slot) {
+            totals.openMessages += 1
+            newestID = max(newestID, post.key.id.time)
+        }
+        return outcome
+    }
+
+    @inline(never) private mutating func outcome(
+        decoding command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         let decoded: MessageCommand
         var findings = Findings()

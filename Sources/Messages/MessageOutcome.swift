@@ -3,19 +3,22 @@ public import Base
 /// The reply of `apply` to a `MessageCommand`. It is only encoded on the replica on which a request
 /// waits for it.
 public struct MessageOutcome: MachineReply {
-    /// Without the recipients of a message.
-    private let reply: MessageReply
-    /// The members of the chat, and the one who sent the message.
-    private var readers: [UserID] = []
-    private var sender: UserID?
+    private enum Form: Sendable {
+        /// A new message, whose `recipients` still include its sender.
+        case added(Posted, sender: UserID)
+        /// Indirect, so that the usual outcome is cheap to pass on.
+        indirect case other(MessageReply)
+    }
 
-    init(_ reply: MessageReply) { self.reply = reply }
+    private let form: Form
+
+    init(_ reply: MessageReply) { form = .other(reply) }
 
     /// - Parameter readers: all members of the chat, or none if the reply shall name no recipients.
-    init(posted: Posted, by sender: UserID, to readers: [UserID]) {
-        reply = .posted(posted)
-        self.sender = sender
-        self.readers = readers
+    init(messageAt end: ChatPosition, by sender: UserID, to readers: [UserID]) {
+        let posted = Posted(
+            seq: end.head, ord: end.ord, time: end.time, isDuplicate: false, recipients: readers)
+        form = .added(posted, sender: sender)
     }
 
     static func refused(_ refusal: MessageRefusal) -> MessageOutcome {
@@ -24,7 +27,17 @@ public struct MessageOutcome: MachineReply {
 
     /// The `MessageReply`.
     public func encoded() -> Bytes {
-        guard case .posted(let posted) = reply, let sender else { return reply.encoded() }
-        return posted.encodedReply(to: readers, by: sender)
+        var writer = ByteWriter(reserving: 64)
+        encode(into: &writer)
+        return writer.take()
+    }
+
+    public func encoded(in arena: inout ByteArena) -> Bytes { arena.make(encode) }
+
+    private func encode(into writer: inout ByteWriter) {
+        switch form {
+        case .added(let posted, let sender): posted.encodeReply(without: sender, into: &writer)
+        case .other(let reply): reply.encode(into: &writer)
+        }
     }
 }

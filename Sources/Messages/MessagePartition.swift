@@ -21,12 +21,7 @@ struct MessagePartition: Sendable {
 
     /// Lends a chat: a copy costs more than most reads.
     func withChat<Result>(at slot: Int, _ body: (borrowing ChatState) -> Result) -> Result {
-        chats.withUnsafeBufferPointer { chats in
-            guard let first = chats.baseAddress, chats.indices.contains(slot) else {
-                unreachable("chat \(slot) of \(chats.count)")
-            }
-            return body(first.advanced(by: slot).pointee)
-        }
+        chats.read(at: slot, body)
     }
 
     /// In order of their chats' ids.

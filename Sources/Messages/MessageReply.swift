@@ -103,29 +103,37 @@ extension MessageReply: ByteCodable {
 
 extension Posted: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        encodePlace(into: &writer)
-        writer.write(list: recipients)
+        writer.write(seq, ord, time, isDuplicate, recipients)
     }
 
-    /// All but the recipients.
-    private func encodePlace(into writer: inout ByteWriter) {
-        writer.write(seq, ord, time, isDuplicate)
-    }
-
-    /// The reply to this message. Its recipients are all `readers` but the sender.
-    func encodedReply(to readers: [UserID], by sender: UserID) -> Bytes {
-        var writer = ByteWriter(reserving: 48 + readers.count * 8)
-        writer.write(MessageReply.postedTag)
-        encodePlace(into: &writer)
-        let place = writer.count
-        writer.write(UInt32(0))
-        var count: UInt32 = 0
-        for reader in readers where reader != sender {
-            writer.write(reader)
-            count += 1
+    /// Writes the `MessageReply`, and leaves the sender out of the recipients.
+    func encodeReply(without sender: UserID, into writer: inout ByteWriter) {
+        writer.write(atMost: 30 + recipients.count * 8) { pen in
+            pen.write(MessageReply.postedTag)
+            pen.writeLittleEndian(seq.rawValue)
+            pen.writeLittleEndian(ord)
+            pen.writeLittleEndian(time.milliseconds)
+            pen.write(UInt8(isDuplicate ? 1 : 0))
+            pen.writeLittleEndian(UInt32(recipients.count { $0 != sender }))
+            for user in recipients where user != sender { pen.writeLittleEndian(user.rawValue) }
         }
-        writer.overwrite(count, at: place)
-        return writer.take()
+    }
+
+    /// Decodes a `MessageReply.posted`; nil for all other bytes.
+    ///
+    /// - Parameter spare: an array whose memory the recipients take over.
+    public init?(reply: Bytes, reusing spare: inout [UserID]) {
+        var reader = ByteReader(reply)
+        spare.removeAll(keepingCapacity: true)
+        do throws(DecodeFailure) {
+            guard try reader.read(UInt8.self) == MessageReply.postedTag else { return nil }
+            (seq, ord, time, isDuplicate) = try reader.readFields()
+            for _ in 0..<(try reader.read(UInt32.self)) { spare.append(try reader.read()) }
+            try reader.expectEnd()
+        } catch {
+            return nil
+        }
+        (recipients, spare) = (spare, [])
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -104,9 +104,12 @@ public struct MessageBody: Hashable, Sendable {
 
 extension Post: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(chat)
-        writer.write(sender)
-        writer.write(clientID)
+        writer.write(atMost: 32) { [chat, sender, clientID] pen in
+            pen.writeLittleEndian(chat.rawValue)
+            pen.writeLittleEndian(sender.rawValue)
+            pen.writeBigEndian(clientID.high)
+            pen.writeBigEndian(clientID.low)
+        }
         writer.write(body)
         writer.write(optional: seen)
     }

@@ -17,6 +17,16 @@ extension MessageMachine {
 
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         guard chats.lastSeal.number > 0 else { return nil }
+        let isNew = command.withUnsafeBytes { [newestSealedID] bytes in
+            guard let post = PlainPost(bytes), post.seen == nil else { return false }
+            return min(post.key.id.time, (post.follows ?? post.key.id).time) > newestSealedID
+        }
+        return isNew ? nil : lookUp(decoding: command, at: now)
+    }
+
+    @inline(never) private func lookUp(decoding command: Bytes, at now: WallTime)
+        -> MachineResponse?
+    {
         var lookup = Lookup(command: command)
         switch Self.decode(command) {
         case .post(let post):
