@@ -81,11 +81,7 @@ extension NodeInstance {
                 directives.append(.sendToClient(connection, bytes))
             case .close(let connection): directives.append(.closeClient(connection))
             case .tell(let node, let message):
-                peers.send(
-                    PeerSection(
-                        kind: .connectedUsers, group: ReplicaGroupID(0),
-                        body: message.encoded()),
-                    to: node, over: .bulk)
+                peers.sendBulk(.connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node)
             case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
             case .work(let request, let work):
                 startWork(WorkRequest(work), for: .gateway(request), into: &directives)
@@ -138,9 +134,8 @@ extension NodeInstance {
 
     /// A sender learns which recipients are offline, but not of those who hide it from the sender.
     mutating func answer(
-        _ request: RequestID, of sender: UserID, with posted: Posted, at moment: Moment
+        _ request: RequestID, of sender: UserID, with posted: inout Posted, at moment: Moment
     ) {
-        var posted = posted
         let open = replicas.check(&posted.recipients, of: sender, tables.accounts)
         guard
             open.isEmpty || tables.format < .rules

@@ -25,6 +25,8 @@ package struct PeerLinks: Sendable {
     private var clocks = PeerClocks()
     /// Emptied at the end of each turn; the arrays keep their capacity.
     private var outgoing: SortedMap<Route, [PeerSection]> = SortedMap()
+    /// For the bodies of requests and results.
+    private var arena = ByteArena(blockBytes: 16 << 10)
     private var dropped = DroppedMessageCounters()
     private var directives = DirectiveQueue<PeeringDirective>()
 
@@ -172,6 +174,21 @@ package struct PeerLinks: Sendable {
         outgoing[Route(node: node, channel: channel), default: []].append(section)
     }
 
+    mutating func send(_ request: RoutedRequest, to node: NodeID) {
+        sendBulk(.request, arena.make(request.encode), of: request.group, to: node)
+    }
+
+    mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
+        let body = arena.make { result.encode(for: requester.request, into: &$0) }
+        sendBulk(.reply, body, of: group, to: requester.node)
+    }
+
+    mutating func sendBulk(
+        _ kind: PeerSection.Kind, _ body: Bytes, of group: ReplicaGroupID, to node: NodeID
+    ) {
+        send(PeerSection(kind: kind, group: group, body: body), to: node, over: .bulk)
+    }
+
     /// The bulk connection broke: its messages are lost.
     mutating func discardBulk(to node: NodeID) {
         outgoing.removeValue(forKey: Route(node: node, channel: .bulk))
@@ -185,7 +202,7 @@ package struct PeerLinks: Sendable {
         clocks.noteRunning(at: moment.monotonic)
         for route in outgoing.keys {
             var sections: [PeerSection] = []
-            outgoing.update(route) { swap(&sections, &$0) }
+            outgoing.update(route) { if !$0.isEmpty { swap(&sections, &$0) } }
             guard !sections.isEmpty else { continue }
             sendFrames(sections, over: route, at: moment)
             sections.removeAll(keepingCapacity: true)

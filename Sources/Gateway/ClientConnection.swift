@@ -40,12 +40,14 @@ struct ClientConnection: Sendable {
     /// Takes the output; nil if it is empty.
     mutating func takeOutput() -> Bytes? {
         guard !output.isEmpty else { return nil }
-        usualOutput = min(output.count * 3 / 2 + Self.spareBytes, Self.usualMaximum)
+        // Small receipts and large pushes often take turns, so the size falls slowly.
+        let wanted = max(output.count * 3 / 2 + Self.spareBytes, usualOutput * 3 / 4)
+        usualOutput = min(wanted, Self.usualMaximum)
         return output.take()
     }
 
     private static let spareBytes = 64
-    private static let usualMaximum = 2_048
+    private static let usualMaximum = 8 << 10
 
     /// Whether the session is open and less than `limit` bytes wait for its socket. Mutating, so
     /// that the value is not copied.

@@ -5,6 +5,8 @@ import Base
 struct SentPushes: Sendable {
     static let countMaximum = 512
     private static let bytesMaximum = 256 << 10
+    /// With fewer pushes, a block of the arena would be mostly empty.
+    private static let sharingCountMinimum = 16
 
     /// The number of the newest push.
     private(set) var last: UInt64 = 0
@@ -12,8 +14,15 @@ struct SentPushes: Sendable {
     private var pushes: [ClientSession.Push?] = []
     private var front = 0
     private var bytes = 0
+    private var arena = ByteArena()
 
     private var count: Int { pushes.count - front }
+
+    /// Copies bytes for the next push, which no other session gets. Such pushes are forgotten in
+    /// their order, so they can share memory.
+    mutating func copy(_ bytes: Bytes) -> Bytes {
+        count < Self.sharingCountMinimum ? bytes.detached() : arena.make { $0.writeRaw(bytes) }
+    }
 
     /// Returns the number of the push.
     mutating func add(_ push: ClientSession.Push) -> UInt64 {
@@ -27,7 +36,7 @@ struct SentPushes: Sendable {
     mutating func acknowledge(through number: UInt64) {
         while count > last - min(number, last) { forgetOldest() }
         // An idle session takes no memory.
-        if count == 0 { (pushes, front) = ([], 0) }
+        if count == 0 { (pushes, front, arena) = ([], 0, ByteArena()) }
     }
 
     /// Nil if some are forgotten, or the number was never given.

@@ -22,6 +22,14 @@ struct SessionTable: Sendable {
         sessions.update(connection) { $0.takeNumber(for: push) } ?? nil
     }
 
+    /// Copies bytes for a push.
+    ///
+    /// - Parameter receiver: nil if several sessions may get it.
+    mutating func copy(_ bytes: Bytes, for receiver: ConnectionID?) -> Bytes {
+        guard let receiver else { return bytes.detached() }
+        return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()
+    }
+
     func isPresent(_ user: UserID) -> Bool { connectionsByUser[user] != nil }
 
     /// Every session of `user`, ascending.

@@ -45,9 +45,11 @@ enum StoredRecord: Hashable {
             writer.write(group.rawValue)
             writer.write(entries[0].index.rawValue)
             writer.writeList(entries) { writer, entry in
-                writer.write(entry.term.rawValue)
-                writer.write(entry.kind.rawValue)
-                writer.writeCounted(entry.payload)
+                writer.write(atMost: Self.entryOverheadBytes + entry.payload.count) { pen in
+                    pen.writeLittleEndian(entry.term.rawValue)
+                    pen.write(entry.kind.rawValue)
+                    pen.writeCounted(entry.payload)
+                }
             }
         case .hardState(let group, let term, let vote):
             writer.write(Kind.hardState.rawValue)

@@ -26,7 +26,12 @@ public struct WriteAheadLog: Sendable {
     struct Segment: Hashable, Sendable {
         let sequence: UInt64
         let capacity: Int
-        var name: FileName { SegmentNames.segment(sequence) }
+        let name: FileName
+
+        init(sequence: UInt64, capacity: Int) {
+            (self.sequence, self.capacity) = (sequence, capacity)
+            name = SegmentNames.segment(sequence)
+        }
     }
 
     struct Flight: Sendable {
@@ -153,6 +158,7 @@ public struct WriteAheadLog: Sendable {
             queue.last.map { $0.bytes + bytes > settings.batchBytesMaximum } ?? true
         if needsBatch {
             queue.append(QueuedBatch(token: StorageToken(.log, number: nextToken)))
+            queue[queue.count - 1].records.reserveCapacity(8)
             nextToken += 1
         }
         let last = queue.count - 1
@@ -175,6 +181,7 @@ public struct WriteAheadLog: Sendable {
     public mutating func flush(into directives: inout [StorageDirective]) -> StorageToken? {
         guard flight == nil, !queue.isEmpty else { return nil }
         let batch = queue.removeFirst()
+        directives.reserveCapacity(directives.count + 3)
         let bytes = Frame.paddedBytes(ofPayload: batch.bytes)
         let current = segments[segments.count - 1]
         let oldest: UInt64
@@ -244,9 +251,10 @@ public struct WriteAheadLog: Sendable {
         var stored: [StoredRecord] = []
         stored.reserveCapacity(records.count)
         for record in records {
-            let before = ledgers[record.group]?.oldestSegment
+            let before = ledgers.update(record.group) { $0.oldestSegment } ?? nil
             let kept = ledgers[record.group, default: GroupLedger()].apply(record, at: place)
-            if ledgers[record.group]?.oldestSegment != before { oldestOfLedgers = nil }
+            let after = ledgers.update(record.group) { $0.oldestSegment } ?? nil
+            if after != before { oldestOfLedgers = nil }
             if let kept { stored.append(kept) }
             if case .replicaRemoved(let group) = record { ledgers[group] = nil }
         }

@@ -74,6 +74,11 @@ public struct PeeringInstance: Sendable {
         openLink(to: peer, channel) != nil
     }
 
+    private func link(with connection: ConnectionID) -> Int? {
+        let links = links.span
+        return links.indices.first { links[$0].connection == connection }
+    }
+
     /// Reads the links in place: they are large, and each message to a peer asks.
     func openLink(to peer: NodeID, _ channel: PeerChannel) -> Int? {
         links.indices.first {
@@ -140,15 +145,14 @@ public struct PeeringInstance: Sendable {
         _ sections: [PeerSection], to peer: NodeID, over channel: PeerChannel, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) -> Bool {
-        guard let index = links.firstIndex(where: { $0.peer == peer && $0.channel == channel }),
+        guard let index = openLink(to: peer, channel),
             case .open(let connection, let incarnation) = links[index].state
         else { return false }
         let frame = PeerFrame(
             format: links[index].format, kind: .sections, sender: identity.incarnation,
             receiver: incarnation,
-            durableFrame: durableFrame, wall: moment.wall,
-            payload: PeerSection.encode(sections))
-        directives.append(.send(connection, frame.encoded()))
+            durableFrame: durableFrame, wall: moment.wall, payload: Bytes())
+        directives.append(.send(connection, frame.encoded(with: sections)))
         return true
     }
 
@@ -177,7 +181,7 @@ public struct PeeringInstance: Sendable {
         }
         if trialConnected(connection, at: moment, into: &directives) { return }
         if detourConnected(connection, into: &directives) { return }
-        guard let index = links.firstIndex(where: { $0.connection == connection }) else {
+        guard let index = link(with: connection) else {
             directives.append(.close(connection))
             return
         }
@@ -201,7 +205,7 @@ public struct PeeringInstance: Sendable {
             return
         }
         if endDetour(connection, into: &directives) { return }
-        guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
+        guard let index = link(with: connection) else { return }
         if links[index].channel == .consensus {
             directives.append(.observe(.unreachable(links[index].peer)))
         }
@@ -237,7 +241,7 @@ public struct PeeringInstance: Sendable {
         endCall(connection, call?.isChallenged == true ? .failed : .hungUp, into: &directives)
         if failTrial(connection, .closedByPeer, at: moment.monotonic) { return }
         if endDetour(connection, into: &directives) { return }
-        guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
+        guard let index = link(with: connection) else { return }
         guard case .greeting = links[index].state else {
             return lose(index, at: moment.monotonic, into: &directives)
         }
@@ -251,7 +255,7 @@ public struct PeeringInstance: Sendable {
     ) {
         let refusal = PeerLinkStatus.Refusal.failedTLS(reason: reason)
         failTrial(connection, refusal, at: moment.monotonic)
-        guard let index = links.firstIndex(where: { $0.connection == connection }),
+        guard let index = link(with: connection),
             case .greeting = links[index].state
         else { return }
         failGreeting(index, refusal, at: moment.monotonic, into: &directives)
@@ -262,7 +266,7 @@ public struct PeeringInstance: Sendable {
         into directives: inout [PeeringDirective]
     ) {
         do throws(PeerFrameFailure) {
-            if let index = links.firstIndex(where: { $0.connection == connection }) {
+            if let index = link(with: connection) {
                 links[index].decoder.append(bytes)
                 links[index].heardAt = moment.monotonic
                 links[index].watch.silentChecks = 0
@@ -288,7 +292,7 @@ public struct PeeringInstance: Sendable {
     public mutating func backlogChanged(
         _ connection: ConnectionID, to bytes: Int, into directives: inout [PeeringDirective]
     ) {
-        guard let index = links.firstIndex(where: { $0.connection == connection }) else {
+        guard let index = link(with: connection) else {
             return limitDetour(connection, backlog: bytes, into: &directives)
         }
         if bytes < links[index].backlogBytes { links[index].watch.unansweredChecks = 0 }
@@ -442,7 +446,7 @@ public struct PeeringInstance: Sendable {
         unauthenticated.removeValue(forKey: connection)
         endCall(connection, .failed, into: &directives)
         failTrial(connection, .rejected(reason), at: moment.monotonic)
-        guard let index = links.firstIndex(where: { $0.connection == connection }) else { return }
+        guard let index = link(with: connection) else { return }
         lose(index, at: moment.monotonic, into: &directives)
         if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }
     }

@@ -10,17 +10,19 @@ public enum CommandEnvelope {
     }
 
     /// All commands of a turn in one buffer, which their entries share.
-    static func wrap(_ commands: [Bytes], at time: WallTime) -> [Bytes] {
-        var writer = ByteWriter(reserving: commands.reduce(0) { $0 + 8 + $1.count })
-        for command in commands {
-            writer.write(time.milliseconds)
-            writer.writeRaw(command)
+    static func wrap(_ commands: [QueuedRequest], at time: WallTime, into payloads: inout [Bytes]) {
+        var writer = ByteWriter()
+        writer.write(atMost: commands.reduce(0) { $0 + 8 + $1.payload.count }) { pen in
+            for command in commands {
+                pen.writeLittleEndian(time.milliseconds)
+                command.payload.withUnsafeBytes { pen.write($0) }
+            }
         }
-        let all = writer.take()
         var start = 0
-        return commands.map { command in
-            defer { start += 8 + command.count }
-            return all.slice(start..<start + 8 + command.count)
+        for command in commands {
+            let end = start + 8 + command.payload.count
+            payloads.append(writer.written(start..<end))
+            start = end
         }
     }
 

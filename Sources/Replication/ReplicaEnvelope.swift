@@ -32,8 +32,14 @@ public struct ReplicaEnvelope<Content: ByteCodable>: ByteCodable {
 
 extension ReplicaEnvelope<RaftMessage> {
     static func encode(
-        _ message: RaftMessage, from sender: ReplicaID, to receiver: ReplicaID
+        _ message: RaftMessage, from sender: ReplicaID, to receiver: ReplicaID,
+        in arena: inout ByteArena
     ) -> Bytes {
-        ReplicaEnvelope(from: sender, to: receiver, content: message).encoded()
+        let envelope = ReplicaEnvelope(from: sender, to: receiver, content: message)
+        let bytes = 16 + message.encodedBytesEstimate
+        guard bytes > 1 << 10 else { return arena.encode(envelope) }
+        var writer = ByteWriter(reserving: bytes)
+        envelope.encode(into: &writer)
+        return writer.take()
     }
 }

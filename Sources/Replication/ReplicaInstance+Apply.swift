@@ -15,7 +15,7 @@ extension ReplicaInstance {
             case .persist(let write): record(write, into: &directives)
             case .send(let message, let member):
                 let letter = ReplicaEnvelope.encode(
-                    message, from: raft.identity.replica, to: member.replica)
+                    message, from: raft.identity.replica, to: member.replica, in: &arena)
                 directives.append(.send(letter, to: member))
             case .apply(let entries): apply(entries, into: &directives)
             case .readReady(let batches, let index): reads.confirm(batches, at: index)
@@ -45,13 +45,18 @@ extension ReplicaInstance {
     private mutating func apply(
         _ entries: [LogEntry], into directives: inout [ReplicaDirective]
     ) {
+        var (position, afterEnd) = (presentPosition(), resultOfEnd())
         for entry in entries {
             invariant(
                 entry.index == applied.next, "\(group) applies \(entry.index) after \(applied)")
-            if entry.kind == .rules, !adoptRules(of: entry, into: &directives) { return }
+            if entry.kind == .rules {
+                guard adoptRules(of: entry, into: &directives) else { return }
+                (position, afterEnd) = (presentPosition(), resultOfEnd())
+            }
             let lastSeal = machine.lastSeal.number
             let effectsCount = effects.count
-            let reply = apply(entry)
+            let reply =
+                if case nil = afterEnd { apply(entry, at: &position) } else { Machine.Reply?.none }
             applied = entry.index
             if machine.lastSeal.number != lastSeal { noteSeal(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
@@ -62,17 +67,29 @@ extension ReplicaInstance {
                 if isOurs, !waiting.needsReply { continue }
                 // Encoded only here, because most replicas have no waiting request.
                 let answer: RequestResult =
-                    isOurs
-                    ? loggedRules?.end.map { .ended(successors: $0.successors) }
-                        ?? .done(reply?.encoded() ?? Bytes()) : .lost
+                    isOurs ? afterEnd ?? .done(reply?.encoded(in: &arena) ?? Bytes()) : .lost
                 directives.append(.reply(waiting.requester, answer))
             }
         }
     }
 
+    /// It copies the rules, so entries share it until they change.
+    private mutating func presentPosition() -> AppliedPosition {
+        // The getter of `rules` copies the whole replica.
+        let inForce = (isPlanted(.limitsTakenFromFile) ? nil : loggedRules) ?? rules
+        return AppliedPosition(index: applied, time: logTime, rules: inForce)
+    }
+
+    /// Nil while the group serves. Mutating, so that the replica is not copied.
+    private mutating func resultOfEnd() -> RequestResult? {
+        loggedRules?.end.map { .ended(successors: $0.successors) }
+    }
+
     /// The machine's reply; nil for entries that are not for it.
-    private mutating func apply(_ entry: LogEntry) -> Machine.Reply? {
-        guard entry.kind == .command, loggedRules?.end == nil else { return nil }
+    private mutating func apply(
+        _ entry: LogEntry, at position: inout AppliedPosition
+    ) -> Machine.Reply? {
+        guard entry.kind == .command else { return nil }
         let time: WallTime
         let command: Bytes
         do throws(DecodeFailure) {
@@ -81,10 +98,8 @@ extension ReplicaInstance {
             unreachable("\(group) \(entry.index) holds a command that no leader wrote: \(error)")
         }
         logTime = max(logTime, time)
-        if loggedRules == nil { hasFollowedFile = true }
-        // The getter of `rules` copies the whole replica.
-        let inForce = (isPlanted(.limitsTakenFromFile) ? nil : loggedRules) ?? rules
-        let position = AppliedPosition(index: entry.index, time: logTime, rules: inForce)
+        if case nil = loggedRules { hasFollowedFile = true }
+        (position.index, position.time) = (entry.index, logTime)
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
             hasRepeatedCommand = true
             _ = machine.apply(command, at: position, into: &effects)

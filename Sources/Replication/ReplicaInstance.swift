@@ -45,6 +45,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var stamped: WallTime
     var queuedCommands: [QueuedRequest] = []
     var queuedQueries: [QueuedRequest] = []
+    /// Empty between turns.
+    private var payloads: [Bytes] = []
+    /// For replies and small messages, which leave in the same turn.
+    var arena = ByteArena()
     var held = HeldCommands()
     var seals = SealState()
     var pending = PendingProposals()
@@ -186,7 +190,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         let time = stamp(clock, at: now)
         passLookups(&queued, at: time, into: &directives)
         guard !queued.isEmpty else { return translate(at: now, into: &directives) }
-        let payloads = CommandEnvelope.wrap(queued.map(\.payload), at: time)
+        CommandEnvelope.wrap(queued, at: time, into: &payloads)
         switch raft.propose(payloads, at: now, into: &raftDirectives) {
         case .accepted(let firstIndex, let term):
             stamped = time
@@ -206,6 +210,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             }
         }
         // Keep the capacity for the next turn.
+        payloads.removeAll(keepingCapacity: true)
         queued.removeAll(keepingCapacity: true)
         swap(&queued, &queuedCommands)
         translate(at: now, into: &directives)
@@ -288,11 +293,19 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 
     /// The effects since the last call, in log order.
     public mutating func takeEffects() -> [AppliedEffect<Machine.Effect>] {
-        guard !effects.isEmpty else { return [] }
-        let taken = zip(effectIndexes, effects).map { AppliedEffect(index: $0, effect: $1) }
+        var taken: [AppliedEffect<Machine.Effect>] = []
+        takeEffects(into: &taken)
+        return taken
+    }
+
+    /// The same, appended to an array that the caller uses again.
+    public mutating func takeEffects(into taken: inout [AppliedEffect<Machine.Effect>]) {
+        guard !effects.isEmpty else { return }
+        for place in effects.indices {
+            taken.append(AppliedEffect(index: effectIndexes[place], effect: effects[place]))
+        }
         effects.removeAll(keepingCapacity: true)
         effectIndexes.removeAll(keepingCapacity: true)
-        return taken
     }
 
     /// The same, for whom it does not matter which entries they are of.

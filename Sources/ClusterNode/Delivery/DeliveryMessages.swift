@@ -56,9 +56,10 @@ package struct DeliveryBatch<Event: StreamedEvent>: Hashable, Sendable {
             LogIndex(try reader.read())
         }
         through = LogIndex(try reader.read())
-        events = try reader.readList { (reader) throws(DecodeFailure) in
-            try Event(from: &reader)
-        }
+        let count = Int(try reader.read(UInt32.self))
+        events = []
+        if count > 0 { events.reserveCapacity(min(count, 256)) }
+        for _ in 0..<count { events.append(try Event(from: &reader, after: events)) }
         try reader.expectEnd()
     }
 }

@@ -25,7 +25,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     private let settings: DeliverySettings
     /// Effects in log order. All that have a log index above `start` are here.
-    private var recent: [AppliedEffect<Machine.Effect>] = []
+    private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
     private var recentHead = 0
     private var start: LogIndex
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
@@ -49,25 +49,18 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     // MARK: On every replica
 
     mutating func record(_ effects: [AppliedEffect<Machine.Effect>]) {
-        if let first = effects.first, first.index <= start {
-            // A snapshot replaced their entries before they were recorded.
-            recent.append(contentsOf: effects.filter { $0.index > start })
-        } else {
-            recent.append(contentsOf: effects)
-        }
+        // A snapshot may have replaced their entries before they were recorded.
+        for effect in effects where effect.index > start { recent.append(effect) }
         let excess = recent.count - recentHead - settings.recentEffectsMaximum
         guard excess > 0 else { return }
         recentHead += excess
         start = max(start, recent[recentHead - 1].index)
-        if recentHead > settings.recentEffectsMaximum {
-            recent.removeFirst(recentHead)
-            recentHead = 0
-        }
+        recentHead -= recent.removeChunks(before: recentHead)
     }
 
     /// A snapshot replaced entries that this node never applied.
     mutating func restart(at applied: LogIndex) {
-        recent = []
+        recent = ChunkedArray()
         recentHead = 0
         start = applied
         subscribers = SortedMap()
@@ -121,7 +114,10 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
                 subscriber.nextProgress = nextProgress(after: turn.now)
             } else if let cut = nextCut(for: &subscriber, applied: applied, at: turn.now) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)
-                if let batch { batches.append((node, batch)) }
+                if let batch {
+                    batches.reserveCapacity(subscribers.count)
+                    batches.append((node, batch))
+                }
             }
             subscribers.update(node) { $0 = subscriber }
         }
@@ -159,15 +155,18 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         let (stream, users) = (subscriber.stream, turn.connected.users(on: node))
         let batch: StreamedBatch<Machine.Event>
         let isEmpty: Bool
+        let expected = users.isEmpty ? 0 : min(positions.count, 64)
         if node == turn.own {
             // Events for this node need no encoding.
-            var events = DeliveredEvents<Machine>(stream: stream, from: subscriber.sentThrough)
+            var events = DeliveredEvents<Machine>(
+                stream: stream, from: subscriber.sentThrough, expecting: expected)
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.batch.through
             batch = .here(events.batch)
         } else {
-            var events = EncodedEvents<Machine>(stream: stream, from: subscriber.sentThrough)
+            var events = EncodedEvents<Machine>(
+                stream: stream, from: subscriber.sentThrough, expecting: expected)
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
@@ -208,6 +207,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     }
 
     private func firstPosition(after cursor: LogIndex) -> Int {
-        (recentHead..<recent.count).lowerBound { recent[$0].index <= cursor }
+        // Most subscribers lack only the last few, and the others have left the processor's cache.
+        let near = recent.count - 64
+        let first = near > recentHead && recent[near].index <= cursor ? near : recentHead
+        return (first..<recent.count).lowerBound { recent[$0].index <= cursor }
     }
 }

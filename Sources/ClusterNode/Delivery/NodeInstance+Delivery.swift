@@ -92,8 +92,7 @@ extension NodeInstance {
     private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID) {
         guard let leader = router.leader(of: group) else { return }
         if leader == plan.node { return revocations.acknowledged(index, of: group, by: leader) }
-        let section = PeerSection(kind: .revocationsKnown, group: group, body: index.encoded())
-        peers.send(section, to: leader, over: .bulk)
+        peers.sendBulk(.revocationsKnown, index.encoded(), of: group, to: leader)
     }
 
     /// Without a coordination group, every configured node must know of a revocation.

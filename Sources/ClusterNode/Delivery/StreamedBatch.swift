@@ -38,8 +38,9 @@ struct DeliveredEvents<Machine: StreamedMachine>: EventCollecting {
     private(set) var bytes = 0
     var count: Int { batch.events.count }
 
-    init(stream: UInt32, from: LogIndex?) {
+    init(stream: UInt32, from: LogIndex?, expecting count: Int) {
         batch = DeliveryBatch(stream: stream, from: from, through: .zero, events: [])
+        if count > 0 { batch.events.reserveCapacity(count) }
     }
 
     mutating func collect(
@@ -62,8 +63,8 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
     private(set) var through = LogIndex.zero
     var bytes: Int { writer.count }
 
-    init(stream: UInt32, from: LogIndex?) {
-        writer = ByteWriter(reserving: 512)
+    init(stream: UInt32, from: LogIndex?, expecting count: Int) {
+        writer = ByteWriter(reserving: 32 + 256 * count)
         head = DeliveryBatchHead(stream: stream, from: from, into: &writer)
     }
 

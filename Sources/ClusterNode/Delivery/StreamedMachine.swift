@@ -21,10 +21,17 @@ package protocol StreamedMachine: ReplicatedMachine {
 package protocol StreamedEvent: ByteCodable, Hashable, Sendable {
     /// Roughly the number of bytes that `encode(into:)` writes.
     var encodedBytesEstimate: Int { get }
+
+    /// Reads the next event of a batch, which may share memory with those before.
+    init(from reader: inout ByteReader, after events: [Self]) throws(DecodeFailure)
 }
 
 extension DeliveryEvent: StreamedEvent {}
-extension MembershipEvent: StreamedEvent {}
+extension MembershipEvent: StreamedEvent {
+    package init(from reader: inout ByteReader, after events: [Self]) throws(DecodeFailure) {
+        try self.init(from: &reader)
+    }
+}
 extension MessageMachine: StreamedMachine {}
 extension MembershipMachine: StreamedMachine {
     package var forgottenThrough: LogIndex { .zero }

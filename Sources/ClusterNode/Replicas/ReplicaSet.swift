@@ -205,10 +205,10 @@ package struct ReplicaSet: Sendable {
     // MARK: Effects
 
     mutating func takeMessageEffects(
-        of group: ReplicaGroupID
-    ) -> [AppliedEffect<AppliedChange>] {
-        guard case .messages(let index)? = slots[group] else { return [] }
-        return messages[index].takeEffects()
+        of group: ReplicaGroupID, into changes: inout [AppliedEffect<AppliedChange>]
+    ) {
+        guard case .messages(let index)? = slots[group] else { return }
+        messages[index].takeEffects(into: &changes)
     }
 
     mutating func takeMembershipEffects(

@@ -39,17 +39,16 @@ struct DurabilityQueue: Sendable {
         waiting.removeAll { $0.group == group }
     }
 
-    /// Takes everything that the batches up to `token` made durable.
+    /// Takes the next of what the batches up to `token` made durable.
     mutating func take(
         through token: StorageToken
-    ) -> [(group: ReplicaGroupID, awaited: AwaitedRecords)] {
-        var taken: [(group: ReplicaGroupID, awaited: AwaitedRecords)] = []
-        while head < waiting.count, waiting[head].token <= token {
-            taken.append((waiting[head].group, waiting[head].awaited))
-            head += 1
-        }
-        if head == waiting.count {
-            waiting.removeAll(keepingCapacity: true)
+    ) -> (group: ReplicaGroupID, awaited: AwaitedRecords)? {
+        guard head < waiting.count, waiting[head].token <= token else { return nil }
+        let taken = (waiting[head].group, waiting[head].awaited)
+        head += 1
+        // Under steady load the queue is never empty.
+        if head * 2 >= waiting.count {
+            waiting.removeFirst(head)
             head = 0
         }
         return taken

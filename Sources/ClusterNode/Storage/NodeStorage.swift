@@ -430,7 +430,7 @@ package struct NodeStorage: Sendable {
                 directives.append(.replicaCreated(group, replica, requester: requester))
             }
         }
-        for (group, awaited) in durability.take(through: token) {
+        while let (group, awaited) = durability.take(through: token) {
             directives.append(.durable(group, awaited))
         }
         if token == startToken { directives.append(.recovered) }

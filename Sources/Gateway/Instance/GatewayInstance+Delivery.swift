@@ -47,26 +47,32 @@ extension GatewayInstance {
     private mutating func push(_ entry: ChatEntry, of chat: ChatID, to readers: [UserID]) {
         var encoded: ClientSession.Push?
         for user in readers {
-            for connection in sessions.connections(of: user) {
-                let push = encoded ?? encode(entry, of: chat)
+            let connections = sessions.connections(of: user)
+            let isAlone = readers.count == 1 && connections.count == 1
+            for connection in connections {
+                let push = encoded ?? encode(entry, of: chat, onlyFor: isAlone ? connection : nil)
                 encoded = push
                 offer(push, to: connection)
             }
         }
     }
 
-    private mutating func encode(_ entry: ChatEntry, of chat: ChatID) -> ClientSession.Push {
-        let tail = tail(of: entry, chat: chat)
+    private mutating func encode(
+        _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
+    ) -> ClientSession.Push {
+        let tail = tail(of: entry, chat: chat, onlyFor: receiver)
         return entry.kind == .edit
             ? .edit(chat: chat, seq: entry.seq, tail: tail, target: entry.message)
             : .entry(chat: chat, seq: entry.seq, tail: tail)
     }
 
     /// The encoded entry, which all receivers share.
-    private mutating func tail(of entry: ChatEntry, chat: ChatID) -> Bytes {
+    private mutating func tail(
+        of entry: ChatEntry, chat: ChatID, onlyFor receiver: ConnectionID?
+    ) -> Bytes {
         scratch.clear()
         if let plain = PlainEntry(entry, chat: chat), plain.writeTail(into: &scratch) {
-            return scratch.written(0..<scratch.count).detached()
+            return sessions.copy(scratch.written(0..<scratch.count), for: receiver)
         }
         return EntryFrame.pushedTail(of: entry, chat: chat)
     }

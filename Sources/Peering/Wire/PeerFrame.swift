@@ -79,20 +79,32 @@ public struct PeerFrame: Hashable, Sendable {
 
     /// - Precondition: the payload keeps within `payloadBytesMaximum`.
     public func encoded() -> Bytes {
-        invariant(
-            payload.count <= Self.payloadBytesMaximum, "a frame of \(payload.count) bytes")
-        var writer = ByteWriter(reserving: Self.headerBytes + payload.count)
-        writer.write(Self.magic)
-        writer.write(format.rawValue)
-        writer.write(kind.rawValue)
-        writer.write(UInt16(0))
-        writer.write(UInt32(payload.count))
-        writer.write(UInt32(0))
-        writer.write(sender.rawValue)
-        writer.write(receiver.rawValue)
-        writer.write(durableFrame)
-        writer.write(wall.milliseconds)
-        writer.writeRaw(payload)
+        encoded(payloadBytes: payload.count) { $0.writeRaw(payload) }
+    }
+
+    /// With `sections` in place of the payload.
+    func encoded(with sections: [PeerSection]) -> Bytes {
+        encoded(payloadBytes: PeerSection.encodedBytes(of: sections)) {
+            PeerSection.encode(sections, into: &$0)
+        }
+    }
+
+    private func encoded(payloadBytes: Int, _ writePayload: (inout ByteWriter) -> Void) -> Bytes {
+        invariant(payloadBytes <= Self.payloadBytesMaximum, "a frame of \(payloadBytes) bytes")
+        var writer = ByteWriter(reserving: Self.headerBytes + payloadBytes)
+        writer.write(atMost: Self.headerBytes) { pen in
+            pen.writeLittleEndian(Self.magic)
+            pen.write(format.rawValue)
+            pen.write(kind.rawValue)
+            pen.writeLittleEndian(UInt16(0))
+            pen.writeLittleEndian(UInt32(payloadBytes))
+            pen.writeLittleEndian(UInt32(0))
+            pen.writeLittleEndian(sender.rawValue)
+            pen.writeLittleEndian(receiver.rawValue)
+            pen.writeLittleEndian(durableFrame)
+            pen.writeLittleEndian(wall.milliseconds)
+        }
+        writePayload(&writer)
         writer.overwrite(writer.withUnsafeBytes(Self.checksum), at: 12)
         return writer.take()
     }

@@ -76,13 +76,24 @@ public struct PeerSection: Hashable, Sendable {
     public var encodedBytes: Int { 9 + body.count }
 
     public static func encode(_ sections: [PeerSection]) -> Bytes {
-        var writer = ByteWriter(reserving: sections.reduce(4) { $0 + $1.encodedBytes })
-        writer.writeList(sections) { writer, section in
-            writer.write(section.kind.rawValue)
-            writer.write(section.group.rawValue)
-            writer.writeCounted(section.body)
-        }
+        var writer = ByteWriter(reserving: encodedBytes(of: sections))
+        encode(sections, into: &writer)
         return writer.take()
+    }
+
+    static func encodedBytes(of sections: [PeerSection]) -> Int {
+        sections.reduce(4) { $0 + $1.encodedBytes }
+    }
+
+    static func encode(_ sections: [PeerSection], into writer: inout ByteWriter) {
+        writer.write(atMost: encodedBytes(of: sections)) { pen in
+            pen.writeLittleEndian(UInt32(sections.count))
+            for section in sections {
+                pen.write(section.kind.rawValue)
+                pen.writeLittleEndian(section.group.rawValue)
+                pen.writeCounted(section.body)
+            }
+        }
     }
 
     public static func decode(_ payload: Bytes) throws(DecodeFailure) -> [PeerSection] {

@@ -30,10 +30,13 @@ extension RaftInstance {
             }
         }
         leaderRound = max(leaderRound, request.round)
+        let isAtEnd = request.previousIndex == log.lastIndex && !entries.isEmpty
         guard take(entries, at: now, into: &directives) else {
             directives.append(.observe(.nonsense(from: sender.node)))
             return
         }
+        // If all entries are new, the same array goes to the disk.
+        if isAtEnd, committed == 0 { recentEntries = (request.previousIndex.next, request.entries) }
         if isPlanted(.commitBeyondVerifiedMatch) {
             commit(through: min(request.commit, log.lastIndex))
         }

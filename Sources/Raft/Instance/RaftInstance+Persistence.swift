@@ -10,7 +10,7 @@ extension RaftInstance {
         guard token > barrier.persisted else { return }
         invariant(token <= barrier.issued, "\(token) was not issued; \(barrier.issued) was last")
         log.entriesDidPersist(through: barrier.complete(token))
-        for held in barrier.takeReleased() { release(held, at: now, into: &directives) }
+        while let held = barrier.takeReleased() { release(held, at: now, into: &directives) }
         advanceCommit()
         answerReads(at: now, into: &directives)
         finishStep(at: now, into: &directives)
@@ -59,7 +59,7 @@ extension RaftInstance {
     /// The write that makes all changes so far durable.
     private var tokenOfChanges: WriteToken { hasChanges ? barrier.issued.next : barrier.issued }
 
-    /// Reuses the array that was just sent if it holds the same entries.
+    /// Reuses the array that was just sent or received if it holds the same entries.
     private mutating func takeUnwrittenEntries() -> [LogEntry] {
         if let recent = recentEntries, recent.first == log.unwrittenFrom,
             recent.entries.last?.index == log.lastIndex

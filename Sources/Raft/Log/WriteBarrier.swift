@@ -66,16 +66,14 @@ struct WriteBarrier: Sendable {
         return last
     }
 
-    /// Removes and returns the items that need not wait any longer, in order.
-    mutating func takeReleased() -> [Held] {
-        var released: [Held] = []
-        var count = 0
-        while count < held.count, held[count].token <= persisted {
-            if let last = released.last, let merged = Self.merge(last, held[count].item) {
-                released[released.count - 1] = merged
-            } else {
-                released.append(held[count].item)
-            }
+    /// Removes and returns the next item that need not wait any longer.
+    mutating func takeReleased() -> Held? {
+        guard !held.isEmpty, held[0].token <= persisted else { return nil }
+        var (released, count) = (held[0].item, 1)
+        while count < held.count, held[count].token <= persisted,
+            let merged = Self.merge(released, held[count].item)
+        {
+            released = merged
             count += 1
         }
         held.removeFirst(count)

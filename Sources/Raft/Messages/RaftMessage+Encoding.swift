@@ -145,9 +145,11 @@ extension RaftMessage: ByteCodable {
         writer.write(request.round)
         writer.write(UInt32(request.entries.count))
         for entry in request.entries {
-            writer.write(entry.term.rawValue)
-            writer.write(entry.kind.rawValue)
-            writer.writeCounted(entry.payload)
+            writer.write(atMost: 13 + entry.payload.count) { pen in
+                pen.writeLittleEndian(entry.term.rawValue)
+                pen.write(entry.kind.rawValue)
+                pen.writeCounted(entry.payload)
+            }
         }
     }
 

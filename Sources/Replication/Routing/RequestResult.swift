@@ -22,6 +22,11 @@ public enum RequestResult: Hashable, Sendable {
     /// The body of a reply section.
     public func encoded(for request: RequestID) -> Bytes {
         var writer = ByteWriter(reserving: 32)
+        encode(for: request, into: &writer)
+        return writer.take()
+    }
+
+    public func encode(for request: RequestID, into writer: inout ByteWriter) {
         writer.write(request.rawValue)
         switch self {
         case .done(let bytes):
@@ -38,7 +43,6 @@ public enum RequestResult: Hashable, Sendable {
             writer.write(UInt8(96))
             writer.write(list: successors)
         }
-        return writer.take()
     }
 
     public static func decode(

@@ -33,11 +33,17 @@ public struct RoutedRequest: Hashable, Sendable {
     /// Everything but the group, which the frame's section names.
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 24 + payload.count)
-        writer.write(request.rawValue)
-        writer.write(stream)
-        writer.write(kind.rawValue)
-        writer.writeCounted(payload)
+        encode(into: &writer)
         return writer.take()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(atMost: 21 + payload.count) { pen in
+            pen.writeLittleEndian(request.rawValue)
+            pen.writeLittleEndian(stream)
+            pen.write(kind.rawValue)
+            pen.writeCounted(payload)
+        }
     }
 
     public init(group: ReplicaGroupID, decoding bytes: Bytes) throws(DecodeFailure) {

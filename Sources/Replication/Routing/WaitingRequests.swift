@@ -38,7 +38,8 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
 
     /// - Precondition: `request` is greater than all before it.
     mutating func append(_ request: RequestID, _ waiting: GroupRoute<Purpose>.Waiting) {
-        invariant(slots.last.map { $0.request < request } ?? true, "\(request) is out of order")
+        invariant(
+            slots.isEmpty || slots[slots.count - 1].request < request, "\(request) is out of order")
         slots.append(Slot(request: request, deadline: waiting.deadline, waiting: waiting))
         count += 1
     }
@@ -78,6 +79,7 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
 
     private func position(of request: RequestID) -> Int? {
         let span = slots.span
+        if head < span.count, span[head].request == request { return head }
         let position = (head..<span.count).lowerBound { span[$0].request < request }
         return position < span.count && span[position].request == request ? position : nil
     }
