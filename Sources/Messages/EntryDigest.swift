@@ -19,9 +19,10 @@ public enum EntryDigest {
         of entry: borrowing ChatEntry, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
     ) -> UInt64 {
         let target = entry.details.isEmpty ? 0 : entry.amendment?.target.rawValue ?? 0
-        return digest(
-            of: (entry.time, entry.from, entry.kind, target, entry.clientID, bodyHash(of: entry)),
-            at: seq, ord: ord, after: previous)
+        let fields = Fields(
+            time: entry.time, from: entry.from, kind: entry.kind, id: entry.clientID,
+            target: target, body: bodyHash(of: entry))
+        return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
     /// The same for an entry's content, which may be anything. Nil unless it is a plain message.
@@ -34,20 +35,26 @@ public enum EntryDigest {
         }
         let (time, from) = (ChatEntry.time(in: content), ChatEntry.sender(in: content))
         let body = XXH64.hash(UnsafeRawBufferPointer(rebasing: content[text]))
-        return digest(
-            of: (time, from, .message, 0, ChatEntry.clientID(in: content), body), at: seq, ord: ord,
-            after: previous)
+        let id = ChatEntry.clientID(in: content)
+        let fields = Fields(time: time, from: from, kind: .message, id: id, target: 0, body: body)
+        return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
-    private typealias Fields = (
-        time: WallTime, from: UserID, kind: ChatEntry.Kind, target: UInt64, id: ClientMessageID?,
-        bodyHash: UInt64
-    )
+    /// What the header has of an entry besides its position.
+    struct Fields {
+        let time: WallTime
+        let from: UserID
+        let kind: ChatEntry.Kind
+        let id: ClientMessageID?
+        let target: UInt64
+        let body: UInt64
+    }
 
-    private static func digest(
+    static func digest(
         of fields: Fields, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
     ) -> UInt64 {
-        let (time, from, kind, target, id, body) = fields
+        let (time, from, kind, id) = (fields.time, fields.from, fields.kind, fields.id)
+        let (target, body) = (fields.target, fields.body)
         return withUnsafeTemporaryAllocation(byteCount: headerBytes, alignment: 8) { header in
             header.storeBytes(of: seq.rawValue.bigEndian, toByteOffset: 0, as: UInt64.self)
             header.storeBytes(of: ord.bigEndian, toByteOffset: 8, as: UInt64.self)
