@@ -152,6 +152,28 @@ import Testing
 
     // MARK: - Operations
 
+    @Test(arguments: [false, true])
+    func `the parts of an upload wait only after a message`(hasMessage: Bool) throws {
+        var rig = Rig()
+        let client = rig.connect()
+        if hasMessage {
+            let body = #"{"client_id":"\#(clientID)","text":"hi"}"#
+            try rig.request(.post, "/v1/chats/4/messages", body: body, token: token, on: client)
+            let posted = Posted(
+                seq: SequenceNumber(3), ord: 2, time: WallTime(milliseconds: 77),
+                isDuplicate: false, recipients: [])
+            rig.answer(.message(.posted(posted)))
+        }
+        try rig.request(
+            .put, "/v1/attachments/\(AttachmentID(from: 1, for: user).text)?offset=0",
+            body: String(repeating: "x", count: 600_000), token: token, on: client)
+        try #require(rig.asked.count == 1)
+        rig.answer(.message(.stored(bytesCount: 300_000)))
+        #expect(rig.asked.count == (hasMessage ? 0 : 1))
+        rig.pass(.milliseconds(100))
+        #expect(rig.asked.count == 1)
+    }
+
     @Test func `a message is answered when it is committed, and a repeat with the first answer`()
         throws
     {
