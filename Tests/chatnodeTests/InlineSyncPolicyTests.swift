@@ -6,7 +6,6 @@ import chatnode
 struct InlineSyncPolicyTests {
     private let fast = InlineSyncPolicy.fastBatchMaximum / 4
     private let slow = InlineSyncPolicy.fastBatchMaximum * 2
-    private let stalled = InlineSyncPolicy.slowBatchMaximum * 2
 
     @Test("It does while the disk is fast")
     func fastDisk() {
@@ -15,27 +14,15 @@ struct InlineSyncPolicyTests {
         #expect(policy.allowsInlineSync)
     }
 
-    @Test("Slow batches give the log a thread only if several follow each other")
-    func slowBatches() {
+    @Test("One slow batch gives the log a thread, until enough batches in a row were fast")
+    func slowBatch() {
         var policy = InlineSyncPolicy()
-        for _ in 0..<10 {
-            policy.completed(in: fast)
-            for _ in 0..<InlineSyncPolicy.slowBatchesTolerated { policy.completed(in: slow) }
-            #expect(policy.allowsInlineSync)
-        }
         policy.completed(in: slow)
-        #expect(!policy.allowsInlineSync)
-    }
-
-    @Test("One stalled batch gives the log a thread, until enough batches were fast")
-    func stalledBatch() {
-        var policy = InlineSyncPolicy()
-        policy.completed(in: stalled)
         for _ in 0..<InlineSyncPolicy.fastBatchesRequired - 1 {
             policy.completed(in: fast)
             #expect(!policy.allowsInlineSync)
         }
-        policy.completed(in: stalled)
+        policy.completed(in: slow)
         for _ in 0..<InlineSyncPolicy.fastBatchesRequired {
             #expect(!policy.allowsInlineSync)
             policy.completed(in: fast)
@@ -60,7 +47,7 @@ struct InlineSyncPolicyTests {
         var policy = InlineSyncPolicy()
         let start = Instant(nanoseconds: 0)
         policy.workerStarted(at: start)
-        policy.workerCompleted(at: start + stalled)
+        policy.workerCompleted(at: start + slow)
         #expect(!policy.allowsInlineSync)
     }
 }
