@@ -15,7 +15,7 @@ import unittest.mock
 from histories import Cluster
 from nodes import UPGRADE, User, frame, message
 
-MAXIMUM = {"send": 3, "page": 87, "list": 338}
+MAXIMUM = {"send": 3, "page": 64, "list": 128}
 SEAL_BYTES = 1 << 20
 BURST = 32
 
