@@ -336,7 +336,8 @@ import Testing
         rig.answer(
             .page(
                 .page(
-                    entries: [entry(2, from: user, "x"), entry(3, from: user, long)],
+                    entries: [entry(2, from: user, "x"), entry(3, from: user, long)].map(
+                        EncodedEntry.init),
                     head: SequenceNumber(7))))
         let response = try #require(try rig.response(on: client))
         let page = try EntryPage(decoding: response.body)
