@@ -72,9 +72,17 @@ enum BadDayChecks {
             Violation("OperatorIsTold", "n\(node + 1) has no inodes, and calls its disk ample"))
     }
 
+    /// Call it before each turn. A node may refuse entries and then find space in the same turn.
+    static func noteSpace(of node: Int, _ cluster: inout SimulatedCluster) {
+        guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node else { return }
+        let isFull = cluster.nodes[node].process.first?.spaceLevel == .full
+        cluster.badDay?.wasFull = isFull
+    }
+
     /// Call it when a node has told its leader that it has no space for entries.
     static func checkRefusal(of node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node,
+            cluster.badDay?.wasFull == false,
             cluster.nodes[node].process.first?.spaceLevel ?? .full != .full
         else { return }
         cluster.violations.append(

@@ -233,6 +233,7 @@ public struct SimulatedCluster: Sendable {
         var inbox: [NodeEvent] = []
         swap(&inbox, &nodes[node].inbox)
         transcript.mix(UInt64(bitPattern: now.nanoseconds), UInt64(node << 32 | inbox.count))
+        BadDayChecks.noteSpace(of: node, &self)
         nodes[node].takeTurn(inbox, at: moment, into: &output)
         observe(node)
         if plan.hasPush { receivers.noteTurn(of: caller(node), at: now) }
