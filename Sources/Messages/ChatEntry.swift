@@ -110,6 +110,17 @@ extension ChatEntry: ByteCodable {
     static let kindOffset = 16
     static let textOffset = 39
 
+    /// Writes what lies between a message's sender and its body.
+    @inline(__always)
+    static func beginMessage(_ id: ClientMessageID, with pen: inout FixedByteWriter) {
+        let present: UInt8 = 1
+        pen.write(Kind.message.rawValue)
+        pen.write(present)
+        pen.writeBigEndian(id.high)
+        pen.writeBigEndian(id.low)
+        pen.write(present)
+    }
+
     static func time(in content: UnsafeRawBufferPointer) -> WallTime {
         WallTime(milliseconds: Int64(littleEndian: content.loadUnaligned(as: Int64.self)))
     }

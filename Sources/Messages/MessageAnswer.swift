@@ -68,8 +68,8 @@ public struct ChatHead: Hashable, Sendable {
         self.ord = ord
         self.read = read
         self.unread = unread
-        encodedLast = last.map { EncodedEntry($0) }
         self.membersVersion = membersVersion
+        self.last = last
     }
 }
 

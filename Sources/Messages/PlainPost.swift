@@ -51,19 +51,14 @@ struct PlainPost {
 
     /// Writes its entry as `ChatEntry.encodeContent` does.
     func encodeContent(at time: WallTime, into writer: inout ByteWriter) {
-        let (present, absent): (UInt8, UInt8) = (1, 0)
         writer.write(atMost: contentBytes) { pen in
             pen.writeLittleEndian(time.milliseconds)
             pen.writeLittleEndian(key.sender.rawValue)
-            pen.write(ChatEntry.Kind.message.rawValue)
-            pen.write(present)
-            pen.writeBigEndian(key.id.high)
-            pen.writeBigEndian(key.id.low)
-            pen.write(present)
+            ChatEntry.beginMessage(key.id, with: &pen)
             pen.write(body)
             // No users, and no role.
             pen.writeLittleEndian(UInt32(0))
-            pen.write(absent)
+            pen.write(UInt8(0))
         }
     }
 }

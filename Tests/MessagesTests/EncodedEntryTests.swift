@@ -32,7 +32,7 @@ struct EncodedEntryTests {
     }
 
     @Test(arguments: [[], [EntryDetail.source("m1")]])
-    func `accepts the same cut and flipped bytes as the entry`(details: [EntryDetail]) {
+    func `accepts the same cut and flipped bytes as the entry`(details: [EntryDetail]) throws {
         let whole = message(details).encoded().array
         let flipped = (0..<8 * whole.count).map { bit in
             var bytes = whole
@@ -40,9 +40,14 @@ struct EncodedEntryTests {
             return bytes
         }
         for bytes in flipped + whole.indices.map({ Array(whole[..<$0]) }) {
-            let encoded = try? EncodedEntry(decoding: Bytes(bytes))
-            #expect(encoded?.decoded == (try? ChatEntry(decoding: Bytes(bytes))))
-            if encoded?.plainMessage != nil { #expect(encoded?.decoded.body?.isPlain == true) }
+            switch Result(catching: { try ChatEntry(decoding: Bytes(bytes)) }) {
+            case .success(let entry):
+                let encoded = try EncodedEntry(decoding: Bytes(bytes))
+                #expect(encoded.decoded == entry)
+                #expect(encoded.plainMessage == nil || entry.body?.isPlain == true)
+            case .failure:
+                #expect(throws: DecodeFailure.self) { try EncodedEntry(decoding: Bytes(bytes)) }
+            }
         }
     }
 }

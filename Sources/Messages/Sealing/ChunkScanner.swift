@@ -68,11 +68,7 @@ struct ChunkScanner {
                 pen.writeLittleEndian(milliseconds)
                 pen.writeLittleEndian(sender.rawValue)
                 if form != .other {
-                    pen.write(ChatEntry.Kind.message.rawValue)
-                    pen.write(UInt8(1))
-                    pen.writeBigEndian(id.high)
-                    pen.writeBigEndian(id.low)
-                    pen.write(UInt8(1))
+                    ChatEntry.beginMessage(id, with: &pen)
                     pen.writeLittleEndian(UInt32(text.count))
                     pen.write(UnsafeRawBufferPointer(rebasing: bytes[text]))
                 }
