@@ -217,6 +217,16 @@ class Problems(OperatorCheck):
         self.sees("clients_refused", "rate_limited", send)
         self.sees_end("clients_refused")
 
+    def test_slow_syncs_during_the_start_are_no_symptom(self):
+        cluster = self.create()
+        cluster.machines[0].sync_milliseconds = 30
+        cluster.start()
+        anna = User(cluster, "anna")
+        for _ in range(10):
+            cluster.machines[0].skipped_seconds += 1
+            cluster.post(anna)
+            self.assertNotIn("disk_slow", str(cluster.control("status")))
+
     def test_a_disk_fills(self):
         cluster = self.start(log=SMALL_LOG)
         anna, machine = User(cluster, "anna"), cluster.machines[0]

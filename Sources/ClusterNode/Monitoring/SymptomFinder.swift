@@ -9,6 +9,8 @@ import Settings
 private enum Threshold {
     static let diskSeconds = 86_400.0
     static let syncSeconds = 0.020
+    /// A node that starts fills new files of its log with zeros, which slows its own syncs.
+    static let startDuration = Duration.seconds(30)
     static let memoryShare = 0.8
     static let clockMilliseconds: Int64 = 1_000
     static let failedShare = 0.01
@@ -119,6 +121,8 @@ struct SymptomFinder {
                 seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
             }
         }
+        let uptime = readings.moment.monotonic - readings.vitals.startedAt
+        guard uptime > Threshold.startDuration else { return seen }
         if let seconds = recent.meanSyncSeconds, seconds > Threshold.syncSeconds {
             seen.append(own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms"))
         }
