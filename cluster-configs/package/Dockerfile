@@ -6,7 +6,7 @@ RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates libcurl4 openssl \
     && rm --recursive /var/lib/apt/lists \
     && useradd --uid 7081 --home-dir /var/lib/rookery rookery \
-    && install --directory --owner rookery --mode 700 /var/lib/rookery
+    && install --directory --owner rookery --mode 700 /var/lib/rookery /var/lib/rookery/secrets
 COPY bin /usr/local/bin
 COPY lib/rookery /usr/local/lib/rookery
 COPY share/rookery/plans /usr/local/share/rookery/plans

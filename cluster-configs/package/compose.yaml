@@ -1,0 +1,66 @@
+# Three nodes on one machine. In the unpacked archive: docker compose up --wait
+# Then open http://127.0.0.1:8081/. "docker compose down --volumes" also deletes all data.
+name: rookery
+
+x-program: &program
+  build: .
+  configs:
+    - { source: cluster, target: /etc/rookery/cluster.json5 }
+
+x-node: &node
+  <<: *program
+  restart: unless-stopped
+  # A node moves its clients to the others before it ends.
+  stop_grace_period: 5m
+  depends_on:
+    secrets: { condition: service_completed_successfully }
+  healthcheck:
+    test: [CMD, clusterctl, status]
+    interval: 10s
+    start_period: 1m
+
+services:
+  # Creates the secrets that are missing, and ends.
+  secrets:
+    <<: *program
+    entrypoint: [clusterctl, secrets, create]
+    volumes: ["secrets:/var/lib/rookery/secrets"]
+  n1:
+    <<: *node
+    command: [--node, "1"]
+    ports: ["127.0.0.1:8081:8081"]
+    volumes: ["n1:/var/lib/rookery", "secrets:/var/lib/rookery/secrets:ro"]
+  n2:
+    <<: *node
+    command: [--node, "2"]
+    ports: ["127.0.0.1:8082:8082"]
+    volumes: ["n2:/var/lib/rookery", "secrets:/var/lib/rookery/secrets:ro"]
+  n3:
+    <<: *node
+    command: [--node, "3"]
+    ports: ["127.0.0.1:8083:8083"]
+    volumes: ["n3:/var/lib/rookery", "secrets:/var/lib/rookery/secrets:ro"]
+
+volumes:
+  secrets:
+  n1:
+  n2:
+  n3:
+
+configs:
+  cluster:
+    content: |
+      {
+        cluster: "compose",
+        stateDirectory: "/var/lib/rookery",
+        secretDirectory: "/var/lib/rookery/secrets",
+        nodes: [
+          { id: 1, host: "n1", bindHost: "0.0.0.0", adminHost: "n1", peerPort: 7081,
+            clientPort: 8081, adminPort: 9081, clientURL: "http://127.0.0.1:8081" },
+          { id: 2, host: "n2", bindHost: "0.0.0.0", adminHost: "n2", peerPort: 7082,
+            clientPort: 8082, adminPort: 9082, clientURL: "http://127.0.0.1:8082" },
+          { id: 3, host: "n3", bindHost: "0.0.0.0", adminHost: "n3", peerPort: 7083,
+            clientPort: 8083, adminPort: 9083, clientURL: "http://127.0.0.1:8083" },
+        ],
+        accounts: { directory: true },
+      }
