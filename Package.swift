@@ -158,6 +158,9 @@ let modules: [Module] = [
     Module(
         name: "terminalchat", layer: .programs, kind: .io, uses: ["ChatClient"], hasTests: false),
     Module(
+        name: "chatdemo", layer: .programs, kind: .io, uses: ["ChatClient"], isCold: true,
+        hasTests: false),
+    Module(
         name: "chatnode", layer: .programs, kind: .io,
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",

@@ -1,0 +1,57 @@
+/// The invented people and chats of the demo.
+enum Story {
+    /// The raw value is the display name.
+    enum Person: String, CaseIterable {
+        case mara = "Mara Lind"
+        case tomas = "Tomas Okoro"
+        case yuki = "Yuki Brandt"
+        case idris = "Idris Vale"
+
+        var name: String { rawValue.lowercased().split(separator: " ").joined(separator: ".") }
+    }
+
+    /// A reply, a reaction or a pin refers to the last message before it.
+    enum Line {
+        case message(Person, String)
+        case reply(Person, String)
+        case reaction(Person, String)
+        case pin(Person)
+    }
+
+    struct Chat {
+        /// Nil for a direct chat.
+        var title: String?
+        /// The first one creates the chat.
+        var members: [Person]
+        var ageHours: Int64
+        var lines: [Line]
+    }
+
+    static let chats: [Chat] = [
+        Chat(
+            title: "Boat shed", members: [.idris, .mara, .yuki], ageHours: 50,
+            lines: [
+                .message(.idris, "Still to do:\n- sand the hull\n- mend the sail\n- find a name"),
+                .pin(.idris), .message(.yuki, "I can take the sail home on Friday."),
+                .reaction(.idris, "🙏"), .message(.mara, "How about _Second Wind_?"),
+                .reply(.yuki, "Ask me again when it floats."), .reaction(.mara, "😂"),
+            ]),
+        Chat(
+            members: [.tomas, .mara], ageHours: 26,
+            lines: [
+                .message(.tomas, "Do you still have my binoculars?"),
+                .message(.mara, "I do, sorry! You get them back on the ferry."),
+                .reaction(.tomas, "👍"),
+            ]),
+        Chat(
+            title: "Lighthouse walk", members: Person.allCases, ageHours: 2,
+            lines: [
+                .message(.mara, "Saturday looks dry. Who walks to the lighthouse with me?"),
+                .reaction(.yuki, "🙋"), .reaction(.tomas, "🙋"),
+                .message(.idris, "How do we get to the island?"),
+                .reply(.mara, "The ferry leaves at *9:10* from the north pier."), .pin(.mara),
+                .message(.tomas, "I bring tea and far too many sandwiches."),
+                .reaction(.idris, "❤️"), .message(.yuki, "With luck we see the seals again 🦭"),
+            ]),
+    ]
+}
