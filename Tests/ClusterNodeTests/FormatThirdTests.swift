@@ -16,6 +16,10 @@ struct FormatThirdTests {
         $0.silences[FormatValues.anna] = FormatValues.laterTime
     }
     private static let digest = ChatDigest(chat: FormatValues.chat, version: 44, image: image)
+    private static let listedAccount = FormatValues.with(ListedAccount(user: FormatValues.ben)) {
+        ($0.name, $0.displayName, $0.isBot) = ("ben", "Ben", true)
+        ($0.devicesCount, $0.chatsCount) = (65, 66)
+    }
 
     /// `partition-history.txt` has those that only groups and calls can make.
     private static let partitionCommands: [PartitionCommand] = [
@@ -59,6 +63,8 @@ struct FormatThirdTests {
                 .audienceChanged(of: FormatValues.anna, [FormatValues.ben]),
             ])
         try recording.add(cases: "accountAnswer", accountAnswers + FormatValues.consentAnswers)
+        try recording.add(cases: "appQuery", [AppQuery.accounts(before: UserID(63), limit: 64)])
+        try recording.add(cases: "appAnswer", [AppAnswer.accounts([Self.listedAccount])])
         try recording.add(cases: "action", [MembershipChange.Action.repair(Self.image)])
         try recording.add(
             cases: "query", surveys.map(MessageQuery.survey) + FormatValues.presentQueries)

@@ -2,11 +2,20 @@ public import Base
 
 /// Lets the operator's page read until a time, so that the admin token stays out of browsers.
 public struct PageToken: Sendable {
+    /// Its raw value stands in the token, and is signed.
+    public enum Scope: String, Sendable {
+        case usual = ""
+        /// Also the reports of users, which quote private messages.
+        case reports = ".reports"
+    }
+
     private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
 
     public let expires: WallTime
+    private let scope: Scope
 
-    public init(issuedAt now: WallTime) {
+    public init(issuedAt now: WallTime, scope: Scope) {
+        self.scope = scope
         expires = WallTime(milliseconds: now.milliseconds + Self.lifetimeMilliseconds)
     }
 
@@ -14,10 +23,15 @@ public struct PageToken: Sendable {
     public init?(claimedBy text: String) {
         guard let milliseconds = Int64(text.prefix { $0 != "." }) else { return nil }
         expires = WallTime(milliseconds: milliseconds)
+        scope = text.drop { $0 != "." }.hasPrefix(Scope.reports.rawValue) ? .reports : .usual
+    }
+
+    public func permits(_ access: AdminPath.Access) -> Bool {
+        access == .pages || access == .pagesWithReports && scope == .reports
     }
 
     public func text(signedWith adminToken: Bytes) -> String {
-        let code = HMAC(key: adminToken).code(for: Bytes("page until \(expires)"))
-        return "\(expires).\(HexDigits.encode(code))"
+        let code = HMAC(key: adminToken).code(for: Bytes("page until \(expires)\(scope.rawValue)"))
+        return "\(expires)\(scope.rawValue).\(HexDigits.encode(code))"
     }
 }

@@ -152,6 +152,27 @@ public struct PageQuery: AdminInput {
     }
 }
 
+/// A page of all accounts, or with `user=` as in a path, only that account.
+public enum AccountsQuery: AdminInput {
+    case page(PageQuery)
+    case only(UserReference)
+
+    public var parts: AdminParts {
+        switch self {
+        case .page(let page): page.parts
+        case .only(let user): AdminParts(query: "user=\(user.parts.subject)")
+        }
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        if let text = parts.value(of: "user") {
+            self = .only(try UserReference(parts: AdminParts(subject: text)))
+        } else {
+            self = .page(try PageQuery(parts: parts))
+        }
+    }
+}
+
 public struct AuditQuery: AdminInput {
     public let page: PageQuery
     /// Nil for the entries of all.

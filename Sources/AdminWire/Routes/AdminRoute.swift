@@ -57,6 +57,8 @@ public struct AdminPath: Hashable, Sendable {
         case anybody
         /// The admin token or a `PageToken`.
         case pages
+        /// The admin token, or a `PageToken` that was issued for reports.
+        case pagesWithReports
         /// Only the admin token.
         case operators
     }

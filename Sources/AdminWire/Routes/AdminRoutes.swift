@@ -81,6 +81,8 @@ public enum AdminRoutes {
 
     // MARK: Users
 
+    public static let accounts = AdminRoute<AccountsQuery, AccountList>(
+        .get, "/admin/v1/accounts", for: .pages)
     public static let userInPath = AdminRoute<UserReference, UserStatus>(.get, "/admin/v1/users/*")
     public static let userInQuery = AdminRoute<UserQuery, UserStatus>(.get, "/admin/v1/users")
     public static let importUser = AdminRoute<UserImport, UserImported>(.post, "/admin/v1/users")
@@ -110,11 +112,12 @@ public enum AdminRoutes {
 
     // MARK: Server keys, reports and the audit log
 
-    public static let keys = Read<KeyList>(.get, "/admin/v1/keys")
+    public static let keys = Read<KeyList>(.get, "/admin/v1/keys", for: .pages)
     public static let createKey = AdminRoute<KeyCreation, KeyStatus>(.post, "/admin/v1/keys")
     public static let revokeKeys = AdminRoute<KeyRevocation, KeyRevocation>(
         .post, "/admin/v1/keys/revoke")
-    public static let reports = AdminRoute<PageQuery, ReportList>(.get, "/admin/v1/reports")
+    public static let reports = AdminRoute<PageQuery, ReportList>(
+        .get, "/admin/v1/reports", for: .pagesWithReports)
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
 }
 

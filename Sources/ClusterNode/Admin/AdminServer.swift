@@ -280,7 +280,7 @@ struct AdminServer: Sendable {
         if let metricsToken, request.target.text.prefix(while: { $0 != "?" }) == "/metrics" {
             return ConstantTime.equal(Bytes(given), metricsToken)
         }
-        guard access == .pages, let page = PageToken(claimedBy: given), now < page.expires
+        guard let page = PageToken(claimedBy: given), page.permits(access), now < page.expires
         else { return false }
         return ConstantTime.equal(Bytes(given), Bytes(page.text(signedWith: token)))
     }

@@ -8,6 +8,8 @@ public enum AppQuery: Hashable, Sendable {
     /// The valid key with this hash. Without a user, it acts as its bot.
     case key(hash: Bytes, for: UserID?)
     case keys
+    /// The highest ids first. Since format 3.
+    case accounts(before: UserID, limit: UInt16)
     /// The newest first.
     case reports(before: ReportID, limit: UInt16)
     /// The oldest reports that the hook has not accepted.
@@ -20,6 +22,7 @@ public enum AppQuery: Hashable, Sendable {
 public enum AppAnswer: Hashable, Sendable {
     case key(ServerKey, KeySubject)
     case keys([ServerKey])
+    case accounts([ListedAccount])
     case reports([Report])
     case audit([AuditEntry])
 }
@@ -30,6 +33,7 @@ extension AppQuery: ByteCodable {
         case .user(let external): writer.write(tag: 0, external)
         case .key(let hash, let user): writer.write(tag: 1, hash, user)
         case .keys: writer.write(tag: 2)
+        case .accounts(let end, let limit): writer.write(tag: 110, end, limit)
         case .reports(let end, let limit): writer.write(tag: 3, end, limit)
         case .backlog(let hook): writer.write(tag: 4, hook)
         case .audit(let actor, let end, let limit): writer.write(tag: 5, actor, end, limit)
@@ -41,6 +45,7 @@ extension AppQuery: ByteCodable {
         case 0: self = .user(external: try reader.readCounted())
         case 1: self = try reader.readCase(Self.key)
         case 2: self = .keys
+        case 110: self = try reader.readCase(Self.accounts)
         case 3: self = try reader.readCase(Self.reports)
         case 4: self = .backlog(hook: try reader.readCountedText())
         case 5: self = try reader.readCase(Self.audit)
@@ -54,6 +59,7 @@ extension AppAnswer: ByteCodable {
         switch self {
         case .key(let key, let subject): writer.write(tag: 0, key, subject)
         case .keys(let keys): writer.write(tag: 1, keys)
+        case .accounts(let accounts): writer.write(tag: 110, accounts)
         case .reports(let reports): writer.write(tag: 2, reports)
         case .audit(let entries): writer.write(tag: 3, entries)
         }
@@ -63,6 +69,7 @@ extension AppAnswer: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 0: self = try reader.readCase(Self.key)
         case 1: self = .keys(try reader.readList())
+        case 110: self = .accounts(try reader.readList())
         case 2: self = .reports(try reader.readList())
         case 3: self = .audit(try reader.readList())
         case let tag: throw reader.unknown("answer to apps", tag: tag)

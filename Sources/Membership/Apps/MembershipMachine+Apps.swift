@@ -43,6 +43,8 @@ extension MembershipMachine {
             return answer(MembershipQuery.user(user))
         case .key(let hash, let user): return key(with: hash, for: user)
         case .keys: return .app(.keys(validKeys.map(\.key)))
+        case .accounts(let end, let limit):
+            return .app(.accounts(accounts(before: end, limit: Int(limit))))
         case .reports(let end, let limit):
             return .app(.reports(apps.reports.page(before: end, limit: Int(limit))))
         case .backlog(let hook): return .app(.reports(apps.reports.backlog(of: Bytes(hook))))

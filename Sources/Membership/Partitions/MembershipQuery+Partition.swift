@@ -21,7 +21,7 @@ extension MembershipQuery {
             .one(.inAccounts(chat))
         case .invites(let query): .one(.inAccounts(query.chat))
         case .app(.user(let external)): .one(UniqueKey(.externalUser, external).partition)
-        case .app(.keys): .all
+        case .app(.keys), .app(.accounts): .all
         case .profiles(let users): .users(Array(users.prefix(MembershipBounds.profilesMaximum)))
         case .people(let users): .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
         case .visible(let users, _): .users(Array(users.prefix(LastSeen.usersMaximum)))
@@ -91,6 +91,10 @@ extension MembershipQuery {
             }
             whole = joined
         }
+        if case (.app(.accounts(let all)), .app(.accounts(_, let limit))) = (whole, self) {
+            let count = min(Int(limit), ListedAccount.countMaximum)
+            return .app(.accounts(Array(all.sorted { $0.user > $1.user }.prefix(count))))
+        }
         guard case .users(let wanted) = reach else { return whole }
         func ordered<Item>(_ items: [Item], by user: (Item) -> UserID) -> [Item] {
             let found = Dictionary(items.map { (user($0), $0) }) { first, _ in first }
@@ -129,6 +133,7 @@ extension MembershipAnswer {
         case (.blocks(let one), .blocks(let other)): .blocks(one + other)
         case (.withheld(let one, let readers), .withheld(let other, let more)):
             .withheld(zip(one, other).map(+), privateReaders: readers + more)
+        case (.app(.accounts(let one)), .app(.accounts(let other))): .app(.accounts(one + other))
         case (.app(.keys(let one)), .app(.keys(let other))):
             .app(.keys((one + other).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
         default: nil

@@ -1,6 +1,7 @@
 // The operator's page: reads from the admin port while it is visible, and changes nothing.
 import { charts } from "./charts.js";
 import { clock, patch, plural } from "./formats.js";
+import { AccountLists } from "./lists.js";
 import * as panels from "./panels.js";
 
 const REFRESH_MILLISECONDS = 2000;
@@ -10,6 +11,7 @@ const FOLDED_PROBLEMS_COUNT = 4;
 const FEW_NODES_MAXIMUM = 6;
 
 const find = (selector) => document.querySelector(selector);
+const lists = new AccountLists(read);
 let shown = null;
 let showsAllProblems = false;
 let round = 0;
@@ -31,7 +33,10 @@ async function read(target) {
     signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
   });
   if (response.status === 401) throw new NeedsToken();
-  if (!response.ok) throw new Error(`status ${response.status}`);
+  if (!response.ok) {
+    const isJSON = response.headers.get("Content-Type")?.includes("json");
+    throw new Error((isJSON && (await response.json()).message) || `status ${response.status}`);
+  }
   return response.json();
 }
 
@@ -61,6 +66,7 @@ async function refresh() {
   shown = result.value;
   patch(find("#failure"), []);
   show(shown);
+  lists.refresh(sessionStorage.token);
 }
 
 function showState(tone, text, source) {

@@ -39,7 +39,7 @@ export function fineCard(survey, nodes) {
   return problemCard({
     severity: "fine", what: "No problems",
     means: `${ready} of ${plural(nodes.length, "node")} ready, `
-      + `${led} of ${plural(survey.planned.length, "group")} with a leader.`,
+      + `${led} of ${plural(survey.planned.length, "replica group")} with a leader.`,
     todo: survey.unreported.length && `Too old to report: ${nodeNames(survey.unreported)}.`,
   });
 }
@@ -136,8 +136,8 @@ const NODE_COLUMNS = {
   sync: (figures) => latency(figures.syncs ? figures.sync_seconds / figures.syncs : null),
   CPU: (figures) => percent(figures.cpu_seconds),
   memory: (figures) => bytes(figures.memory_bytes),
-  "disk used": (figures) => bytes(figures.disk_used_bytes),
-  "disk free": (figures) => bytes(figures.disk_free_bytes),
+  "file system used": (figures) => bytes(figures.disk_used_bytes),
+  "file system free": (figures) => bytes(figures.disk_free_bytes),
 };
 
 export function nodeTable(nodes) {

@@ -22,7 +22,7 @@ enum CommandTable {
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
         ShardsCommand.self, StorageCommand.self, StorageScrubCommand.self, StoragePurgeCommand.self,
         ChatCommand.self, UserCommand.self, UserShowCommand.self, UserDevicesCommand.self,
-        UserExportCommand.self, UserEraseCommand.self,
+        UserListCommand.self, UserExportCommand.self, UserEraseCommand.self,
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,
         UserRevokeCommand.self, UserImportCommand.self, TokenIssueCommand.self,
         TokenVoidCommand.self, PushTestCommand.self,

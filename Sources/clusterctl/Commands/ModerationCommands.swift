@@ -97,12 +97,12 @@ struct AuditCommand: Command {
 }
 
 extension PageQuery {
-    fileprivate static let options: [CommandDescription.Option] = [
+    static let options: [CommandDescription.Option] = [
         .init("--limit", "COUNT", help: "how many, up to 1000 (default: 50)"),
         .init("--before", "NUMBER", help: "only those with a lower number"),
     ]
 
-    fileprivate init(_ arguments: CommandArguments) throws(ControlFailure) {
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
         self.init()
         if let text = arguments.options["--limit"] {
             guard let count = UInt16(text), Self.limitRange.contains(count) else {

@@ -6,12 +6,15 @@ import Configuration
 struct PageCommand: Command {
     static let description = CommandDescription(
         path: ["page"], summary: "Prints the address of the operator's page.",
+        options: [.init("--reports", help: "also show reports, which quote private messages")],
         details: """
             It is that of the first node that answers, with a token that can only read, on any
-            node, for 8 hours. JSON: {url, expires}.
+            node, for 8 hours. The page shows the names of all accounts. JSON: {url, expires}.
             """)
 
-    init(_ arguments: CommandArguments) {}
+    private let scope: PageToken.Scope
+
+    init(_ arguments: CommandArguments) { scope = arguments.has("--reports") ? .reports : .usual }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
@@ -21,7 +24,7 @@ struct PageCommand: Command {
         guard let node = endpoints.node(overview.ring.node) else {
             throw .bad("\(overview.ring.node) answered, but the roster has no such node")
         }
-        let token = PageToken(issuedAt: overview.survey.time)
+        let token = PageToken(issuedAt: overview.survey.time, scope: scope)
         let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"
         let url = "\(scheme)://\(node.adminAddress)/#token=\(endpoints.sign(token))"
         let json: JSONValue = ["url": .text(url), "expires": .integer(token.expires.milliseconds)]

@@ -12,7 +12,10 @@ import Testing
         #expect(patterns(for: .anybody) == ["/healthz", "/readyz"])
         #expect(
             patterns(for: .pages)
-                == ["problems", "overview", "history", "events"].map { "/admin/v1/\($0)" })
+                == ["problems", "overview", "history", "events", "accounts", "keys"].map {
+                    "/admin/v1/\($0)"
+                })
+        #expect(patterns(for: .pagesWithReports) == ["/admin/v1/reports"])
     }
 
     @Test("no two operations have the same method and path")

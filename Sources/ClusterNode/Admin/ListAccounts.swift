@@ -1,0 +1,50 @@
+import AdminWire
+import Base
+import Gateway
+import Membership
+
+/// A page of the accounts of all membership groups. Its position is an id, so it outlasts splits.
+struct ListAccounts: AdminOperation {
+    static let route = AdminRoutes.accounts
+    let input: AccountsQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .third else {
+            let message = "the list of accounts needs format 3: run \"clusterctl upgrade finish\""
+            return [.respond(.refusal(409, "old_format", message))]
+        }
+        switch input {
+        case .only(let user): return [.lookUp(user)]
+        // One more row tells whether another page follows.
+        case .page(let page): return [ask(before: page.before, limit: page.limit + 1)]
+        }
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        switch response {
+        case .found(.account(let account)):
+            return [ask(before: account.user.rawValue + 1, limit: 1)]
+        case .found(.refused(.notFound)): return [respond(AccountList(accounts: [], next: nil))]
+        case .found(.app(.accounts(let found))):
+            let limit = if case .page(let page) = input { Int(page.limit) } else { 1 }
+            let rows = found.prefix(limit).map { AccountList.Row($0) }
+            let next = found.count > limit ? rows.last?.user : nil
+            return [respond(AccountList(accounts: rows, next: next))]
+        default: return nil
+        }
+    }
+
+    private func ask(before end: UInt64, limit: UInt16) -> AdminDirective {
+        .ask(.lookUp(.app(.accounts(before: UserID(end), limit: limit))))
+    }
+}
+
+extension AccountList.Row {
+    fileprivate init(_ account: ListedAccount) {
+        self.init(
+            user: account.user,
+            state: account.isDeleted ? .deleted : account.isDisabled ? .disabled : .active)
+        (name, displayName, isBot) = (account.name, account.displayName, account.isBot)
+        (devicesCount, chatsCount) = (UInt64(account.devicesCount), UInt64(account.chatsCount))
+    }
+}

@@ -1,0 +1,64 @@
+"""`clusterctl user list`, and which lists the tokens of the operator's page may read."""
+
+import json
+import unittest
+
+import growing
+
+
+class AccountList(unittest.TestCase):
+    def setUp(self):
+        controller = {"stepMilliseconds": 100}
+        self.cluster = self.enterContext(growing.Cluster(1, shards=1, controller=controller))
+        self.cluster.start()
+
+    def output(self, *words):
+        result = self.cluster.run("clusterctl", "user", "list", *words)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return result.stdout.splitlines()
+
+    def test_pages_have_each_account_once_also_across_a_split(self):
+        cluster = self.cluster
+        self.assertEqual(cluster.order("user", "list"), {"accounts": []})
+        sessions = [cluster.register(f"person{number}") for number in range(11)]
+        cluster.order("key", "create", "shop")
+        cluster.order("user", "disable", "person1")
+        cluster.call(sessions[0], "DELETE", "/v1/users/me")
+        cluster.call(sessions[2], "PATCH", "/v1/users/me", {"display_name": "A\x1b[2J"})
+        whole = cluster.order("user", "list")["accounts"]
+        self.assertEqual([int(row["user"]) for row in whole], list(range(12, 0, -1)))
+
+        first = cluster.order("user", "list", "--limit", 4)
+        cluster.split(cluster.split(1)[0])
+        rest = self.output("--all", "--limit", "4", "--before", first["next"], "--json")
+        pages = [page["accounts"] for page in [first, *map(json.loads, rest)]]
+        self.assertEqual(pages, [whole[:4], whole[4:8], whole[8:]])
+
+        lines = [" ".join(line.split()) for line in self.output("--all", "--limit", "5")]
+        self.assertEqual(len(lines), 13)
+        self.assertEqual(lines[1], "u12 shop bot active 1 0 -")
+        self.assertEqual(lines[-3], "u3 person2 person active 1 0 A?[2J")
+        self.assertIn("person1 person disabled", lines[-2])
+        self.assertEqual(lines[-1], "u1 - - deleted 0 0 -")
+
+        late = cluster.register("4711")["user"]
+        for user, found in [("=4711", [late]), ("4711", []), ("3", ["3"]), ("nobody", [])]:
+            answer = json.loads(cluster.ask(f"/admin/v1/accounts?user={user}")[1])
+            self.assertEqual([row["user"] for row in answer["accounts"]], found)
+        for query in ["limit=0", "limit=1001", "before=x", "user=%"]:
+            self.assertEqual(cluster.ask(f"/admin/v1/accounts?{query}")[0], 400)
+
+    def test_only_a_token_for_reports_reads_them(self):
+        usual, wide = (
+            self.cluster.order("page", *options)["url"].split("#token=")[1]
+            for options in [[], ["--reports"]]
+        )
+        for token, statuses in [
+            (usual, [200, 200, 401, 401]),
+            (wide, [200, 200, 200, 401]),
+            (usual.replace(".", ".reports."), [401] * 4),
+        ]:
+            paths = [f"/admin/v1/{name}" for name in ["accounts", "keys", "reports", "audit"]]
+            self.assertEqual([self.cluster.ask(path, token)[0] for path in paths], statuses)
+        key = {"name": "shop", "hash": "0" * 64}
+        self.assertEqual(self.cluster.ask("/admin/v1/keys", wide, key)[0], 401)
