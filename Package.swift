@@ -143,8 +143,7 @@ let modules: [Module] = [
     Module(
         name: "ChatClient", layer: .node, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
-        servesClients: true,
-        hasTests: false),
+        servesClients: true, testUses: ["Gateway"]),
     Module(
         name: "FaultTesting", layer: .node, kind: .test,
         uses: [

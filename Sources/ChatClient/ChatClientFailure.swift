@@ -22,7 +22,8 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
     public var description: String {
         switch self {
         case .invalid(let reason): reason
-        case .refused(let report): "\(report.code.rawValue): \(report.message)"
+        case .refused(let report):
+            "\(report.unknownCode ?? report.code.rawValue): \(report.message)"
         case .unreachable(let reason): "no node answers: \(reason)"
         case .loggedOut: "the log-in has ended: log in again"
         case .overflow: "too many messages or events are waiting"

@@ -20,11 +20,12 @@ public enum ChatEvent: Hashable, Sendable {
         switch report {
         case .welcomed(let welcome): self = .connected(welcome.node)
         case .disconnected, .stopped: self = .disconnected
+        case .entry(let entry) where entry.hasUnknownKind: return nil
         case .entry(let entry): self = ChatMessage(entry).map(Self.message) ?? .entry(entry)
         case .changed(let change): self = .chat(change)
         case .receipt(let receipt): self = .receipt(receipt)
         case .presence(let users): self = .presence(users)
-        case .acknowledged, .refused, .skipped, .caughtUp, .left: return nil
+        case .acknowledged, .refused, .skipped, .caughtUp, .left, .notice: return nil
         }
     }
 }

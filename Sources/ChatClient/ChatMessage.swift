@@ -2,7 +2,7 @@
 @dynamicMemberLookup
 public struct ChatMessage: Hashable, Sendable {
     public let text: String
-    private let entry: EntryFrame
+    let entry: EntryFrame
 
     /// Nil for entries of other kinds.
     public init?(_ entry: EntryFrame) {

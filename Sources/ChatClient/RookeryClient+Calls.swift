@@ -1,8 +1,6 @@
 import ClientCore
-import HTTPWire
-import SystemIO
 
-// Calls of the HTTP API.
+// Finds users, and creates and reads chats.
 extension RookeryClient {
     /// Nil if no account has this name.
     public func findUser(_ name: String) async throws(ChatClientFailure) -> UserProfile? {
@@ -11,6 +9,14 @@ extension RookeryClient {
 
     public func profile(of user: UserID) async throws(ChatClientFailure) -> UserProfile {
         try await perform(.user(user)).value(UserProfile.self)
+    }
+
+    /// The profiles of up to 100 users.
+    public func profiles(of users: [UserID]) async throws(ChatClientFailure) -> [UserProfile] {
+        try require(users.count, "users", atMost: 100)
+        guard !users.isEmpty else { return [] }
+        let ids = users.map(\.digits).joined(separator: ",")
+        return try await perform("GET", "/v1/users?ids=\(ids)").value(UsersAnswer.self).users
     }
 
     /// All chats of the user, the most recent first.
@@ -28,13 +34,45 @@ extension RookeryClient {
 
     /// The direct chat with a user. The first call creates it.
     public func openChat(with user: UserID) async throws(ChatClientFailure) -> ChatID {
-        try await create(.direct(with: user))
+        try await createChat(.direct(with: user))
     }
 
     public func createGroup(
         _ title: String?, members: [UserID]
     ) async throws(ChatClientFailure) -> ChatID {
-        try await create(.group(GroupRequest(title: title, members: members)))
+        try await createChat(.group(GroupRequest(title: title, members: members)))
+    }
+
+    /// Creates a chat with any of its options.
+    ///
+    /// - Parameters:
+    ///   - external: for a server key, the app's id of the chat. A repeat returns the same chat.
+    ///   - onBehalfOf: for a server key, the user who creates it.
+    public func createChat(
+        _ request: ConversationRequest, external: String? = nil, onBehalfOf: UserID? = nil
+    ) async throws(ChatClientFailure) -> ChatID {
+        var body = ByteWriter()
+        body.writeRaw("{")
+        if let external {
+            body.writeRaw(#""external":"#)
+            body.writeRaw(JSONValue.text(external).encoded())
+            body.writeRaw(",")
+        }
+        body.writeRaw(request.encoded().suffix(from: 1))
+        return try await perform(.createChat, body: body.take()) { $0.onBehalfOf = onBehalfOf }
+            .value(ConversationAnswer.self).chat
+    }
+
+    /// One chat. Unlike a row of `chats`, it has the pins and all settings of a group.
+    public func chat(_ chat: ChatID) async throws(ChatClientFailure) -> ConversationHead {
+        try await perform(.chat(chat)).value(ConversationHead.self)
+    }
+
+    /// Changes how the user sees a chat: muted, pinned, archived or cleared.
+    public func changeSettings(of chat: ChatID, _ change: SettingsRequest)
+        async throws(ChatClientFailure)
+    {
+        try await perform("PUT", "/v1/chats/\(chat.digits)/settings", change.encoded())
     }
 
     public func add(_ user: UserID, to chat: ChatID) async throws(ChatClientFailure) {
@@ -67,19 +105,44 @@ extension RookeryClient {
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber
     ) async throws(ChatClientFailure) {
-        let route = APIRoute("PUT", Bytes("/v1/chats/\(chat.rawValue)/marks"))
-        try await perform(route, body: MarksRequest(delivered: seq, read: seq).encoded())
+        try await mark(chat, MarksRequest(delivered: seq, read: seq))
     }
 
-    /// Makes any other call of the protocol, and returns the JSON of its answer, if there is some.
-    @discardableResult
-    public func call(
-        _ method: String, _ path: String, json: String = ""
-    ) async throws(ChatClientFailure) -> String {
-        guard ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(method), path.hasPrefix("/v1/")
-        else { throw .invalid("\(method) \(path) is no call such as GET /v1/friends") }
-        let answer = try await perform(APIRoute(method, Bytes(path)), body: Bytes(json))
-        return String(decoding: answer.body.array, as: UTF8.self)
+    public func markDelivered(_ chat: ChatID, through seq: SequenceNumber)
+        async throws(ChatClientFailure)
+    {
+        try await mark(chat, MarksRequest(delivered: seq))
+    }
+
+    /// How far the other members have received and read a chat.
+    public func receipts(of chat: ChatID) async throws(ChatClientFailure) -> [Receipt] {
+        try await perform("GET", "/v1/chats/\(chat.digits)/receipts").value(ReceiptsAnswer.self)
+            .receipts.map {
+                Receipt(chat: chat, user: $0.user, delivered: $0.delivered, read: $0.read)
+            }
+    }
+
+    /// One page of a chat's entries of all kinds, the oldest first.
+    public func entries(
+        of chat: ChatID, _ position: PagePosition = .newest, limit: Int = 200
+    ) async throws(ChatClientFailure) -> EntryPage {
+        guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
+        return try await perform(.messages(chat, position, limit: limit)).value(EntryPage.self)
+    }
+
+    /// One page of the messages with all these words, the newest first. It may be empty: go on with
+    /// its `cursor` until that is nil.
+    public func search(
+        _ words: String, in chat: ChatID? = nil, cursor: String? = nil
+    ) async throws(ChatClientFailure) -> SearchAnswer {
+        var path = "/v1/search?q=\(words.percentEncoded)"
+        if let chat { path += "&chat=\(chat.digits)" }
+        if let cursor { path += "&cursor=\(cursor.percentEncoded)" }
+        return try await perform("GET", path).value(SearchAnswer.self)
+    }
+
+    private func mark(_ chat: ChatID, _ marks: MarksRequest) async throws(ChatClientFailure) {
+        try await perform("PUT", "/v1/chats/\(chat.digits)/marks", marks.encoded())
     }
 
     /// The page has only messages if the cluster can leave the other entries out.
@@ -92,34 +155,6 @@ extension RookeryClient {
         } catch {
             guard case .refused(let report) = error, report.field == "only" else { throw error }
         }
-        return try await perform(.messages(chat, position, limit: limit)).value(EntryPage.self)
-    }
-
-    private func create(_ request: ConversationRequest) async throws(ChatClientFailure) -> ChatID {
-        try await perform(.createChat, body: request.encoded()).value(ConversationAnswer.self).chat
-    }
-
-    /// Refreshes the token if the cluster refuses it, and tries once more.
-    @discardableResult
-    func perform(
-        _ route: APIRoute, body: Bytes = Bytes(), adjust: (inout HTTPCall) -> Void = { _ in }
-    ) async throws(ChatClientFailure) -> HTTPAnswer {
-        if let ending { throw ending }
-        do {
-            _ = try HTTPTarget(parsing: route.target)
-        } catch {
-            throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
-        }
-        var call = HTTPCall(route, body: body, token: token)
-        if route == .createChat { call.idempotencyKey = String(SystemRandom.seed(), radix: 16) }
-        adjust(&call)
-        do {
-            return try await nodes.perform(call)
-        } catch {
-            guard error.code == .tokenExpired || error.code == .unauthenticated else { throw error }
-        }
-        if call.token == token, let failure = await refreshToken() { throw failure }
-        call.token = token
-        return try await nodes.perform(call)
+        return try await entries(of: chat, position, limit: limit)
     }
 }

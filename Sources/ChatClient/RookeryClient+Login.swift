@@ -12,10 +12,12 @@ extension RookeryClient {
     /// Creates an account and logs in. It may exist already with this password, as it does if an
     /// answer was lost.
     public static func register(
-        _ name: String, password: String, _ options: ClientOptions
+        _ name: String, password: String, displayName: String? = nil, email: String? = nil,
+        _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         do {
-            let request = UserRequest(name: name, password: Bytes(password))
+            var request = UserRequest(name: name, password: Bytes(password))
+            (request.displayName, request.email) = (displayName, email)
             _ = try await NodeList(options).perform(.createUser(request))
         } catch let failure {
             guard failure.code == .nameTaken else { throw failure }
@@ -32,12 +34,38 @@ extension RookeryClient {
     public static func logIn(
         _ name: String, password: String, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
-        let nodes = try NodeList(options)
         let request = SessionRequest(name: name, password: Bytes(password), device: device)
-        let answer = try await nodes.perform(.openSession(request)).value(SessionAnswer.self)
-        options.saveLogin?(Login(answer))
-        return try await connect(
-            Login(answer), token: checked(answer.token), home: answer.gateway, nodes, options)
+        return try await openSession(request.encoded(), options)
+    }
+
+    /// Logs in as the user for whom the app's server vouches.
+    ///
+    /// - Parameter assertion: fetches a JSON Web Token. The client calls it once, and then
+    ///   refreshes its own tokens.
+    /// - Throws: the error of `assertion`, or a `ChatClientFailure`.
+    public static func logIn(
+        assertion: @Sendable () async throws -> String, device: DeviceID? = nil,
+        _ options: ClientOptions
+    ) async throws -> RookeryClient {
+        let request: JSONValue = [
+            "assertion": .text(try await assertion()), "device": .text(ifAny: device?.digits),
+        ]
+        return try await openSession(request.encoded(), options)
+    }
+
+    /// Connects as the bot of a server key. A key does not expire, so there is no `Login` to save.
+    public static func logIn(
+        key: String, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        let (nodes, token) = (try NodeList(options), Bytes(key))
+        guard fitsHeader(token) else {
+            throw .invalid("the key must be printable ASCII, without spaces or line ends")
+        }
+        let bot = try await nodes.perform(HTTPCall(.ownUser, token: token)).value(
+            OwnUserAnswer.self)
+        let home = try await nodes.perform(HTTPCall(.gateway, token: token)).value(
+            HomeNodeAnswer.self)
+        return try await connect(bot.user, nil, token: token, home: home, nodes, options)
     }
 
     /// Continues the log-in that `saveLogin` got last.
@@ -46,11 +74,12 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
         let (login, token) = try await renew(login, nodes, options)
-        return try await connect(login, token: token, home: nil, nodes, options)
+        return try await connect(login.user, login, token: token, home: nil, nodes, options)
     }
 
     /// Removes this device from the account, and ends the client with `loggedOut`.
     public func logOut() async throws(ChatClientFailure) {
+        guard login != nil else { throw .invalid("a server key has no log-in to end: call close") }
         do {
             try await perform(APIRoute("DELETE", "/v1/sessions/current"))
         } catch {
@@ -59,17 +88,30 @@ extension RookeryClient {
         end(.loggedOut)
     }
 
+    private static func openSession(
+        _ request: Bytes, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        let nodes = try NodeList(options)
+        let answer = try await nodes.perform(HTTPCall(.openSession, body: request))
+            .value(SessionAnswer.self)
+        options.saveLogin?(Login(answer))
+        return try await connect(
+            answer.user, Login(answer), token: checked(answer.token), home: answer.gateway, nodes,
+            options)
+    }
+
     private static func connect(
-        _ login: Login, token: Bytes, home: HomeNodeAnswer?, _ nodes: NodeList,
+        _ user: UserID, _ login: Login?, token: Bytes, home: HomeNodeAnswer?, _ nodes: NodeList,
         _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         var settings = ChatClientSettings(nodes: await nodes.learn([]), token: token)
         settings.sendsOutstandingMaximum = sendsOutstandingMaximum
+        settings.reportsNotices = true
         if let home {
             settings.nodes = await nodes.learn(home.others + [home.url])
             settings.home = settings.nodes[0].sibling(at: home.url)
         }
-        let client = RookeryClient(login, settings: settings, nodes: nodes, options: options)
+        let client = RookeryClient(user, login, settings: settings, nodes: nodes, options: options)
         try await client.start()
         return client
     }
@@ -90,9 +132,12 @@ extension RookeryClient {
         }
     }
 
-    /// A token goes into a header.
+    private static func fitsHeader(_ token: Bytes) -> Bool {
+        !token.isEmpty && token.array.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+    }
+
     private static func checked(_ token: Bytes) throws(ChatClientFailure) -> Bytes {
-        guard !token.isEmpty, token.array.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
+        guard fitsHeader(token) else {
             throw .unreachable("the answer has an invalid token")
         }
         return token
@@ -119,7 +164,12 @@ extension RookeryClient {
     private func replaceToken() async -> ChatClientFailure? {
         defer { refresh = nil }
         do {
-            (login, token) = try await Self.renew(login, nodes, options)
+            if let login {
+                let renewed = try await Self.renew(login, nodes, options)
+                (self.login, token) = (renewed.login, renewed.token)
+            } else {
+                try await confirmKey()
+            }
         } catch {
             if error == .loggedOut { end(error) }
             return error
@@ -128,6 +178,15 @@ extension RookeryClient {
         step { instance, now, _ in instance.replaceToken(token, at: now) }
         scheduleRefresh(after: Self.refreshInterval)
         return nil
+    }
+
+    /// A key cannot be refreshed. The client goes on with it unless it was revoked.
+    private func confirmKey() async throws(ChatClientFailure) {
+        do {
+            _ = try await nodes.perform(HTTPCall(.ownUser, token: token))
+        } catch {
+            throw error.code?.concernsLogin == true ? .loggedOut : error
+        }
     }
 }
 

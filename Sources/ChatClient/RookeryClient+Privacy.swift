@@ -1,4 +1,4 @@
-// Requests, blocks, bans and the user's own choices.
+// Requests, blocks, bans, reports and the user's own choices.
 extension RookeryClient {
     /// The chats that wait for the user's consent. `settings.requestedBy` names each one's sender.
     public func requests() async throws(ChatClientFailure) -> [ConversationHead] {
@@ -29,9 +29,23 @@ extension RookeryClient {
         try await perform(.unblock(user))
     }
 
+    public func blockedUsers() async throws(ChatClientFailure) -> [UserID] {
+        try await perform("GET", "/v1/blocks").value(BlocksAnswer.self).blocks
+    }
+
+    /// Reports a message or a user to the operator.
+    @discardableResult
+    public func report(_ subject: ReportRequest.Subject, reason: String, text: String? = nil)
+        async throws(ChatClientFailure) -> ReportID
+    {
+        let request = ReportRequest(subject: subject, reason: reason, text: text)
+        return try await perform("POST", "/v1/reports", request.encoded()).value(ReportAnswer.self)
+            .report
+    }
+
     /// Who may reach the user, see her presence, and find her in the directory.
     public func privacy() async throws(ChatClientFailure) -> PrivacyChoices {
-        try await perform(.ownUser).value(OwnUserAnswer.self).privacy
+        try await account().privacy
     }
 
     public func changePrivacy(_ change: PrivacyChange) async throws(ChatClientFailure) {

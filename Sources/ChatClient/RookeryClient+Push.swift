@@ -10,11 +10,11 @@ extension RookeryClient {
     /// Turns notifications on for this device. Call it after each log-in, and for each new token.
     public func turnOnPush(provider: String, token: String) async throws(ChatClientFailure) {
         let request = PushRequest(provider: provider, token: token)
-        try await perform(.setPush(of: login.device), body: request.encoded())
+        try await perform(.setPush(of: device), body: request.encoded())
     }
 
     public func turnOffPush() async throws(ChatClientFailure) {
-        try await perform(.removePush(of: login.device))
+        try await perform(.removePush(of: device))
     }
 
     /// Says whether the app is in front of its person. While it is, none of her devices rings. The

@@ -11,12 +11,17 @@ extension RookeryClient {
         _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
         attachments: [String] = []
     ) async throws(ChatClientFailure) -> SendReceipt {
-        try require(text: text, mentions: mentions, attachments: attachments)
-        var draft = MessageDraft(clientID: makeClientID(), text: Bytes(text))
-        draft.replyTo = replyTo
-        draft.mentions = mentions
-        draft.attachments = attachments
-        return try await send(draft, to: chat)
+        let message = OutgoingMessage(
+            text, replyTo: replyTo, mentions: mentions, attachments: attachments)
+        return try await send(message, to: chat)
+    }
+
+    /// Sends a message with any of its fields.
+    @discardableResult
+    public func send(
+        _ message: OutgoingMessage, to chat: ChatID
+    ) async throws(ChatClientFailure) -> SendReceipt {
+        try await send(draft(of: message), to: chat)
     }
 
     /// Edits, deletes, reacts to or pins the message at `seq`. It returns like `send`.
@@ -55,6 +60,16 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
+    /// Replaces the text and the `data` of the user's own message. It returns like `send`.
+    @discardableResult
+    public func edit(
+        _ seq: SequenceNumber, in chat: ChatID, text: String, data: JSONValue
+    ) async throws(ChatClientFailure) -> SendReceipt {
+        var draft = try draft(of: OutgoingMessage(text, data: data))
+        draft.extras?.amendment = Amendment(.edit, of: seq)
+        return try await send(draft, to: chat)
+    }
+
     /// Removes another user's reaction from the message at `seq`. Admins may do that. It returns
     /// like `send`.
     @discardableResult
@@ -69,15 +84,46 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    private func makeClientID() -> ClientMessageID { instance.makeClientID(at: SystemClock.now()) }
+    func makeClientID() -> ClientMessageID { instance.makeClientID(at: SystemClock.now()) }
 
-    private func send(
+    func draft(of message: OutgoingMessage) throws(ChatClientFailure) -> MessageDraft {
+        try require(
+            text: message.text, mentions: message.mentions, attachments: message.attachments)
+        var draft = MessageDraft(clientID: makeClientID(), text: Bytes(message.text))
+        (draft.replyTo, draft.attachments) = (message.replyTo, message.attachments)
+        (draft.mentions, draft.mentionsAll) = (message.mentions, message.mentionsAll)
+        var extras = MessageExtras()
+        (extras.type, extras.data) = (message.type.map { Bytes($0) }, message.data?.encoded())
+        guard extras != MessageExtras() else { return draft }
+        draft.extras = extras
+        try require(valid: .send(SendFrame(id: .number(0), chat: ChatID(0), draft: draft)))
+        return draft
+    }
+
+    /// Reads a frame as a node would. A node closes the connection for JSON beyond its limits, and
+    /// the client would send the same frame on the next one.
+    func require(valid frame: ClientFrame) throws(ChatClientFailure) {
+        var text = ByteWriter()
+        frame.encode(into: &text)
+        do {
+            _ = try ClientFrame.decode(text.take())
+        } catch {
+            throw .invalid(
+                error == .notJSON
+                    ? "data: is too deep, or has too many values" : error.report.message)
+        }
+    }
+
+    func send(
         _ draft: MessageDraft, to chat: ChatID
     ) async throws(ChatClientFailure) -> SendReceipt {
         // The client may have ended while a call waited for `requireThirdFormat`.
         if let ending { throw ending }
+        if isClosing { throw .closed }
         guard step({ $0.send(draft, to: chat, at: $1, into: &$2) }) else { throw .overflow }
-        return try await result { sends[draft.clientID] = $0 }
+        return try await result {
+            sends[SendKey(id: draft.clientID, chat: chat), default: []].append($0)
+        }
     }
 
     /// Each node would close the connection for a huge frame, instead of refusing the message.

@@ -30,11 +30,11 @@ extension RookeryClient {
         timer?.task.cancel()
         refreshTimer?.cancel()
         firstSync?.yield(.failure(reason))
-        for send in sends.values { send.yield(.failure(reason)) }
-        for subscriber in subscribers {
-            subscriber.finish(throwing: reason == .closed ? nil : reason)
-        }
-        (sends, subscribers) = ([:], [])
+        for send in sends.values.joined() { send.yield(.failure(reason)) }
+        sends = [:]
+        eventSubscribers.end(reason)
+        noticeSubscribers.end(reason)
+        wakeInboxes()
     }
 
     func step<Value>(
@@ -89,25 +89,27 @@ extension RookeryClient {
     }
 
     private func handle(_ report: ChatClientReport) {
-        if let event = ChatEvent(report) { publish(event) }
+        if let event = ChatEvent(report) { eventSubscribers.publish(event) }
         switch report {
-        case .welcomed(let welcome): Task { await didConnect(welcome) }
+        case .welcomed(let welcome):
+            device = welcome.device
+            wakeInboxes()
+            Task { await didConnect(welcome) }
         case .caughtUp: firstSync.take()?.yield(.success(()))
-        case .acknowledged(let id, _, let receipt):
-            sends.removeValue(forKey: id)?.yield(.success(receipt))
-        case .refused(let id, _, let report):
-            sends.removeValue(forKey: id)?.yield(.failure(.refused(report)))
+        case .acknowledged(let id, let chat, let receipt):
+            settle(SendKey(id: id, chat: chat), .success(receipt))
+        case .refused(let id, let chat, let report):
+            settle(SendKey(id: id, chat: chat), .failure(.refused(report)))
         case .stopped(let reason): didStop(reason)
-        case .disconnected, .entry, .skipped, .left, .changed, .receipt, .presence: break
+        case .entry(let entry): if entry.from != user { wakeInboxes() }
+        case .notice(let frame):
+            if let notice = ChatNotice(frame) { noticeSubscribers.publish(notice) }
+        case .disconnected, .skipped, .left, .changed, .receipt, .presence: break
         }
     }
 
-    private func publish(_ event: ChatEvent) {
-        subscribers.removeAll { subscriber in
-            if case .enqueued = subscriber.yield(event) { return false }
-            subscriber.finish(throwing: ChatClientFailure.overflow)
-            return true
-        }
+    private func settle(_ key: SendKey, _ result: Result<SendReceipt, ChatClientFailure>) {
+        for send in sends.removeValue(forKey: key) ?? [] { send.yield(result) }
     }
 
     private func didConnect(_ welcome: Welcome) async {

@@ -1,4 +1,4 @@
-// Ids and the protocol's values are part of this module's interface.
+// Ids and the protocol's values are part of this module's interface. `Manual/swift.md` lists them.
 @_exported public import Base
 @_exported public import ChatTypes
 @_exported public import ChatWire
@@ -15,13 +15,21 @@ import SystemIO
 public actor RookeryClient {
     typealias Promise<Value> = AsyncStream<Result<Value, ChatClientFailure>>.Continuation
 
-    private static let eventsWaitingMaximum = 10_000
+    struct SendKey: Hashable {
+        let id: ClientMessageID
+        let chat: ChatID
+    }
+
+    private static let closingCheckInterval = Duration.milliseconds(10)
 
     public nonisolated let user: UserID
 
     let nodes: NodeList
     let options: ClientOptions
-    var login: Login
+    /// Nil if `token` is a server key.
+    var login: Login?
+    /// From `welcome`, which arrives before the app gets the client.
+    public internal(set) var device = DeviceID(0)
     var token: Bytes
     /// All callers share one, because a refresh token works once.
     var refresh: Task<ChatClientFailure?, Never>?
@@ -32,20 +40,29 @@ public actor RookeryClient {
     var timer: (deadline: Instant, task: Task<Void, Never>)?
     /// Why the client has ended.
     var ending: ChatClientFailure?
+    /// The client takes no further message.
+    var isClosing = false
 
     var firstSync: Promise<Void>?
     var socketFailure = "no session began in time"
-    var sends: [ClientMessageID: Promise<SendReceipt>] = [:]
-    var subscribers: [AsyncThrowingStream<ChatEvent, any Error>.Continuation] = []
+    /// Two calls of `answerOnce` can wait for the same message.
+    var sends: [SendKey: [Promise<SendReceipt>]] = [:]
+    var eventSubscribers = Subscribers<ChatEvent>()
+    var noticeSubscribers = Subscribers<ChatNotice>()
+    /// Each wakes the reader of an `Inbox`.
+    var inboxAlarms: [AsyncStream<Void>.Continuation] = []
     var watched: [UserID] = []
     /// Whether the cluster is known to have finished its upgrade to format 3.
     var hasThirdFormat = false
 
-    init(_ login: Login, settings: ChatClientSettings, nodes: NodeList, options: ClientOptions) {
+    init(
+        _ user: UserID, _ login: Login?, settings: ChatClientSettings, nodes: NodeList,
+        options: ClientOptions
+    ) {
         self.login = login
         self.nodes = nodes
         self.options = options
-        user = login.user
+        self.user = user
         token = settings.token
         instance = ChatClientInstance(settings: settings, seed: SystemRandom.seed())
     }
@@ -53,11 +70,7 @@ public actor RookeryClient {
     /// What happens from now on. The entries of a chat come in order and once.
     ///
     /// The sequence ends with `close`. It throws `loggedOut`, or `overflow` if 10,000 events wait.
-    public func events() -> AsyncThrowingStream<ChatEvent, any Error> {
-        AsyncThrowingStream(bufferingPolicy: .bufferingOldest(Self.eventsWaitingMaximum)) {
-            if let ending { $0.finish(throwing: ending) } else { subscribers.append($0) }
-        }
-    }
+    public func events() -> AsyncThrowingStream<ChatEvent, any Error> { eventSubscribers.add() }
 
     /// The messages among the `events`, of one chat or of all.
     public func messages(
@@ -76,8 +89,20 @@ public actor RookeryClient {
         step { instance, _, directives in instance.watch(users, into: &directives) }
     }
 
-    /// Disconnects. Pending sends throw `closed`. The log-in can be resumed.
-    public func close() { end(.closed) }
+    /// Sends the messages that wait, and disconnects. The log-in can be resumed.
+    ///
+    /// - Parameter timeout: after so long without an answer, the remaining sends throw `closed`.
+    public func close(timeout: Duration = .seconds(10)) async {
+        isClosing = true
+        var (waitingCount, answered) = (sends.count, SystemClock.instant())
+        while !sends.isEmpty, SystemClock.instant() - answered < timeout {
+            guard await pause(for: Self.closingCheckInterval) else { break }
+            if sends.count < waitingCount {
+                (waitingCount, answered) = (sends.count, SystemClock.instant())
+            }
+        }
+        end(.closed)
+    }
 
     func require(_ count: Int, _ unit: String, atMost limit: Int) throws(ChatClientFailure) {
         if let ending { throw ending }

@@ -35,6 +35,12 @@ public struct ReportRequest: Hashable, Sendable {
     public var subject: Subject
     public var reason: String
     public var text: String?
+
+    public init(subject: Subject, reason: String, text: String?) {
+        self.subject = subject
+        self.reason = reason
+        self.text = text
+    }
 }
 
 /// The answer to `POST /v1/reports`.

@@ -206,7 +206,8 @@ extension MembersAnswer: JSONBody {
         let members = try fields.list("members") { member throws(ErrorReport) -> ChatMember in
             let user: UserID = try member.identifier("user")
             silences[user] = try member.optionalTime("silenced_until")
-            return ChatMember(user: user, role: try member.choice("role"))
+            return ChatMember(
+                user: user, role: ChatRole(jsonName: try member.text("role")) ?? .member)
         }
         self.init(members: members, membersVersion: try fields.number("members_version"))
         self.silences = silences

@@ -90,15 +90,17 @@ extension ConversationHead: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
-            chat: try fields.identifier("chat"), kind: try fields.choice("kind"),
+            chat: try fields.identifier("chat"),
+            kind: ChatKind(jsonName: try fields.text("kind")) ?? .group,
             title: try fields.optionalText("title"), head: try fields.sequence("head"),
             ord: try fields.number("ord"), read: try fields.sequence("read"))
         unread = try fields.number("unread")
-        let group = try GroupSettings(fields)
+        let group = try GroupSettings(
+            fields.ignoringUnknown(GroupSettings.Posting.self, in: "post"))
         if group != GroupSettings() { groupSettings = group }
         mentions = try fields.optionalNumber("mentions") ?? 0
         users = try fields.identifiers("users")
-        role = try fields.optionalChoice("role") ?? .member
+        role = try fields.optionalText("role").flatMap { ChatRole(jsonName: $0) } ?? .member
         membersCount = try fields.optionalNumber("members_count")
         membersVersion = try fields.number("members_version")
         pins = try fields.sequences("pins")

@@ -66,8 +66,13 @@ extension EntryFrame {
         ord = try fields.number("ord")
         time = try fields.time("time")
         from = try fields.identifier("from")
-        kind = try fields.choice("kind")
+        let known = EntryKind(rawValue: try fields.text("kind"))
+        kind = known ?? .settings
+        hasUnknownKind = known == nil
         digest = try fields.require("digest", try fields.optionalHexNumber("digest"))
+        bodyHash = try fields.optionalHexNumber("body_hash")
+        // Its other fields may have any form.
+        if hasUnknownKind { return }
         clientID = try fields.optionalClientID("client_id")
         text = try fields.optionalBytes("text")
         target = try fields.optionalSequence("target")
@@ -94,14 +99,14 @@ extension EntryFrame {
         emoji = try fields.optionalText("emoji")
         isOn = try fields.optionalFlag("on")
         moderator = try fields.optionalIdentifier("by")
-        role = try fields.optionalChoice("role")
+        role = try fields.ignoringUnknown(ChatRole.self, in: "role").optionalChoice("role")
         title = try fields.optionalText("title")
         if let changed = try fields.optionalFields("settings") {
-            settings = try GroupSettings(changed)
+            settings = try GroupSettings(
+                changed.ignoringUnknown(GroupSettings.Posting.self, in: "post"))
         }
         isBanned = try fields.optionalFlag("banned") ?? false
         silencedUntil = try fields.optionalTime("silenced_until")
-        bodyHash = try fields.optionalHexNumber("body_hash")
     }
 }
 

@@ -19,6 +19,9 @@ public struct EntryFrame: Hashable, Sendable {
     public var time: WallTime
     public var from: UserID
     public var kind: EntryKind
+    /// A later release has added the entry's kind. It reads as `settings` that change nothing,
+    /// because a new case of `EntryKind` would break the switches of apps.
+    public internal(set) var hasUnknownKind = false
     /// The running hash of the chat's log up to this entry.
     public var digest: UInt64 = 0
 

@@ -3,6 +3,8 @@ public import Base
 /// An error that is sent to a client, in an `error` frame or as the body of an HTTP answer.
 public struct ErrorReport: Error, Hashable, Sendable {
     public var code: ErrorCode
+    /// A code that a later release has added. `code` then stands in for it, and has its `retry`.
+    public private(set) var unknownCode: String?
     /// For developers of clients. Programs decide by `code`.
     public var message: String
     /// The field of an `invalid_field` or `too_long`.
@@ -43,7 +45,17 @@ extension ErrorReport: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        code = try fields.choice("code")
+        let name = try fields.text("code")
+        if let known = ErrorCode(rawValue: name) {
+            code = known
+        } else {
+            unknownCode = name
+            switch RetryAdvice(rawValue: try fields.text("retry")) {
+            case .no, nil: code = .malformed
+            case .same: code = .internal
+            case .reconnect, .elsewhere: code = .wrongNode
+            }
+        }
         message = try fields.text("message")
         field = try fields.optionalText("field")
         afterMilliseconds = try fields.optionalCount("after_ms")

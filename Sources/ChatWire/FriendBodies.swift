@@ -63,8 +63,9 @@ extension FriendsAnswer: JSONBody {
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
             friends: try fields.list("friends") { friend throws(ErrorReport) in
-                try Friend(from: friend)
-            },
+                Relation(rawValue: try friend.text("relation")) == nil
+                    ? nil : try Friend(from: friend)
+            }.compactMap(\.self),
             people: try fields.list("people") { user throws(ErrorReport) in
                 try UserProfile(from: user)
             })
@@ -80,7 +81,7 @@ extension FriendsAnswer.Friend: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(user: try fields.identifier("user"), relation: try fields.choice("relation"))
-        state = try fields.optionalChoice("state")
+        state = try fields.optionalText("state").map { Presence.State(rawValue: $0) ?? .offline }
     }
 }
 

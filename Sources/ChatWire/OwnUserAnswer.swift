@@ -48,6 +48,8 @@ extension OwnUserAnswer: JSONBody {
         sharesReads = try fields.optionalFlag("receipts") ?? true
         avatar = try fields.optionalText("avatar")
         isBot = try fields.optionalFlag("bot") ?? false
-        privacy.apply(try PrivacyChange(fields))
+        let known = fields.ignoringUnknown(type(of: privacy.reach), in: "reach")
+            .ignoringUnknown(type(of: privacy.presence), in: "presence")
+        privacy.apply(try PrivacyChange(known))
     }
 }

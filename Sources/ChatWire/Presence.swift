@@ -46,7 +46,7 @@ extension WatchFrame {
 extension Presence: JSONBody {
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
-            try fields.identifier("user"), try fields.choice("state"),
+            try fields.identifier("user"), State(rawValue: try fields.text("state")) ?? .offline,
             lastSeen: try fields.optionalTime("last_seen"))
     }
 

@@ -111,7 +111,7 @@ extension Receipt {
 extension Goaway {
     init(_ fields: Fields) throws(ErrorReport) {
         self.init(
-            reason: try fields.choice("reason"),
+            reason: Reason(rawValue: try fields.text("reason")) ?? .restart,
             afterMilliseconds: Int(try fields.number("after_ms")),
             url: try fields.optionalText("url"))
     }

@@ -61,7 +61,7 @@ extension ConversationSettings {
 
     init(_ fields: Fields) throws(ErrorReport) {
         mutedUntil = try fields.optionalTime("muted_until")
-        notifiesMentionsOnly = try fields.optionalChoice("notify", Notify.self) == .mentions
+        notifiesMentionsOnly = try fields.optionalText("notify") == Notify.mentions.rawValue
         isPinned = try fields.optionalFlag("pinned") ?? false
         isArchived = try fields.optionalFlag("archived") ?? false
         hiddenThrough = try fields.optionalSequence("hidden_through")

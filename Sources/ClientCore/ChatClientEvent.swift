@@ -43,6 +43,8 @@ public enum ChatClientReport: Hashable, Sendable {
     case receipt(Receipt)
     /// Of the users named by `watch`.
     case presence([Presence])
+    /// Typing, a signal, the refusal of either, or a change of friends or own data.
+    case notice(ServerFrame)
 }
 
 /// Why a connection ended.

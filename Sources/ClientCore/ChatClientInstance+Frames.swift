@@ -20,6 +20,7 @@ extension ChatClientInstance {
             } else {
                 didAnswer(number, answer, at: now, into: &directives)
             }
+        case .error(nil, _) where isConnected: notice(frame, into: &directives)
         case .error(let id, let report): didFail(id, report, at: now, into: &directives)
         case .entry(_, let entry): didPush(entry, at: now, into: &directives)
         case .gap(_, let chat, let head): didLearn(head, of: chat, at: now, into: &directives)
@@ -34,8 +35,13 @@ extension ChatClientInstance {
         case .pong(let time):
             backoff.reset()
             correctClock(by: time, at: now)
-        case .ok, .change, .typing, .signal, .unknown: break
+        case .change, .typing, .signal: notice(frame, into: &directives)
+        case .ok, .unknown: break
         }
+    }
+
+    private func notice(_ frame: ServerFrame, into directives: inout [ChatClientDirective]) {
+        if settings.reportsNotices { directives.append(.report(.notice(frame))) }
     }
 
     private mutating func recordPush(_ push: UInt64) {

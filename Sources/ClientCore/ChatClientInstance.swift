@@ -155,15 +155,18 @@ public struct ChatClientInstance: Sendable {
     /// Tells the cluster how far the user has received and read a chat. Dropped without a
     /// connection.
     public mutating func mark(_ mark: MarkFrame, into directives: inout [ChatClientDirective]) {
-        guard isConnected else { return }
-        write(.mark(mark))
-        flush(into: &directives)
+        tell(.mark(mark), into: &directives)
     }
 
     /// Asks for the presence of these users, until the connection ends. Dropped without one.
     public mutating func watch(_ users: [UserID], into directives: inout [ChatClientDirective]) {
+        tell(.watch(WatchFrame(id: .text("watch"), users: users)), into: &directives)
+    }
+
+    /// Sends a frame once, and awaits no answer. Dropped without a connection.
+    public mutating func tell(_ frame: ClientFrame, into directives: inout [ChatClientDirective]) {
         guard isConnected else { return }
-        write(.watch(WatchFrame(id: .text("watch"), users: users)))
+        write(frame)
         flush(into: &directives)
     }
 

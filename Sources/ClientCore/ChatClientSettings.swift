@@ -20,6 +20,8 @@ public struct ChatClientSettings: Sendable {
     public var token: Bytes
     public var device: DeviceID?
     public var following = Following.fromNow
+    /// Whether the client makes `notice` reports.
+    public var reportsNotices = false
     /// The largest number of sends without an answer. Further messages are queued.
     public var sendsOutstandingMaximum = 64
     /// The largest number of unacknowledged messages. Further ones are not accepted.

@@ -2,19 +2,32 @@ import Base
 
 /// How many bytes of a file one request carries.
 ///
-/// A request has a time limit, in the client and in proxies. So on a slow link a large chunk fails
-/// again and again, and a smaller one gets through.
+/// A request has a time limit, in the client and in proxies. So the size follows the speed of the
+/// line, and stays below a size that has failed.
 public struct ChunkSize: Sendable {
     /// The cluster takes no smaller chunk, except the last one of a file.
     private static let bytesMinimum = 64 << 10
+    /// A third of the time that a client waits for an answer.
+    private static let durationWanted = Duration.seconds(4)
 
-    public private(set) var bytes = Limits.clientMessageBytesMaximum
+    public private(set) var bytes = 256 << 10
+    private var bytesMaximum = Limits.clientMessageBytesMaximum
 
     public init() {}
 
+    /// A chunk of the present size got through in this time.
+    public mutating func adapt(to duration: Duration) {
+        resize(to: Int(Double(bytes) * (Self.durationWanted / max(duration, .milliseconds(1)))))
+    }
+
     /// A chunk did not get through. Returns false if no smaller one can be tried.
     public mutating func shrink(below failedBytes: Int) -> Bool {
-        bytes = max(Self.bytesMinimum, failedBytes / 4)
+        bytesMaximum = failedBytes / 2
+        resize(to: failedBytes / 4)
         return bytes < failedBytes
+    }
+
+    private mutating func resize(to wantedBytes: Int) {
+        bytes = max(Self.bytesMinimum, min(wantedBytes, bytesMaximum))
     }
 }

@@ -9,6 +9,8 @@ public struct HTTPCall: Hashable, Sendable {
     public var token: Bytes?
     /// A repeated request with the same key gets the first response.
     public var idempotencyKey: String?
+    /// The user as whom a server key makes the call.
+    public var onBehalfOf: UserID?
     /// Of `body`.
     public var contentType = "application/json"
     /// The bytes of an attachment that are wanted.
@@ -39,6 +41,7 @@ public struct HTTPCall: Hashable, Sendable {
         var headers = HTTPHeaders()
         if let token = token?.text { headers.append("Authorization", "Bearer \(token)") }
         if let idempotencyKey { headers.append("Idempotency-Key", idempotencyKey) }
+        if let onBehalfOf { headers.append("On-Behalf-Of", onBehalfOf.digits) }
         if !body.isEmpty { headers.append("Content-Type", contentType) }
         if let range { headers.append("Range", ByteRange.field(for: range)) }
         return HTTPRequest(

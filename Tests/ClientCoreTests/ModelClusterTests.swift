@@ -150,7 +150,8 @@ struct ModelClusterTests {
                 #expect(cluster.stored[id] == receipt)
             case .entry(let entry): seen[entry.chat, default: []].append(entry)
             case .refused, .skipped, .left, .stopped: Issue.record("\(report)")
-            case .welcomed, .disconnected, .caughtUp, .changed, .receipt, .presence: continue
+            case .welcomed, .disconnected, .caughtUp, .changed, .receipt, .presence, .notice:
+                continue
             }
         }
         #expect(acknowledged.sorted() == given.sorted())

@@ -144,7 +144,7 @@ extension Workload {
             clients[client].queuedRequests.insert(.openSession, at: 0)
             wake(client, at: world.now, &world)
         case .welcomed: watchEverybody(client, &world)
-        case .disconnected, .skipped, .caughtUp, .changed, .receipt, .presence: return
+        case .disconnected, .skipped, .caughtUp, .changed, .receipt, .presence, .notice: return
         }
     }
 

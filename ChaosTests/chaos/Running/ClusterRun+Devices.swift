@@ -114,7 +114,7 @@ extension ClusterRun {
             violations.append(LoadViolation(.refused, "device \(index) was rejected: \(reason)"))
         case .disconnected(let reason): didDisconnect(index, reason)
         case .welcomed(let welcome): didWelcome(index, by: welcome.node)
-        case .caughtUp, .changed, .receipt, .presence: break
+        case .caughtUp, .changed, .receipt, .presence, .notice: break
         }
     }
 

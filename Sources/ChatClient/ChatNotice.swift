@@ -1,0 +1,27 @@
+/// What arrives beside the chats' events. A lost connection loses notices.
+///
+/// Later releases may add cases, so give your `switch` a `default`.
+public enum ChatNotice: Hashable, Sendable {
+    case typing(chat: ChatID, user: UserID, isOn: Bool)
+    case signal(Signal, from: UserID, device: DeviceID)
+    case friend(UserID, FriendEvent)
+    /// A value of the user's own data has changed. Version 0 means that it was removed.
+    case data(key: String, version: UInt64)
+    /// The cluster has refused a `signal` or `setTyping` of this client.
+    case refused(ErrorReport)
+
+    init?(_ frame: ServerFrame) {
+        switch frame {
+        case .typing(let chat, let user, let isOn):
+            self = .typing(chat: chat, user: user, isOn: isOn)
+        case .signal(let signal, let user, let device):
+            self = .signal(signal, from: user, device: device)
+        case .change(_, .friend(let user, let event)): self = .friend(user, event)
+        case .change(_, .data(let key, let version)): self = .data(key: key, version: version)
+        case .error(_, let report): self = .refused(report)
+        case .change(_, .chat), .welcome, .ok, .entry, .gap, .receipt, .presence, .goaway, .pong,
+            .unknown:
+            return nil
+        }
+    }
+}

@@ -1,0 +1,141 @@
+/// The messages of others, each once and in the order of its chat. Deleted ones are left out.
+///
+/// The sequence waits while the cluster is away. It ends with `close`, or when its task is
+/// cancelled, and throws `loggedOut`.
+public struct Inbox: AsyncSequence, Sendable {
+    let client: RookeryClient
+    let positions: InboxPositions
+
+    public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(self) }
+
+    /// Pushes only wake the reader. The list of changed chats says where to look, and the messages
+    /// come from pages. So lost pushes do not matter, and a slow reader holds one page in memory.
+    public struct AsyncIterator: AsyncIteratorProtocol {
+        private static let retryInterval = Duration.milliseconds(500)
+        /// A list leaves out the chats of a group without a majority, so the reader also looks
+        /// again without a push.
+        private static let quietMaximum = Duration.seconds(5)
+
+        private let client: RookeryClient
+        private var positions: InboxPositions
+        private let alarm = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        private var hasBegun = false
+        private var cursor: Bytes?
+        /// The chats that may have further entries, with the user's read position in each.
+        private var due: [ChatID: SequenceNumber] = [:]
+        /// Chats take turns page by page, so that a long history does not hold up the others.
+        private var turns: [ChatID] = []
+        private var fetched: ArraySlice<ChatMessage> = []
+
+        fileprivate init(_ inbox: Inbox) { (client, positions) = (inbox.client, inbox.positions) }
+
+        public mutating func next() async throws(ChatClientFailure) -> ChatMessage? {
+            while !Task.isCancelled, await !client.isClosing {
+                if let message = fetched.popFirst() { return message }
+                do {
+                    if let chat = turns.popLast() {
+                        try await fetchPage(of: chat)
+                    } else {
+                        try await beginRound()
+                    }
+                } catch {
+                    if error == .closed || error == .cancelled { break }
+                    guard error.isTemporary else { throw error }
+                    await pause(for: Self.retryInterval)
+                    alarm.continuation.yield()
+                }
+            }
+            return nil
+        }
+
+        private mutating func beginRound() async throws(ChatClientFailure) {
+            if !hasBegun {
+                hasBegun = true
+                await client.addInboxAlarm(alarm.continuation)
+            } else if due.isEmpty {
+                await waitForAlarm()
+            }
+            var isDone = false
+            while !isDone {
+                let page = try await client.perform(
+                    .chats(cursor: cursor, limit: Page.limitMaximum)
+                )
+                .value(ConversationPage.self)
+                for row in page.chats {
+                    if let last = row.last, last.digest == positions.chats[row.chat]?.digest {
+                        continue
+                    }
+                    due[row.chat] = row.read
+                }
+                (cursor, isDone) = (page.cursor, page.isDone)
+            }
+            turns = due.keys.sorted(by: >)
+        }
+
+        private func waitForAlarm() async {
+            let timer = Task { [continuation = alarm.continuation] in
+                if await pause(for: Self.quietMaximum) { continuation.yield() }
+            }
+            defer { timer.cancel() }
+            for await _ in alarm.stream { return }
+        }
+
+        private mutating func fetchPage(of chat: ChatID) async throws(ChatClientFailure) {
+            do {
+                let page = try await nextPage(of: chat)
+                if page.entries.last?.seq ?? page.head >= page.head { due[chat] = nil }
+                if let last = page.entries.last { positions.advance(past: last) }
+                let others = page.entries.filter { $0.from != client.user }
+                fetched = others.compactMap(ChatMessage.init)[...]
+            } catch {
+                guard error.code == .notFound else { throw error }
+                // The user has left the chat.
+                due[chat] = nil
+            }
+        }
+
+        private func nextPage(of chat: ChatID) async throws(ChatClientFailure) -> EntryPage {
+            guard let position = positions.chats[chat] else {
+                // The read position starts at the join, and only moves forward.
+                return try await page(of: chat, searchingFrom: due[chat] ?? .zero) {
+                    $0.kind == .join && $0.users.contains(client.user)
+                }
+            }
+            let before = SequenceNumber(Swift.max(position.seq.rawValue, 1) - 1)
+            var found = try await client.entries(of: chat, .after(before))
+            let isReplaced = found.entries.contains {
+                $0.seq == position.seq && $0.digest != position.digest
+            }
+            if isReplaced || found.head < position.seq {
+                return try await page(of: chat, searchingFrom: found.head) {
+                    $0.time <= position.time
+                }
+            }
+            found.entries.removeAll { $0.seq <= position.seq }
+            guard found.entries.isEmpty, found.head > position.seq else { return found }
+            // A long message can fill a page by itself.
+            return try await client.entries(of: chat, .after(position.seq))
+        }
+
+        /// The page after the last entry up to `end` that matches; without one, the first page.
+        private func page(
+            of chat: ChatID, searchingFrom end: SequenceNumber, after matches: (EntryFrame) -> Bool
+        ) async throws(ChatClientFailure) -> EntryPage {
+            var before = end.next
+            while before.rawValue > 1 {
+                let entries = try await client.entries(of: chat, .before(before)).entries
+                if let match = entries.last(where: matches) {
+                    return try await client.entries(of: chat, .after(match.seq))
+                }
+                before = entries.first?.seq ?? .zero
+            }
+            return try await client.entries(of: chat, .after(.zero))
+        }
+    }
+}
+
+extension ChatClientFailure {
+    fileprivate var isTemporary: Bool {
+        if case .unreachable = self { true } else { code?.retry ?? .no != .no }
+    }
+}

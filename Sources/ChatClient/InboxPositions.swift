@@ -1,0 +1,50 @@
+/// For each chat, the last message that a reader of the `Inbox` has handled.
+///
+/// Programs store it, so its encoding must stay readable. It is that of the JavaScript library: an
+/// object with `"seq-time-digest"` for each chat.
+public struct InboxPositions: Hashable, Sendable {
+    /// `digest` reveals a restore of the cluster, and `time` then says where to go on.
+    struct Position: Hashable, Sendable {
+        let seq: SequenceNumber
+        let time: WallTime
+        let digest: UInt64
+    }
+
+    private(set) var chats: [ChatID: Position] = [:]
+
+    public init() {}
+
+    public mutating func advance(past message: ChatMessage) { advance(past: message.entry) }
+
+    mutating func advance(past entry: EntryFrame) {
+        chats[entry.chat] = Position(seq: entry.seq, time: entry.time, digest: entry.digest)
+    }
+}
+
+extension InboxPositions: Codable {
+    public init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        for (key, text) in try container.decode([String: String].self) {
+            let parts = text.split(separator: "-", omittingEmptySubsequences: false)
+            guard let chat = ChatID(digits: key), parts.count == 3, let seq = UInt64(parts[0]),
+                seq > 0, let time = Int64(parts[1]), let digest = UInt64(parts[2], radix: 16)
+            else {
+                throw DecodingError.dataCorruptedError(
+                    in: container,
+                    debugDescription: "the position of chat \(key) is not from the inbox: \(text)")
+            }
+            chats[chat] = Position(
+                seq: SequenceNumber(seq), time: WallTime(milliseconds: time), digest: digest)
+        }
+    }
+
+    public func encode(to encoder: any Encoder) throws {
+        var texts: [String: String] = [:]
+        for (chat, position) in chats {
+            let digits = String(position.digest, radix: 16)
+            let digest = String(repeating: "0", count: 16 - digits.count) + digits
+            texts[chat.digits] = "\(position.seq.rawValue)-\(position.time.milliseconds)-\(digest)"
+        }
+        try texts.encode(to: encoder)
+    }
+}

@@ -1,0 +1,27 @@
+/// A message to send, with all fields that the protocol has for its content.
+public struct OutgoingMessage: Hashable, Sendable {
+    public var text: String
+    public var replyTo: SequenceNumber?
+    public var mentions: [UserID]
+    /// In groups, only admins may set it.
+    public var mentionsAll: Bool
+    public var attachments: [String]
+    /// The app's name for the content, such as `shop/order`. Other apps show `text`.
+    public var type: String?
+    /// Content that only apps interpret, up to 16 KiB.
+    public var data: JSONValue?
+
+    public init(
+        _ text: String, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
+        mentionsAll: Bool = false, attachments: [String] = [], type: String? = nil,
+        data: JSONValue? = nil
+    ) {
+        self.text = text
+        self.replyTo = replyTo
+        self.mentions = mentions
+        self.mentionsAll = mentionsAll
+        self.attachments = attachments
+        self.type = type
+        self.data = data
+    }
+}

@@ -1,0 +1,61 @@
+// The user's own account, devices and data.
+extension RookeryClient {
+    public func account() async throws(ChatClientFailure) -> OwnUserAnswer {
+        try await perform(.ownUser).value(OwnUserAnswer.self)
+    }
+
+    /// Changes the fields that are not nil. An empty value clears its field.
+    public func changeAccount(_ change: ProfileRequest) async throws(ChatClientFailure) {
+        if change.privacy != PrivacyChange() { try await requireThirdFormat() }
+        try await perform(.changeOwnUser, body: change.encoded())
+    }
+
+    /// Also logs all other devices out.
+    public func changePassword(from old: String, to new: String) async throws(ChatClientFailure) {
+        let request = PasswordRequest(old: Bytes(old), new: Bytes(new))
+        try await perform("PUT", "/v1/users/me/password", request.encoded())
+    }
+
+    public func devices() async throws(ChatClientFailure) -> [DevicesAnswer.Device] {
+        try await perform("GET", "/v1/devices").value(DevicesAnswer.self).devices
+    }
+
+    public func removeDevice(_ device: DeviceID) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/devices/\(device.digits)")
+    }
+
+    /// The keys and versions of the user's own data, without the values.
+    public func dataKeys() async throws(ChatClientFailure) -> [ValueAnswer] {
+        try await perform("GET", "/v1/users/me/data").value(ValuesAnswer.self).data
+    }
+
+    /// Nil if the key has no value.
+    public func data(for key: String) async throws(ChatClientFailure) -> ValueAnswer? {
+        do {
+            return try await perform("GET", Self.dataPath(key)).value(ValueAnswer.self)
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return nil
+        }
+    }
+
+    /// Stores a value that only the user's devices can read, and returns its version.
+    ///
+    /// - Parameter version: the one that the stored value must have; 0 if there must be none.
+    @discardableResult
+    public func setData(_ value: JSONValue, for key: String, ifVersion version: UInt64? = nil)
+        async throws(ChatClientFailure) -> UInt64
+    {
+        let request = ValueRequest(value: value, version: version)
+        return try await perform("PUT", Self.dataPath(key), request.encoded())
+            .value(ValueAnswer.self).version
+    }
+
+    public func removeData(for key: String) async throws(ChatClientFailure) {
+        try await perform("DELETE", Self.dataPath(key))
+    }
+
+    private static func dataPath(_ key: String) throws(ChatClientFailure) -> String {
+        try "/v1/users/me/data/" + key.pathSegment(for: "key of a value")
+    }
+}

@@ -1,0 +1,55 @@
+import ClientCore
+
+// Calls with the rights of a server key. These count only over HTTP.
+extension RookeryClient {
+    /// Creates an account under the app's id. A repeat returns the same user, and changes nothing.
+    ///
+    /// With `name` and `password`, the user can also log in without an assertion.
+    public func createUser(
+        external: String, displayName: String? = nil, email: String? = nil, name: String? = nil,
+        password: String? = nil
+    ) async throws(ChatClientFailure) -> UserID {
+        let request: JSONValue = [
+            "external": .text(external), "display_name": .text(ifAny: displayName),
+            "email": .text(ifAny: email), "name": .text(ifAny: name),
+            "password": .text(ifAny: password),
+        ]
+        return try await perform(.createUser, body: request.encoded()).value(UserAnswer.self).user
+    }
+
+    /// Nil if no account has this id of the app.
+    public func findUser(external: String) async throws(ChatClientFailure) -> UserProfile? {
+        try await perform("GET", "/v1/users?external=\(external.percentEncoded)")
+            .value(UsersAnswer.self).users.first
+    }
+
+    /// Sends a message as another user. Unlike `send`, it gives up if no node answers.
+    @discardableResult
+    public func post(_ message: OutgoingMessage, to chat: ChatID, onBehalfOf user: UserID)
+        async throws(ChatClientFailure) -> SendReceipt
+    {
+        let body = try draft(of: message).encoded()
+        return try await perform(.postMessage(chat), body: body) { $0.onBehalfOf = user }
+            .value(SendReceipt.self)
+    }
+
+    /// Deletes a message in any chat. The bot need not be a member.
+    public func removeMessage(_ seq: SequenceNumber, from chat: ChatID)
+        async throws(ChatClientFailure)
+    {
+        let draft = MessageDraft(clientID: makeClientID(), Amendment(.delete, of: seq))
+        try await perform(.postMessage(chat), body: draft.encoded())
+    }
+
+    /// Adds entries with their own times and authors. The answer has a result for each.
+    ///
+    /// - Parameter entries: up to 1,000 objects, as the manual's page on imports describes them.
+    public func importEntries(_ entries: [JSONValue], into chat: ChatID, isDryRun: Bool = false)
+        async throws(ChatClientFailure) -> ImportAnswer
+    {
+        try require(entries.count, "entries", atMost: ImportRequest.entriesMaximum)
+        let request: JSONValue = ["entries": .array(entries), "dry_run": .bool(isDryRun)]
+        return try await perform("POST", "/v1/chats/\(chat.digits)/import", request.encoded())
+            .value(ImportAnswer.self)
+    }
+}

@@ -1,0 +1,25 @@
+// Friends, and requests for friendship.
+extension RookeryClient {
+    /// The friends with their presence, and the open requests in both directions.
+    public func friends() async throws(ChatClientFailure) -> FriendsAnswer {
+        try await perform("GET", "/v1/friends").value(FriendsAnswer.self)
+    }
+
+    /// If the other user has asked already, this accepts.
+    public func requestFriendship(with user: UserID) async throws(ChatClientFailure) {
+        try await perform("POST", "/v1/friends", FriendRequest(user: user).encoded())
+    }
+
+    public func acceptFriendship(with user: UserID) async throws(ChatClientFailure) {
+        try await perform("POST", "/v1/friends/\(user.digits)/accept")
+    }
+
+    public func declineFriendship(with user: UserID) async throws(ChatClientFailure) {
+        try await perform("POST", "/v1/friends/\(user.digits)/decline")
+    }
+
+    /// Also withdraws a request.
+    public func endFriendship(with user: UserID) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/friends/\(user.digits)")
+    }
+}

@@ -1,0 +1,76 @@
+import ClientCore
+import HTTPWire
+import SystemIO
+
+// Makes an HTTP call with the client's token.
+extension RookeryClient {
+    /// Makes any call of the protocol, and returns the JSON of its answer, if there is some.
+    ///
+    /// - Parameter onBehalfOf: the user as whom a server key makes the call.
+    @discardableResult
+    public func call(
+        _ method: String, _ path: String, json: String = "", onBehalfOf: UserID? = nil
+    ) async throws(ChatClientFailure) -> String {
+        guard ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(method), path.hasPrefix("/v1/")
+        else { throw .invalid("\(method) \(path) is no call such as GET /v1/friends") }
+        let answer = try await perform(APIRoute(method, Bytes(path)), body: Bytes(json)) {
+            $0.onBehalfOf = onBehalfOf
+        }
+        return String(decoding: answer.body.array, as: UTF8.self)
+    }
+
+    @discardableResult
+    func perform(_ method: String, _ path: String, _ body: Bytes = Bytes())
+        async throws(ChatClientFailure) -> HTTPAnswer
+    {
+        try await perform(APIRoute(method, Bytes(path)), body: body)
+    }
+
+    /// Refreshes the token if the cluster refuses it, and tries once more.
+    @discardableResult
+    func perform(
+        _ route: APIRoute, body: Bytes = Bytes(), adjust: (inout HTTPCall) -> Void = { _ in }
+    ) async throws(ChatClientFailure) -> HTTPAnswer {
+        if let ending { throw ending }
+        do {
+            _ = try HTTPTarget(parsing: route.target)
+        } catch {
+            throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
+        }
+        var call = HTTPCall(route, body: body, token: token)
+        if route.method == "POST" { call.idempotencyKey = String(SystemRandom.seed(), radix: 16) }
+        adjust(&call)
+        guard call.onBehalfOf == nil || login == nil else {
+            throw .invalid("onBehalfOf needs a log-in with a server key")
+        }
+        do {
+            return try await nodes.perform(call)
+        } catch {
+            guard error.code == .tokenExpired || error.code == .unauthenticated else { throw error }
+        }
+        if call.token == token, let failure = await refreshToken() { throw failure }
+        call.token = token
+        return try await nodes.perform(call)
+    }
+}
+
+extension String {
+    var percentEncoded: String {
+        var writer = ByteWriter()
+        Query.write(Bytes(self), into: &writer)
+        return String(decoding: writer.take().array, as: UTF8.self)
+    }
+
+    /// The text as one segment of a path. A proxy would resolve dots, and so make another call.
+    func pathSegment(for meaning: String) throws(ChatClientFailure) -> String {
+        guard !["", ".", ".."].contains(self) else {
+            throw .invalid("\(debugDescription) is no \(meaning)")
+        }
+        return percentEncoded
+    }
+}
+
+extension JSONValue {
+    /// In a request, null means that the field is absent.
+    static func text(ifAny text: String?) -> JSONValue { text.map(JSONValue.text) ?? .null }
+}

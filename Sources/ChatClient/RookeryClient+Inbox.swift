@@ -1,0 +1,47 @@
+// What a bot needs to answer each message once, also across its own restarts.
+extension RookeryClient {
+    /// The messages of others after these positions, each once and in the order of its chat. A chat
+    /// without a position begins where the user joined it.
+    public nonisolated func inbox(after positions: InboxPositions = InboxPositions()) -> Inbox {
+        Inbox(client: self, positions: positions)
+    }
+
+    /// The positions after which only future messages come.
+    public func inboxHeads() async throws(ChatClientFailure) -> InboxPositions {
+        var positions = InboxPositions()
+        for row in try await chats() {
+            var last = row.last
+            if last == nil { last = try await entries(of: row.chat, limit: 1).entries.last }
+            if let last { positions.advance(past: last) }
+        }
+        return positions
+    }
+
+    /// Like `send`, but a repeat for the same message and `part` adds nothing, in any run of the
+    /// program. That holds while the message is less than seven days old.
+    ///
+    /// - Parameter part: 0 to 4,095; it tells several answers to one message apart.
+    public func answerOnce(_ message: ChatMessage, with answer: OutgoingMessage, part: UInt16 = 0)
+        async throws(ChatClientFailure)
+    {
+        guard part < 4_096 else { throw .invalid("part is \(part), and must be below 4096") }
+        var draft = try draft(of: answer)
+        // The id must be the same in every release, and in the JavaScript library.
+        draft.clientID = ClientMessageID(
+            time: message.time, random: (UInt64(part), 1 << 60 | message.digest >> 4))
+        do {
+            _ = try await send(draft, to: message.chat)
+        } catch {
+            // An earlier run has answered with another text.
+            if error.code == .clientIDConflict { return }
+            guard error.code == .clientIDExpired else { throw error }
+            try await send(answer, to: message.chat)
+        }
+    }
+
+    func addInboxAlarm(_ alarm: AsyncStream<Void>.Continuation) { inboxAlarms.append(alarm) }
+
+    func wakeInboxes() {
+        inboxAlarms.removeAll { if case .terminated = $0.yield() { true } else { false } }
+    }
+}

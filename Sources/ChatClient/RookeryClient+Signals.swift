@@ -1,0 +1,25 @@
+import ClientCore
+
+// Typing and signals. The cluster does not store them, and without a connection they are dropped.
+extension RookeryClient {
+    /// The notices from now on. The sequence ends and throws like `events`.
+    public func notices() -> AsyncThrowingStream<ChatNotice, any Error> { noticeSubscribers.add() }
+
+    /// Repeat it with `true` every 3 seconds while the user types.
+    public func setTyping(_ isOn: Bool, in chat: ChatID) throws(ChatClientFailure) {
+        try tell(.typing(chat: chat, isOn: isOn))
+    }
+
+    /// Sends a value to the connected devices of a chat's members, or of some of them.
+    public func signal(
+        _ name: String, data: JSONValue? = nil, in chat: ChatID, to users: [UserID]? = nil
+    ) throws(ChatClientFailure) {
+        try tell(.signal(Signal(chat: chat, name: name, data: data?.encoded()), to: users))
+    }
+
+    private func tell(_ frame: ClientFrame) throws(ChatClientFailure) {
+        if let ending { throw ending }
+        try require(valid: frame)
+        step { instance, _, directives in instance.tell(frame, into: &directives) }
+    }
+}

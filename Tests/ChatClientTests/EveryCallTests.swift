@@ -1,0 +1,192 @@
+import ChatClient
+import Gateway
+import Synchronization
+import Testing
+
+@Suite("The Swift library and the table of operations", .needsPrograms, .timeLimit(.minutes(3)))
+struct EveryCallTests {
+    @Test func `each operation has a function, whose request a real node accepts`() async throws {
+        try await ProxiedCluster.run { cluster in
+            let tour = Tour(
+                cluster: cluster, anna: try await cluster.user("anna"),
+                ben: try await cluster.user("ben"))
+            try await tour.accounts()
+            try await tour.ownData()
+            try await tour.consent()
+            try await tour.friends()
+            try await tour.groups()
+            try await tour.messages()
+            try await tour.backEnd()
+            try await tour.logIns()
+            let calls = cluster.proxies[0].state.withLock { $0.calls }
+            let served = Set(
+                calls.map { call in OperationTable.endpoints.first { Self.matches(call, $0) } })
+            // Long polling only stands in for the WebSocket, which this library always has.
+            let missing = OperationTable.endpoints.filter {
+                !served.contains($0) && !$0.contains("/v1/poll")
+            }
+            #expect(missing == [])
+        }
+    }
+
+    private static func matches(_ call: String, _ endpoint: String) -> Bool {
+        let (given, wanted) = (call.split(separator: "?"), endpoint.split(separator: "?"))
+        guard wanted.count == 1 || call.contains("?" + wanted[1]) else { return false }
+        return given[0].split(separator: "/").elementsEqual(wanted[0].split(separator: "/")) {
+            $0 == $1 || $1.hasPrefix("{")
+        }
+    }
+}
+
+/// Uses the typed functions, and never `call`.
+private struct Tour {
+    let cluster: ProxiedCluster
+    let anna: RookeryClient
+    let ben: RookeryClient
+
+    func accounts() async throws {
+        var change = ProfileRequest()
+        change.displayName = "Anna Berg"
+        try await anna.changeAccount(change)
+        #expect(try await anna.account().displayName == "Anna Berg")
+        #expect(try await ben.findUser("anna")?.user == anna.user)
+        #expect(try await ben.findUsers(startingWith: "Berg").map(\.user) == [anna.user])
+        #expect(try await ben.profile(of: anna.user).name == "anna")
+        #expect(try await ben.profiles(of: [anna.user, ben.user]).map(\.name) == ["anna", "ben"])
+        #expect(try await anna.pushProviders().providers == [])
+        try await anna.turnOnPush(provider: "own", token: "1")
+        #expect(try await anna.devices().map(\.hasPush) == [true])
+        try await anna.turnOffPush()
+        #expect(try await anna.devices().map(\.hasPush) == [false])
+    }
+
+    func ownData() async throws {
+        let notices = await anna.notices()
+        let version = try await anna.setData(["a": 1], for: "draft.1", ifVersion: 0)
+        #expect(try await notices.take(1) == [.data(key: "draft.1", version: version)])
+        #expect(try await anna.data(for: "draft.1")?.value == #"{"a":1}"#)
+        #expect(try await anna.dataKeys().map(\.key) == ["draft.1"])
+        let stale = try await failure { try await anna.setData(2, for: "draft.1", ifVersion: 0) }
+        #expect(stale?.code == .versionConflict)
+        try await anna.removeData(for: "draft.1")
+        #expect(try await anna.data(for: "draft.1") == nil)
+        let dots = try await failure { try await anna.removeData(for: "..") }
+        #expect(dots == .invalid(#"".." is no key of a value"#))
+    }
+
+    func consent() async throws {
+        let cleo = try await cluster.user("cleo")
+        let direct = try await cleo.openChat(with: ben.user)
+        let club = try await cleo.createGroup("Club", members: [ben.user])
+        try await cleo.requestFriendship(with: ben.user)
+        try await ben.declineFriendship(with: cleo.user)
+        #expect(try await ben.friends().friends == [])
+        try await ben.decline(club)
+        #expect(try await ben.requests().map(\.chat) == [direct])
+        try await ben.declineRequests(from: cleo.user)
+        #expect(try await ben.chat(direct).settings.isDeclined)
+        try await ben.accept(direct)
+        try await ben.block(cleo.user)
+        #expect(try await ben.blockedUsers() == [cleo.user])
+        try await ben.unblock(cleo.user)
+        try await ben.report(.user(cleo.user), reason: "spam", text: "Twice")
+        #expect(try await cluster.control("reports").contains("Twice"))
+        try await cleo.deleteAccount(password: ProxiedCluster.password)
+        #expect(try await ben.profile(of: cleo.user).isDeleted)
+    }
+
+    func friends() async throws {
+        let notices = await anna.notices()
+        try await ben.requestFriendship(with: anna.user)
+        #expect(try await notices.contains(.friend(ben.user, .requested)))
+        try await anna.acceptFriendship(with: ben.user)
+        #expect(try await ben.friends().friends.map(\.relation) == [.friend])
+        try await ben.endFriendship(with: anna.user)
+        #expect(try await anna.friends().friends == [])
+    }
+
+    func groups() async throws {
+        let chat = try await anna.createGroup(nil, members: [])
+        try await anna.changeGroup(chat, GroupEdit(title: "Walk"))
+        let code = try await anna.createInvite(to: chat, uses: 2)
+        #expect(try await ben.preview(invite: code).title == "Walk")
+        #expect(try await ben.join(invite: code) == chat)
+        #expect(try await anna.invites(to: chat).map(\.uses) == [1])
+        try await anna.revoke(invite: code)
+        try await anna.changeMember(ben.user, of: chat, MemberRequest(role: .admin))
+        #expect(try await ben.members(of: chat).members.map(\.role) == [.owner, .admin])
+        var settings = SettingsRequest()
+        settings.isPinned = true
+        try await anna.changeSettings(of: chat, settings)
+        #expect(try await anna.chat(chat).settings.isPinned)
+        try await anna.ban(ben.user, from: chat)
+        #expect(try await anna.bans(of: chat).bans.map(\.user) == [ben.user])
+        try await anna.liftBan(of: ben.user, in: chat)
+    }
+
+    func messages() async throws {
+        let chat = try await anna.openChat(with: ben.user)
+        let file = try await anna.upload([1, 2], name: "map")
+        let order = OutgoingMessage("Order", attachments: [file], type: "shop/order", data: 1)
+        let seq = try await anna.send(order, to: chat).seq
+        try await anna.edit(seq, in: chat, text: "Fähre & Bus", data: 2)
+        let found = try #require(try await ben.search("bus & fähre", in: chat).entries.first)
+        #expect([found.type, found.data] == ["shop/order", "2"])
+        #expect(try await ben.download(file) == [1, 2])
+        try await anna.deleteUpload(file)
+        #expect(try await ben.entries(of: chat).entries.map(\.kind) == [.join, .message, .edit])
+        try await ben.markDelivered(chat, through: seq)
+        #expect(try await anna.receipts(of: chat).map(\.delivered) == [seq])
+
+        var notices = await ben.notices().makeAsyncIterator()
+        try await anna.setTyping(true, in: chat)
+        #expect(try await notices.next() == .typing(chat: chat, user: anna.user, isOn: true))
+        try await anna.signal("ring", data: 3, in: chat)
+        let ring = ChatNotice.signal(
+            Signal(chat: chat, name: "ring", data: "3"), from: anna.user, device: await anna.device)
+        #expect(try await notices.next() == ring)
+        try await ben.signal("ring", in: ChatID(999))
+        if case .refused(let report) = try await notices.next() {
+            #expect(report.code == .notFound)
+        } else {
+            Issue.record("a signal to no chat was not refused")
+        }
+        let deep = (0..<40).reduce(JSONValue.null) { inner, _ in [inner] }
+        let refusal = try await failure {
+            try await anna.send(OutgoingMessage("", data: deep), to: chat)
+        }
+        #expect(refusal == .invalid("data: is too deep, or has too many values"))
+    }
+
+    func backEnd() async throws {
+        let bot = try await cluster.bot()
+        let eva = try await bot.createUser(external: "a&b", displayName: "Eva")
+        #expect(try await bot.findUser(external: "a&b")?.user == eva)
+        let group = ConversationRequest.group(GroupRequest(members: [anna.user]))
+        let chat = try await bot.createChat(group, external: "\"1\"", onBehalfOf: eva)
+        #expect(try await bot.createChat(group, external: "\"1\"", onBehalfOf: eva) == chat)
+        let sent = try await bot.post(OutgoingMessage("Posted"), to: chat, onBehalfOf: eva)
+        let entry: JSONValue = [
+            "source": "1", "time": .integer(sent.time.milliseconds), "from": .text(eva.digits),
+            "kind": "message", "text": "Imported",
+        ]
+        #expect(try await bot.importEntries([entry], into: chat).head == sent.seq.next)
+        #expect(try await anna.history(of: chat).map(\.from) == [eva, eva])
+        try await bot.removeMessage(sent.seq, from: chat)
+        #expect(try await anna.history(of: chat).map(\.text) == ["Imported"])
+        let refusal = try await failure { try await anna.createChat(group, onBehalfOf: eva) }
+        #expect(refusal == .invalid("onBehalfOf needs a log-in with a server key"))
+    }
+
+    func logIns() async throws {
+        try await anna.changePassword(from: ProxiedCluster.password, to: "battery staple")
+        let (logins, saved) = AsyncStream<Login>.makeStream()
+        var options = cluster.options
+        options.saveLogin = { saved.yield($0) }
+        try await RookeryClient.logIn("anna", password: "battery staple", options).close()
+        let phone = cluster.keep(try await RookeryClient.resume(logins.take(1)[0], options))
+        try await anna.removeDevice(phone.device)
+        #expect(try await failure { try await phone.chats() } == .loggedOut)
+        try await anna.logOut()
+    }
+}
