@@ -25,6 +25,13 @@ public struct AppUserRequest: Hashable, Sendable {
     public var email: String?
 }
 
+/// The body of a server key's `POST /v1/chats/{id}/messages`, which needs no `client_id`.
+public struct KeyDraft: Hashable, Sendable {
+    /// Its `clientID` is zero if it has none.
+    public var draft: MessageDraft
+    public var hasID: Bool
+}
+
 /// The body of `POST /v1/reports`.
 public struct ReportRequest: Hashable, Sendable {
     public enum Subject: Hashable, Sendable {
@@ -91,6 +98,18 @@ extension AppUserRequest: JSONBody {
     }
 }
 
+extension KeyDraft: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        draft.writeMembers(id: hasID ? draft.clientID : nil, into: &json)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        let id = try fields.optionalClientID("client_id")
+        draft = try MessageDraft(from: fields, id: id ?? ClientMessageID(high: 0, low: 0))
+        hasID = id != nil
+    }
+}
+
 extension ReportRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         switch subject {
@@ -124,7 +143,7 @@ extension ReportAnswer: JSONBody {
 }
 
 extension Fields {
-    fileprivate func optionalText(
+    func optionalText(
         _ name: StaticString, bytes range: ClosedRange<Int>
     ) throws(ErrorReport) -> String? {
         guard let text = try optionalText(name) else { return nil }

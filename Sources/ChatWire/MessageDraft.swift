@@ -52,10 +52,12 @@ extension MessageDraft: JSONBody {
         }
     }
 
-    func writeMembers(into json: inout JSONWriter) {
+    func writeMembers(into json: inout JSONWriter) { writeMembers(id: clientID, into: &json) }
+
+    func writeMembers(id: ClientMessageID?, into json: inout JSONWriter) {
         let amendment = extras?.amendment
         amendment?.writeMembers(into: &json)
-        json.member("client_id", clientID)
+        if let id { json.member("client_id", id) }
         if amendment == nil || amendment?.action == .edit { json.member("text", text) }
         json.member("type", ifAny: extras?.type)
         json.member("data", document: extras?.data)
@@ -76,7 +78,11 @@ extension MessageDraft: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        clientID = try fields.clientID("client_id")
+        try self.init(from: fields, id: try fields.clientID("client_id"))
+    }
+
+    init(from fields: Fields, id: ClientMessageID) throws(ErrorReport) {
+        clientID = id
         let amendment = try Amendment(fields)
         let hasContent = amendment == nil || amendment?.action == .edit
         text = hasContent ? try Self.bounded(try fields.bytes("text")) : Bytes()

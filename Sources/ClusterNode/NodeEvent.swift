@@ -77,6 +77,7 @@ public enum WorkRequest: Sendable {
     case history(HistoryWork)
     case post(HookPost)
     case push(PushNotice)
+    case check(SignatureCheck)
 }
 
 public enum WorkResult: Sendable {
@@ -88,6 +89,7 @@ public enum WorkResult: Sendable {
     case history(HistoryResult)
     case posted(HookAnswer)
     case pushed(PushAnswer)
+    case checked(SignatureCheck.Verdict)
     case failed
 }
 

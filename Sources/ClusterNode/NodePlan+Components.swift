@@ -21,6 +21,8 @@ extension NodePlan {
             ring: ring, urls: urls, tokens: secrets.signer, settings: settings.gateway,
             random: random, push: push)
         gateway.assertions = AssertionVerifier(keys: secrets.appKeys)
+        gateway.issuers = settings.issuers
+        gateway.sendResetCodes(to: settings.hooks)
         return gateway
     }
 

@@ -5,6 +5,8 @@ extension WorkRequest {
         switch work {
         case .hash(let password): self = .hash(password: password)
         case .verify(let password, let hash): self = .verify(password: password, hash: hash)
+        case .check(let check): self = .check(check)
+        case .post(let event, let hook): self = .post(HookPost(documents: [event], to: hook))
         }
     }
 }
@@ -14,7 +16,10 @@ extension GatewayWorkResult {
         switch result {
         case .hashed(let bytes): self = .hashed(bytes)
         case .verified(let isRight): self = .verified(isRight)
-        case .encoded, .restored, .released, .history, .posted, .pushed, .failed: self = .failed
+        case .checked(let verdict): self = .checked(verdict)
+        case .posted(.status(200..<300, _)): self = .posted(failure: nil)
+        case .posted(let answer): self = .posted(failure: "\(answer)")
+        case .encoded, .restored, .released, .history, .pushed, .failed: self = .failed
         }
     }
 }

@@ -157,7 +157,10 @@ struct ConfigurationReader {
             settings.node.gateway.originsAllowed = Self.origins(&section)
             settings.node.gateway.attachments.typesAllowed = Self.mediaTypes(&section)
         }
-        if name == "accounts" { AppSettingsReader.read(&section, into: &settings.node) }
+        if name == "accounts" {
+            AppSettingsReader.read(&section, into: &settings.node)
+            settings.node.issuers = IssuerListReader.read(from: &section, paths: paths)
+        }
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
         SettingRelations.adapt(name, given: given, in: &settings)
         for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }

@@ -76,6 +76,10 @@ public enum ReferenceText {
         "    // Names of up to 8 keys with which apps sign assertions. Each is the secret",
         "    // \"app-\" and its name, which \"clusterctl secrets create\" makes. Default: [].",
         "    appKeys: [],",
+        "    // Up to 8 servers that sign assertions with RS256, ES256 or EdDSA, such as OpenID",
+        "    // Connect providers. The manual's page on log-ins has all keys. Default: [].",
+        #"    // { name: "work", iss: "https://id.example", aud: "chat", keys: "work.pem" }"#,
+        "    issuers: [],",
     ]
 
     private static var words: [String] {
@@ -186,9 +190,9 @@ public enum ReferenceText {
 
           // Addresses to which events are posted, up to 8. Default: []. For example:
           //   { name: "app", url: "https://app.example/rookery", events: ["message", "notify"] }
-          // "events" has kinds of entries, such as "message" and "join", "notify", "unread" or
-          // "report". Requests are signed with the secret "hook-" and the name, which
-          // "clusterctl secrets create" makes.
+          // "events" has kinds of entries, such as "message" and "join", "notify", "unread",
+          // "report" or "password_reset". Requests are signed with the secret "hook-" and the
+          // name, which "clusterctl secrets create" makes.
           hooks: [],
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
 }

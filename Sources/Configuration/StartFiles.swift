@@ -8,7 +8,7 @@ public import SystemIO
 /// A start, `clusterctl config check` and a running node's look at its files all use this.
 public struct StartFiles: Sendable {
     /// One reason why a node does not start.
-    public struct Failure: Hashable, Sendable {
+    public struct Failure: Error, Hashable, Sendable {
         public let text: String
         /// A file does not exist, perhaps because this machine runs no node.
         public let isMissing: Bool
@@ -21,6 +21,7 @@ public struct StartFiles: Sendable {
     public private(set) var hookLibrary: OpenSSL?
     /// One for each push service that is on.
     public private(set) var push: [PushCredentials] = []
+    public private(set) var issuers: [IssuerKeySource] = []
     public private(set) var failures: [Failure]
     /// What is probably not meant, but allows a start.
     public let warnings: [String]
@@ -32,7 +33,10 @@ public struct StartFiles: Sendable {
         let reading = SecretsReading(configuration.secretDirectory, for: node)
         secrets = reading.secrets
         warnings = reading.warnings
-        paths = reading.paths + (configuration.tls?.paths ?? [])
+        let keyFiles: [String] = node.issuers.compactMap {
+            if case .file(let path) = $0.keys { path } else { nil }
+        }
+        paths = reading.paths + keyFiles + (configuration.tls?.paths ?? [])
         failures = reading.failures.map { Failure(text: "\($0)", isMissing: $0.isMissing) }
         do throws(TLSFailure) {
             if node.hooks.contains(where: \.address.usesTLS) { hookLibrary = try OpenSSL() }
@@ -41,6 +45,13 @@ public struct StartFiles: Sendable {
             failures.append(Failure(text: "\(error)", isMissing: error.isMissing))
         }
         for provider in node.push.providers { addCredentials(of: provider, in: configuration) }
+        for issuer in node.issuers {
+            do throws(Failure) {
+                issuers.append(try IssuerKeySource(issuer))
+            } catch {
+                failures.append(error)
+            }
+        }
     }
 
     private mutating func addCredentials(

@@ -2,27 +2,42 @@ public import Base
 
 /// What an app's server says about one of its users in a JSON Web Token (RFC 7519).
 public struct Assertion: Hashable, Sendable {
-    private static let subjectBytesMaximum = 128
+    public enum Signer: Sendable {
+        /// It has a shared secret.
+        case app
+        /// It has private keys. OpenID Connect providers choose their own ids and lifetimes.
+        case issuer
+
+        public var subjectBytesMaximum: Int { self == .app ? 128 : 255 }
+
+        fileprivate var lifetimeMaximum: (seconds: Double, words: String) {
+            self == .app ? (3_600, "one hour") : (86_400, "one day")
+        }
+    }
+
     private static let nameBytesMaximum = 256
     private static let avatarBytesMaximum = 1_024
-    private static let lifetimeSecondsMaximum = 3_600.0
     /// How far the clock of the app's server may be ahead.
     private static let skewSeconds = 60.0
 
     /// The app's id for the user.
-    public let subject: Bytes
+    public var subject: Bytes
     public let name: String?
     /// An `https` address, or empty to remove the picture.
     public let avatar: String?
 
-    /// - Parameter claims: as `AssertionVerifier` returns them.
-    public init(claims: JSONObject, at now: WallTime) throws(AssertionFailure) {
-        try Self.checkTimes(of: claims, at: Double(now.milliseconds) / 1_000)
-        guard let subject = try Self.text("sub", in: claims, bytes: Self.subjectBytesMaximum),
+    /// - Parameter claims: with a verified signature.
+    public init(claims: JSONObject, from signer: Signer = .app, at now: WallTime)
+        throws(AssertionFailure)
+    {
+        try Self.checkTimes(of: claims, from: signer, at: Double(now.milliseconds) / 1_000)
+        guard let subject = try Self.text("sub", in: claims, bytes: signer.subjectBytesMaximum),
             !subject.isEmpty
         else { throw .invalid("sub is missing") }
         self.subject = Bytes(subject)
-        name = try Self.text("name", in: claims, bytes: Self.nameBytesMaximum)
+        let lacksName = signer == .issuer && claims["name"]?.bytes?.isEmpty != false
+        name = try Self.text(
+            lacksName ? "preferred_username" : "name", in: claims, bytes: Self.nameBytesMaximum)
         avatar = try Self.text("avatar", in: claims, bytes: Self.avatarBytesMaximum)
         if let avatar, !avatar.isEmpty, !Self.isAddress(avatar) {
             throw .invalid("avatar must be an https address in ASCII, without a user name")
@@ -30,14 +45,14 @@ public struct Assertion: Hashable, Sendable {
     }
 
     private static func checkTimes(
-        of claims: JSONObject, at seconds: Double
+        of claims: JSONObject, from signer: Signer, at seconds: Double
     ) throws(AssertionFailure) {
         guard let expires = claims["exp"]?.double else {
             throw .invalid("exp must be a time in seconds since 1970")
         }
         guard seconds < expires else { throw .expired }
-        guard expires <= seconds + lifetimeSecondsMaximum + skewSeconds else {
-            throw .invalid("exp must be one hour ahead at most")
+        guard expires <= seconds + signer.lifetimeMaximum.seconds + skewSeconds else {
+            throw .invalid("exp must be \(signer.lifetimeMaximum.words) ahead at most")
         }
         guard let value = claims["nbf"], !value.isNull else { return }
         guard let begins = value.double, begins <= seconds + skewSeconds else {
@@ -74,10 +89,12 @@ public enum AssertionFailure: Error, Hashable, Sendable, CustomStringConvertible
     /// No known key has signed it.
     case forged
     case expired
+    /// It names an issuer, but gives no access for this reason.
+    case refused(String)
 
     public var description: String {
         switch self {
-        case .invalid(let reason): reason
+        case .invalid(let reason), .refused(let reason): reason
         case .forged: "is not signed with the key of accounts.appKeys that kid names"
         case .expired: "has expired"
         }

@@ -138,6 +138,11 @@ public struct TokenSigner: Sendable {
         }
     }
 
+    /// The HMAC of a message that is no token, under each key. The key that signs comes first.
+    func codes(for message: Bytes) -> [Bytes] {
+        ([current] + others).map { $0.code.code(for: message) }
+    }
+
     private func sign(_ kind: Kind, _ claims: Claims, in epoch: TokenEpoch) -> String {
         var writer = ByteWriter(reserving: Self.tokenBytes)
         writer.write(kind.rawValue)

@@ -1,6 +1,7 @@
 public import Base
 public import Membership
 public import Messages
+public import Settings
 
 /// A request to a replica group, from the gateway or any other part of a node.
 /// The answer arrives within about 10 seconds.
@@ -139,17 +140,23 @@ public enum GatewayFailure: Hashable, Sendable {
     case groupEnded
 }
 
-/// Work for another thread. Each takes about 30 ms of processor time.
+/// Work for another thread. A password takes about 30 ms of processor time.
 public enum GatewayWork: Hashable, Sendable {
     case hash(password: Bytes)
     /// Whether `password` matches the crypt(3) string `hash`. Nil means an unknown user, which must
     /// take the same time.
     case verify(password: Bytes, hash: Bytes?)
+    indirect case check(SignatureCheck)
+    /// - Parameter event: a JSON object.
+    indirect case post(event: Bytes, to: HookSettings)
 }
 
 public enum GatewayWorkResult: Hashable, Sendable {
     case hashed(Bytes)
     case verified(Bool)
+    case checked(SignatureCheck.Verdict)
+    /// Nil if the hook has accepted the event.
+    case posted(failure: String?)
     /// The worker failed.
     case failed
 }

@@ -13,6 +13,7 @@ enum GatewayLimit: Sendable {
     case admissions
     case waitingRequests
     case passwordJobs
+    case signatureChecks(maximum: Int)
     case anonymousBytes(maximum: Int)
     case helloTime
 
@@ -23,7 +24,7 @@ enum GatewayLimit: Sendable {
         case .connectionsPerAddress, .sessionsPerUser: return ErrorReport(.rateLimited, message)
         case .helloTime: return ErrorReport(.unauthenticated, message)
         case .connections, .polledSessions, .admissions, .waitingRequests, .passwordJobs,
-            .anonymousBytes:
+            .signatureChecks, .anonymousBytes:
             var report = ErrorReport(GatewayFailure.overloaded)
             report.message = message
             return report
@@ -66,6 +67,8 @@ enum GatewayLimit: Sendable {
             ReachedLimit(
                 of: .node, settings.passwordJobsMaximum, "passwords that wait to be hashed",
                 setting: "gateway.passwordJobsMaximum")
+        case .signatureChecks(let maximum):
+            ReachedLimit(of: .node, maximum, "assertions that wait to be checked")
         case .anonymousBytes(let maximum):
             ReachedLimit(of: .request, maximum, "bytes without a token while the node is busy")
         case .helloTime:

@@ -8,6 +8,7 @@ public enum GatewayObservation: Hashable, Sendable {
     case logInRejected(account: String?, from: String)
     /// The web client cannot move to this node, whose URL has an IPv6 address.
     case nodeNeedsName(NodeID, url: String)
+    case resetCodeUndelivered(UserID, reason: String)
 }
 
 extension GatewayObservation: Loggable {
@@ -20,6 +21,11 @@ extension GatewayObservation: Loggable {
                 "gateway.rejected_login",
                 "rejected log-in from \(host): wrong name or password for \"\(account ?? "?")\"",
                 .address(host), .account(account ?? "?"))
+        case .resetCodeUndelivered(let user, let reason):
+            .warn(
+                "gateway.failed_reset_code", "cannot deliver a reset code for \(user): \(reason)",
+                .reason(reason)
+            ).oncePerMinute
         case .nodeNeedsName(let node, let url):
             .warn(
                 "gateway.node_needs_name",

@@ -72,9 +72,10 @@ struct Device: Sendable {
             && now.milliseconds / 86_400_000 > Int64(lastSeenDay) + MembershipBounds.logInDays
     }
 
-    /// A token works once. The one used last is accepted again for a while, because its answer may
-    /// have been lost.
-    mutating func refresh(_ use: RefreshUse, at now: WallTime) -> Refresh {
+    /// A token works once. The one used last is accepted again, because its answer may have been
+    /// lost. Before format 3 that holds only for a while.
+    mutating func refresh(_ use: RefreshUse, at now: WallTime, in format: ClusterFormat) -> Refresh
+    {
         guard use.generation == generation else { return .unknown }
         guard let place = logIns.firstIndex(where: { $0.id == use.logIn }) else {
             guard use.serial == 0, use.issued > forgottenThrough else { return .unknown }
@@ -93,9 +94,8 @@ struct Device: Sendable {
         guard use.serial < logIn.serial else { return .unknown }
         let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
             logIn.usedAt.milliseconds)
-        guard use.serial == logIn.serial - 1, !overflows,
-            age <= MembershipBounds.repeatedRefreshMilliseconds
-        else { return .reused }
+        let isRecent = !overflows && age <= MembershipBounds.repeatedRefreshMilliseconds
+        guard use.serial == logIn.serial - 1, isRecent || format >= .third else { return .reused }
         return .renewed(logIn.serial)
     }
 

@@ -29,7 +29,7 @@ enum MembershipBounds {
     static let devicesMaximum = 32
     /// Of one device, with known refresh tokens.
     static let logInsMaximum = 8
-    /// How long the refresh token that was used last is accepted again.
+    /// How long the refresh token that was used last is accepted again, before format 3.
     static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000
     /// How long revocations are kept: an hour longer than a token can be valid.
     static let revocationMilliseconds = 25 * 3_600_000

@@ -33,7 +33,8 @@ extension MembershipMachine {
             return .refused(.tokenRevoked)
         }
         let now = applied.time
-        switch users[index].devices.update(place, { $0.refresh(use, at: now) }) {
+        let format: ClusterFormat = isThirdFormat ? .third : .rules
+        switch users[index].devices.update(place, { $0.refresh(use, at: now, in: format) }) {
         case .renewed(let serial):
             users[index].devices.use(at: place, now)
             return .refreshed(serial: serial)

@@ -3,13 +3,15 @@ public struct HookSettings: Hashable, Sendable {
     public static let countMaximum = 8
     /// Reports of users.
     public static let report = "report"
+    /// Codes for forgotten passwords.
+    public static let passwordReset = "password_reset"
     /// Push notifications.
     public static let notify = "notify"
     /// Silent notifications with a new total. All other kinds of events are kinds of entries.
     public static let unread = "unread"
     public static let kinds = [
         "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
-        notify, unread, report,
+        notify, unread, report, passwordReset,
     ]
 
     /// The hook's positions and its secret are kept under it, so the address may change.

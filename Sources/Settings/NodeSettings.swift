@@ -15,6 +15,7 @@ public struct NodeSettings: Sendable {
     public var push = PushSettings()
     /// The names of the secrets with which apps sign assertions.
     public var appKeys: [String] = []
+    public var issuers: [IssuerSettings] = []
     /// The first limits of a new cluster. Later its settings count, whatever the file says.
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.

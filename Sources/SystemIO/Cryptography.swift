@@ -35,9 +35,10 @@ public final class Cryptography: @unchecked Sendable {
     let openSSL: OpenSSL
     let curve: CurveCalls
     let rsa: RSACalls
+    let verifying: VerifyingCalls
     /// Looked up once, since that costs more than a message.
     private let cipher: OpaquePointer
-    private let kindOfKey: @convention(c) (Object) -> Int32
+    let kindOfKey: @convention(c) (Object) -> Int32
     private let newCipher: @convention(c) () -> Object
     private let freeCipher: @convention(c) (Object) -> Void
     private let beginCipher: @convention(c) (Object, Object, Input, Input, Object) -> Int32
@@ -58,6 +59,7 @@ public final class Cryptography: @unchecked Sendable {
         let symbols = Symbols(library: library, name: name)
         curve = try CurveCalls(symbols)
         rsa = try RSACalls(symbols)
+        verifying = try VerifyingCalls(symbols)
         kindOfKey = try symbols.find("EVP_PKEY_get_base_id")
         newCipher = try symbols.find("EVP_CIPHER_CTX_new")
         freeCipher = try symbols.find("EVP_CIPHER_CTX_free")

@@ -100,9 +100,10 @@ final class CurlTransfer {
         try set(.headers, Int(bitPattern: headers))
         try expect(curl.set(.url, of: handle, to: transfer.url), .url)
         try set(.pathAsIs, 1)
-        try set(.bodyBytes, transfer.body.count)
+        guard let content = transfer.body else { return }
+        try set(.bodyBytes, content.count)
         // Without an address libcurl would read the body from the standard input.
-        let code = (transfer.body.isEmpty ? [0] : transfer.body).withUnsafeBytes {
+        let code = (content.isEmpty ? [0] : content).withUnsafeBytes {
             curl.set(.body, of: handle, to: Int(bitPattern: $0.baseAddress))
         }
         try expect(code, .body)

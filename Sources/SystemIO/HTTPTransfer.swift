@@ -1,4 +1,4 @@
-/// One POST for `HTTPTransfers`.
+/// One request for `HTTPTransfers`.
 public struct HTTPTransfer: Sendable {
     /// The caller's name for a transfer.
     public struct ID: RawRepresentable, Hashable, Sendable {
@@ -49,11 +49,12 @@ public struct HTTPTransfer: Sendable {
     public let url: String
     /// Whole lines without their ends, such as `TTL: 60`.
     public let headers: [String]
-    public let body: [UInt8]
+    /// Of a POST; nil for a GET.
+    public let body: [UInt8]?
     public let version: Version
 
     public init(
-        id: ID, url: String, headers: [String], body: [UInt8], version: Version = .negotiated
+        id: ID, url: String, headers: [String], body: [UInt8]?, version: Version = .negotiated
     ) {
         self.id = id
         self.url = url

@@ -1,7 +1,7 @@
 /// A private RSA key. Threads may share it, since it never changes.
 public final class RSAKey: @unchecked Sendable {
     /// RFC 7518 §3.3 sets the lower bound. The upper one bounds the time of a signature.
-    private static let bitsAllowed: ClosedRange<Int32> = 2_048...8_192
+    static let bitsAllowed: ClosedRange<Int32> = 2_048...8_192
     /// Source: NID_sha256 in openssl/obj_mac.h.
     private static let sha256: Int32 = 672
 

@@ -84,6 +84,7 @@ enum ChatNodeCommand {
         var settings = shellSettings(node, of: configuration, arguments)
         settings.tls = files.hookLibrary
         settings.push = files.push
+        settings.issuers = files.issuers
         let inspection = FileInspection(
             of: node, in: configuration, configurationFile: arguments.config, files: files,
             certificateVersions: certificateVersions)
@@ -156,7 +157,8 @@ enum ChatNodeCommand {
         let budget = DescriptorBudget(
             limit: limit, otherNodes: configuration.nodesCountMinimum - 1,
             hooksCount: configuration.settings.node.hooks.count,
-            providersCount: configuration.settings.node.push.providers.count)
+            providersCount: configuration.settings.node.push.providers.count,
+            issuersCount: configuration.settings.node.issuers.count)
         guard budget.clientsMaximum > 0 else {
             refuse(
                 "this process may open only \(limit) descriptors, which leaves none for clients:"

@@ -23,7 +23,8 @@ public struct HookCall: Sendable {
         self.trust = trust
     }
 
-    public func post(_ body: Bytes, signature: String) -> HookAnswer {
+    /// - Parameter headers: further lines of the head.
+    public func post(_ body: Bytes, signature: String, headers: [String] = []) -> HookAnswer {
         let connection: BlockingConnection
         do {
             connection = try BlockingConnection.open(
@@ -33,7 +34,8 @@ public struct HookCall: Sendable {
             return .unreached("\(error)")
         }
         var head = HTTPStatusReader()
-        let reason = Self.exchange(request(body, signature: signature), on: connection, into: &head)
+        let request = request(body, headers: ["Rookery-Signature: \(signature)"] + headers)
+        let reason = Self.exchange(request, on: connection, into: &head)
         guard let status = head.status else {
             return connection.isEstablished ? .none(reason) : .unreached(reason)
         }
@@ -42,15 +44,15 @@ public struct HookCall: Sendable {
     }
 
     /// The target goes as the operator wrote it. `HTTPTarget` has the rules of our own server.
-    private func request(_ body: Bytes, signature: String) -> Bytes {
+    private func request(_ body: Bytes, headers: [String]) -> Bytes {
         let lines = [
             "POST \(address.target) HTTP/1.1", "Host: \(address.authority)",
-            "Content-Type: application/json", "Rookery-Signature: \(signature)",
+            "Content-Type: application/json",
             "User-Agent: Rookery/\(Release.version)", "Connection: close",
-            "Content-Length: \(body.count)", "", "",
+            "Content-Length: \(body.count)",
         ]
         var writer = ByteWriter(reserving: 512 + body.count)
-        writer.writeRaw(Bytes(lines.joined(separator: "\r\n")))
+        writer.writeRaw(Bytes((lines + headers + ["", ""]).joined(separator: "\r\n")))
         writer.writeRaw(body)
         return writer.take()
     }

@@ -68,8 +68,10 @@ final class HookWorker: ThreadBody {
         }
 
         func run() {
-            let signature = post.signature(with: worker.key, at: SystemClock.now().wall)
-            let answer = call.post(post.body, signature: signature)
+            let now = SystemClock.now().wall
+            let answer = call.post(
+                post.body, signature: post.signature(with: worker.key, at: now),
+                headers: post.standardHeaders(with: worker.key, at: now))
             worker.endings.post(work)
             worker.results.post(.workCompleted(work, .posted(answer)))
         }

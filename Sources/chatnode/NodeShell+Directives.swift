@@ -1,6 +1,7 @@
 import Base
 import ClusterNode
 import Configuration
+import Gateway
 import Glibc
 import PushWire
 import Settings
@@ -38,6 +39,7 @@ extension NodeShell {
             case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
+            case .check(let check): issuers[check.issuer]?.tasks.post((work, check))
             case .push(let notice):
                 guard let worker = pushWorkers[notice.provider.rawValue] else {
                     unreachable("\(notice.provider) is off")

@@ -92,7 +92,7 @@ extension NodeShell {
         peers.follow(addresses)
         descriptors = DescriptorBudget(
             limit: descriptors.limit, otherNodes: peers.nodesCount - 1, hooksCount: hooks.count,
-            providersCount: pushWorkers.count)
+            providersCount: pushWorkers.count, issuersCount: issuers.count)
     }
 
     func dial(_ id: ConnectionID, _ endpoint: PeerEndpoint?) {

@@ -21,6 +21,7 @@ struct ShellSettings: Sendable {
     var tls: OpenSSL?
     /// Of the providers that are on.
     var push: [PushCredentials] = []
+    var issuers: [IssuerKeySource] = []
 }
 
 /// Carries out a node's directives: the only place where a node meets sockets, files and threads.
@@ -55,6 +56,8 @@ final class NodeShell {
     var hooks = SortedMap<String, HookWorker>()
     /// By the names of their providers.
     var pushWorkers = SortedMap<String, PushWorker>()
+    /// By the names of their issuers.
+    var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile
 
     var connections = HashTable<ConnectionID, ShellConnection>()
@@ -124,6 +127,9 @@ final class NodeShell {
                 }
                 hooks[hook.name] = try HookWorker(
                     key: key, library: hook.address.usesTLS ? settings.tls : nil, results: messages)
+            }
+            for source in settings.issuers {
+                issuers[source.name] = try IssuerWorker(source, results: messages)
             }
             for credentials in settings.push {
                 pushWorkers[credentials.provider.rawValue] = try PushWorker(
@@ -205,6 +211,7 @@ final class NodeShell {
         _ = try WorkerThread.start(name: "splitting", splitting)
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
+        for worker in issuers.values { _ = try WorkerThread.start(name: "issuer", worker) }
         // Notifications come in bursts, and sends must not wait for their encryption.
         for (name, worker) in pushWorkers {
             _ = try WorkerThread.start(name: name, urgency: .patient, worker)
@@ -330,6 +337,8 @@ final class NodeShell {
         case .hashingFailed(let work, let failure):
             printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))
             handle(message: .workCompleted(work, .failed))
+        case .keysUnread(let issuer, let reason):
+            printer.print(ShellObservation.keysUnread(issuer: issuer, reason: reason))
         case .lookedUp(let endpoint, .success(let address)):
             peers.lookedUp(endpoint, address, at: SystemClock.instant())
         case .lookedUp(let endpoint, .failure(let failure)):

@@ -12,6 +12,7 @@ enum ShellMessage: Sendable {
     case diskMeasured(Result<DiskSpace, SystemCallFailure>)
     case workCompleted(WorkID, WorkResult)
     case hashingFailed(WorkID, SystemCallFailure)
+    case keysUnread(issuer: String, reason: String)
     case lookedUp(PeerEndpoint, Result<SocketAddress, NameFailure>)
     /// Nil if nothing has changed.
     case filesInspected(FileInspection.Report?)

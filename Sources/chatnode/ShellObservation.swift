@@ -26,6 +26,7 @@ public enum ShellObservation: Loggable, Sendable {
     case nameUnknown(NodeID, reason: String)
     case seedUnknown(reason: String)
     case hashingFailed(reason: String)
+    case keysUnread(issuer: String, reason: String)
     /// The process ends at once.
     case halted(reason: String)
     /// The process starts this program again.
@@ -98,6 +99,11 @@ public enum ShellObservation: Loggable, Sendable {
         case .nameUnknown(let node, let reason):
             .warn(
                 "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),
+                .reason(reason)
+            ).oncePerMinute
+        case .keysUnread(let issuer, let reason):
+            .warn(
+                "node.failed_issuer_keys", "cannot read the keys of issuer \(issuer): \(reason)",
                 .reason(reason)
             ).oncePerMinute
         case .hashingFailed(let reason):

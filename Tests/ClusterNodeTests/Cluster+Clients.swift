@@ -21,6 +21,7 @@ struct Person: Hashable {
     var home: Int
     /// The header with which a server key acts for a user.
     var onBehalfOf: String?
+    var idempotencyKey: String?
 }
 
 enum ClientFailure: Error {
@@ -53,6 +54,7 @@ extension Cluster {
         var headers = HTTPHeaders()
         if let token = person?.token.text { headers.append("Authorization", "Bearer \(token)") }
         if let user = person?.onBehalfOf { headers.append("On-Behalf-Of", user) }
+        if let key = person?.idempotencyKey { headers.append("Idempotency-Key", key) }
         let method = try #require(HTTPMethod(rawValue: "\(route.method)"))
         let target = try HTTPTarget(try #require(route.target.text))
         let request = HTTPRequest(

@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import ChatTypes
 import ChatWire
@@ -71,12 +72,14 @@ struct ReferenceTests {
         try call(#"POST /v1/chats {"kind":"direct","user":"1"}"#, by: stranger, in: &prepared)
         try call("DELETE /v1/chats/17/members/7?ban=true", by: anna, in: &prepared)
         let reacting = try #require(JSONValue.parse(prepared.draft(98, ""))["client_id"]?.string)
+        let link = try prepared.ask(AdminRoutes.resetLink(.name("anna"), ResetLinkRequest()), at: 0)
+        let code = try ResetLink.decode(link.body).code
         for (example, answer) in calls {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
             let request = example.replacing("gQEA...aEzQ", with: refresh)
                 .replacing("a-7f3c9e21b04d58a6", with: file)
-                .replacing("kX3v...mQ17", with: invite)
+                .replacing("kX3v...mQ17", with: invite).replacing("AAAB...x9Qe", with: code)
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
                 .replacing("01a284ec-6170-7e05-9708-4293aebfc0d1", with: reacting)
                 .replacing(#""seq":3049"#, with: #""seq":2"#)

@@ -174,6 +174,8 @@ struct RoleTests {
             case "POST /v1/sessions": #"{"name":"rita","password":"correct horse battery"}"#
             case "POST /v1/sessions/refresh":
                 RefreshRequest(refresh: try refreshToken(of: role, in: &cluster)).encoded()
+            case "POST /v1/passwords": #"{"name":"rita"}"#
+            case "PUT /v1/passwords": #"{"name":"rita","code":"a guess","password":"taken over"}"#
             case "PUT /v1/users/me/password":
                 #"{"old":"correct horse battery","new":"battery staple correct"}"#
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#

@@ -81,6 +81,18 @@ struct DeviceTests {
         #expect(registry.revocation == nil)
     }
 
+    @Test("repeat a refresh in format 3 until its answer is used")
+    func lateRepeat() throws {
+        var registry = try Registry.upgraded(users: 1)
+        _ = try logIn(&registry)
+        #expect(try registry.change(1, use(0)) == .refreshed(serial: 1))
+        registry.now += 20 * 86_400_000
+        #expect(try registry.change(1, use(0)) == .refreshed(serial: 1))
+        #expect(try registry.change(1, use(1)) == .refreshed(serial: 2))
+        let index = LogIndex(registry.index + 1)
+        #expect(try registry.change(1, use(0)) == .revoked(at: index))
+    }
+
     @Test("must log in again after a refresh token was used by two", arguments: [(0, 2), (1, 1)])
     func reuse(row: (serial: Int, uses: Int)) throws {
         var registry = try Registry(users: 1)

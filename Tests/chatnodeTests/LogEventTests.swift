@@ -77,6 +77,7 @@ struct LogEventTests {
         .coordination(.wrongPassword(CoordinationSessionID(1))), .coordination(.readOnlyBegan),
         .coordination(.readOnlyEnded),
         .gateway(.logInRejected(account: "anna", from: "203.0.113.7")),
+        .gateway(.resetCodeUndelivered(UserID(1), reason: "x")),
         .gateway(.nodeNeedsName(NodeID(2), url: "http://[::1]:8081")),
     ]
 
@@ -146,6 +147,7 @@ struct LogEventTests {
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
         .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
         .nameUnknown(peer, reason: "x"), .seedUnknown(reason: "x"), .hashingFailed(reason: "x"),
+        .keysUnread(issuer: "work", reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 
@@ -196,9 +198,11 @@ struct LogEventTests {
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
+                "gateway.failed_reset_code",
                 "history.dropped_index", "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
-                "node.failed_hashing", "node.failed_lookup", "node.failed_peer_tls",
+                "node.failed_hashing", "node.failed_issuer_keys", "node.failed_lookup",
+                "node.failed_peer_tls",
                 "node.failed_reading_usage", "node.failed_seed_lookup",
                 "node.failed_tls", "node.rejected_connection",
                 "peering.dropped_malformed_message", "peering.failed_connection",
@@ -295,6 +299,7 @@ struct LogEventTests {
         coordination.rejected_connection warn address reason
         coordination.rejected_session warn
         coordination.rejected_write warn reason
+        gateway.failed_reset_code warn reason
         gateway.node_needs_name warn
         gateway.rejected_login warn address account
         history.detected_damage error file reason
@@ -323,6 +328,7 @@ struct LogEventTests {
         node.failed_certificates error reason
         node.failed_decoding error znode reason
         node.failed_hashing error reason
+        node.failed_issuer_keys warn reason
         node.failed_lookup warn peer reason
         node.failed_peer_tls warn reason
         node.failed_reading_usage warn reason

@@ -95,7 +95,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A removal or a split has made no progress for a minute. It is critical while partitions wait."
         case .filesDiffer:
-            "The nodes' files name different `hooks` or `accounts.appKeys`."
+            "The nodes' files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
         case .groupLarge:
             "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."

@@ -88,6 +88,8 @@ public enum AdminRoutes {
         .get, "/admin/v1/users/*/devices")
     public static let changeUser = AdminRoute<ChangeOf<UserReference, AccountChange>, UserStatus>(
         .post, "/admin/v1/users/*/change")
+    public static let resetLink = AdminRoute<ChangeOf<UserReference, ResetLinkRequest>, ResetLink>(
+        .post, "/admin/v1/users/*/reset-link")
     public static let issueToken = AdminRoute<TokenRequest, IssuedToken>(.post, "/admin/v1/tokens")
     public static let voidTokens = AdminRoute<NoInput, TokensVoided>(.post, "/admin/v1/tokens/void")
     /// Sends a notification to each of the user's devices, and waits for the services' answers.

@@ -12,6 +12,7 @@ extension AdminOperations {
     static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
         IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
+        MakeResetLink.self,
     ]
 }
 
@@ -92,7 +93,12 @@ struct ChangeUser: AdminOperation {
     mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
         -> [AdminDirective]?
     {
-        if case .found(.account(let account)) = response { user = account.user }
+        if case .found(.account(let account)) = response {
+            user = account.user
+            if input.body.action == .resetPassword, account.belongsToIssuer {
+                return account.resetObstacle.map { [.refusing($0)] }
+            }
+        }
         guard let user, let change else { return nil }
         let show = ShowUser(input: .id(user))
         return switch response {

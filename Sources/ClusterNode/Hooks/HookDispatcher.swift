@@ -170,7 +170,10 @@ struct HookDispatcher: Sendable {
             return [ReportReader(for: hook)]
         }
         var readers: [any HookReader] = []
-        let others = [HookSettings.notify, HookSettings.unread, HookSettings.report]
+        let others = [
+            HookSettings.notify, HookSettings.unread, HookSettings.report,
+            HookSettings.passwordReset,
+        ]
         if let hook, !hook.events.allSatisfy(others.contains) {
             readers.append(EntryReader(for: hook, in: group))
         }

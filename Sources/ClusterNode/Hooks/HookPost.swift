@@ -13,6 +13,17 @@ public struct HookPost: Sendable {
             + HexDigits.encode(HMAC(key: key).code(for: Bytes(Array(prefix.utf8) + body.array)))
     }
 
+    /// The header lines of Standard Webhooks. Requests with the same body have the same id.
+    public func standardHeaders(with key: Bytes, at time: WallTime) -> [String] {
+        let id = "msg_" + HexDigits.encode(SHA256.hash(body).slice(0..<16))
+        let seconds = time.milliseconds / 1_000
+        let code = HMAC(key: key).code(for: Bytes(Array("\(id).\(seconds).".utf8) + body.array))
+        return [
+            "webhook-id: \(id)", "webhook-timestamp: \(seconds)",
+            "webhook-signature: v1,\(Base64.text(of: code))",
+        ]
+    }
+
     /// - Parameter documents: a JSON object for each event.
     init(documents: [Bytes], to hook: HookSettings) {
         var json = JSONWriter()

@@ -12,11 +12,19 @@ extension FileHashes {
             let url = (address.usesTLS ? "https://" : "http://") + address.authority
             return ([hook.name, url + address.target] + hook.events.sorted()).map { Bytes($0) }
         }
+        let issuers = plan.settings.issuers.map { (issuer: IssuerSettings) -> [Bytes] in
+            let demands = issuer.demands.flatMap { demand in
+                demand.values.map { JSONValue.array([.text(demand.claim), $0]).encoded() }
+            }
+            let texts = [issuer.identifier, "\(issuer.sharesUsers)"] + issuer.audiences.sorted()
+            return texts.map { Bytes($0) } + demands.sorted()
+        }
         let tokens = [secrets.tokens] + secrets.otherTokens
         self.init(
             hooks: Self.hash(hooks, keyedWith: secrets.cluster),
             appKeys: Self.hash(
-                secrets.appKeys.map { [Bytes($0.key), $0.value] }, keyedWith: secrets.cluster),
+                secrets.appKeys.map { [Bytes($0.key), $0.value] } + issuers,
+                keyedWith: secrets.cluster),
             tokens: Self.hash(tokens.map { [$0] }, keyedWith: secrets.cluster))
     }
 

@@ -40,7 +40,7 @@ extension GatewayInstance {
         if type is OpenSession.Type {
             let body = try request.body(AssertionRequest.self)
             guard let text = body.assertion else { return nil }
-            return AssertedLogIn(try verify(assertion: text), body)
+            return try logIn(with: text, body, request)
         }
         guard type is CreateUser.Type else { return nil }
         guard settings.isRegistrationOpen || request.isKey(with: .users) else {
@@ -50,20 +50,10 @@ extension GatewayInstance {
         try request.require(.users)
         return try CreateAppUser(external, try request.body(AppUserRequest.self))
     }
-
-    private func verify(assertion text: String) throws(ErrorReport) -> Assertion {
-        do throws(AssertionFailure) {
-            return try Assertion(claims: try assertions.claims(of: text), at: now.wall)
-        } catch {
-            var report = ErrorReport.invalidField("assertion", error.description)
-            if error == .forged || error == .expired { report.code = .wrongCredentials }
-            throw report
-        }
-    }
 }
 
 /// Opens a device of the user whom the app has named, and creates the account if it is new.
-private struct AssertedLogIn: RunningOperation {
+struct AssertedLogIn: RunningOperation {
     private let command: AppCommand
     private let wantsCookie: Bool
 

@@ -52,7 +52,7 @@ struct KeyGuardedOperation: RunningOperation {
 
 extension Identity {
     /// The server key, if one acts as its own bot. On behalf of a user it has no device.
-    fileprivate var ownKey: DeviceID? {
+    var ownKey: DeviceID? {
         epoch == nil && device != Self.nobody.device ? device : nil
     }
 }

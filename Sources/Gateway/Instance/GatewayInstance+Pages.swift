@@ -1,5 +1,6 @@
 import Base
 import HTTPWire
+import Settings
 
 // The files of the web client.
 extension GatewayInstance {
@@ -43,7 +44,7 @@ extension GatewayInstance {
     }
 
     /// Allows scripts, styles and connections of this cluster only, so that injected code neither
-    /// runs nor sends data elsewhere.
+    /// runs nor sends data elsewhere. The token endpoints of providers are the one exception.
     private var contentSecurityPolicy: String {
         let nodes = urls.values.filter { $0.hasPrefix("http") && !Self.hasIPv6Address($0) }.map {
             url in
@@ -51,10 +52,12 @@ extension GatewayInstance {
             let folder = url.hasSuffix("/") ? url : url + "/"
             return "\(folder) ws\(folder.dropFirst(4))"
         }
+        let providers = issuers.compactMap { $0.web?.tokenEndpoint.prefix { $0 != "?" } }
+        let sources = nodes + providers.map(String.init)
         return """
             default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; \
             media-src 'self' blob:; worker-src 'self'; manifest-src 'self'; \
-            connect-src 'self' \(nodes.joined(separator: " ")); base-uri 'none'; \
+            connect-src 'self' \(sources.joined(separator: " ")); base-uri 'none'; \
             form-action 'none'; frame-ancestors 'none'
             """
     }

@@ -10,7 +10,7 @@ struct LogIns: Sendable {
     private static let spreadMilliseconds = 250
     private static let knownKeysMaximum = 1_024
 
-    private let tokens: TokenSigner
+    let tokens: TokenSigner
     private var delays: LogInDelays
     private var passwords: PasswordQueue
     /// Password jobs that made room for others and are refused at the end of the turn.

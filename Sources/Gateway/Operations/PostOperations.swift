@@ -12,19 +12,26 @@ extension OperationTable {
 struct PostMessage: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write))
     private var post: Post
+    private var withoutID: PostWithoutID?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        post = Post(
-            try request.body(MessageDraft.self), to: try request.id(), by: request.user)
+        let isKey = request.serverKey != nil || request.identity.ownKey != nil
+        let body = isKey && request.format >= .third ? try request.body(KeyDraft.self) : nil
+        let draft = if let body { body.draft } else { try request.body(MessageDraft.self) }
+        post = Post(draft, to: try request.id(), by: request.user)
         if let report = post.extras?.refusal(in: request.format) { throw report }
         // Before format 3 a key deletes like any member.
-        guard post.isRemoval, request.format >= .third, request.isKey(with: .write),
+        if post.isRemoval, request.format >= .third, request.isKey(with: .write),
             let key = request.serverKey, key.bot == request.user
-        else { return }
-        post.extras?.key = key.name
+        {
+            post.extras?.key = key.name
+        }
+        if body?.hasID == false { withoutID = PostWithoutID(post, request) }
     }
 
-    func start() -> Step { .post(post) }
+    func start() -> Step { withoutID?.start() ?? .post(post) }
+    func next(_ secret: InviteSecret) -> Step? { withoutID?.next(secret) }
+    func next(_ answer: ClusterResponse) -> Step? { withoutID?.next(answer) }
 }
 
 /// A message or an edit with mentions. They do not count for those who have blocked the sender.

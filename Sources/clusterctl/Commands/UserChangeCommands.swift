@@ -84,13 +84,22 @@ struct UserRevokeCommand: Command {
 }
 
 /// `clusterctl user reset-password`
-struct UserResetPasswordCommand: AccountCommand {
+struct UserResetPasswordCommand: Command {
     static let description = CommandDescription(
-        path: ["user", "reset-password"], summary: "Gives a user a new, random password.",
-        operands: [UserOperand.operand], options: [UserOperand.option],
+        path: ["user", "reset-password"],
+        summary: "Gives a user a new password, or a link to choose one.",
+        operands: [UserOperand.operand],
+        options: [
+            .init("--link", help: "print a link at which the user chooses the password"),
+            .init("--minutes", "COUNT", help: "how long the link works (default: 15, up to 43200)"),
+            UserOperand.option,
+        ],
         details: """
             Logs the user out everywhere and prints the password, which nobody can read again. The
             user should change it after the next log-in. JSON: {password}.
+
+            With --link, nothing changes until the user has chosen a password in the web client. The
+            link works once. JSON: {link, name, code, expires}.
             """)
 
     /// Easy to read out: no letters that look like digits.
@@ -98,11 +107,30 @@ struct UserResetPasswordCommand: AccountCommand {
     private static let passwordCount = 16
     private static let hashCost = 5
 
-    let operand: UserOperand
+    private let operand: UserOperand
+    private let link: ResetLinkRequest?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        operand = try UserOperand(arguments)
+        guard arguments.has("--link") || !arguments.has("--minutes") else {
+            throw .usage("--minutes needs --link")
+        }
+        let text = arguments.options["--minutes"] ?? "\(ResetLinkRequest.usualMinutes)"
+        let allowed = ResetLinkRequest.minutesAllowed
+        guard let minutes = Int(text), allowed.contains(minutes) else {
+            throw .usage("--minutes must be 1 to \(allowed.upperBound), not \"\(text)\"")
+        }
+        link = arguments.has("--link") ? ResetLinkRequest(minutes: minutes) : nil
+    }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
+        if let link {
+            let made = try UserOperand.ask(AdminRoutes.resetLink(operand.user, link), options)
+            console.write(options.printsJSON ? made.encoded().line : made.link + "\n")
+            return .good
+        }
         let (password, hash) = try Self.makePassword()
         let change = AccountChange(.resetPassword, hash: hash)
         _ = try UserOperand.ask(AdminRoutes.changeUser(operand.user, change), options)

@@ -1,0 +1,115 @@
+public import Base
+
+/// The body of `POST /v1/passwords`.
+public struct ResetCodeRequest: Hashable, Sendable {
+    public var name: String
+
+    public init(name: String) { self.name = name }
+}
+
+/// The body of `PUT /v1/passwords`.
+public struct PasswordResetRequest: Hashable, Sendable {
+    public var name: String
+    public var code: String
+    public var password: Bytes
+
+    public init(name: String, code: String, password: Bytes) {
+        self.name = name
+        self.code = code
+        self.password = password
+    }
+}
+
+/// The answer to `GET /v1/logins`.
+public struct LogInsAnswer: Hashable, Sendable {
+    /// An OpenID Connect provider, for the code flow with PKCE.
+    public struct Provider: Hashable, Sendable {
+        public var name: String
+        public var title: String
+        public var clientID: String
+        public var scope: String
+        public var authorizationEndpoint: String
+        public var tokenEndpoint: String
+
+        public init(
+            name: String, title: String, clientID: String, scope: String,
+            authorizationEndpoint: String, tokenEndpoint: String
+        ) {
+            self.name = name
+            self.title = title
+            self.clientID = clientID
+            self.scope = scope
+            self.authorizationEndpoint = authorizationEndpoint
+            self.tokenEndpoint = tokenEndpoint
+        }
+    }
+
+    public var isRegistrationOpen: Bool
+    /// Whether a hook brings users the codes for forgotten passwords.
+    public var hasPasswordReset: Bool
+    public var providers: [Provider]
+
+    public init(isRegistrationOpen: Bool, hasPasswordReset: Bool, providers: [Provider]) {
+        self.isRegistrationOpen = isRegistrationOpen
+        self.hasPasswordReset = hasPasswordReset
+        self.providers = providers
+    }
+}
+
+extension ResetCodeRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) { json.member("name", name) }
+
+    init(from fields: Fields) throws(ErrorReport) { name = try fields.accountName() }
+}
+
+extension PasswordResetRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("name", name)
+        json.member("code", code)
+        json.member("password", password)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        name = try fields.accountName()
+        code = try fields.text("code")
+        password = try fields.bytes("password")
+    }
+}
+
+extension LogInsAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("registration", isRegistrationOpen)
+        json.member("password_reset", hasPasswordReset)
+        json.key("providers")
+        json.beginArray()
+        for provider in providers {
+            json.beginObject()
+            json.member("name", provider.name)
+            json.member("title", provider.title)
+            json.member("client_id", provider.clientID)
+            json.member("scope", provider.scope)
+            json.member("authorization_endpoint", provider.authorizationEndpoint)
+            json.member("token_endpoint", provider.tokenEndpoint)
+            json.endObject()
+        }
+        json.endArray()
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        isRegistrationOpen = try fields.flag("registration")
+        hasPasswordReset = try fields.flag("password_reset")
+        providers = try fields.list("providers") { (fields) throws(ErrorReport) in
+            Provider(
+                name: try fields.text("name"), title: try fields.text("title"),
+                clientID: try fields.text("client_id"), scope: try fields.text("scope"),
+                authorizationEndpoint: try fields.text("authorization_endpoint"),
+                tokenEndpoint: try fields.text("token_endpoint"))
+        }
+    }
+}
+
+extension Fields {
+    fileprivate func accountName() throws(ErrorReport) -> String {
+        try require("name", try optionalText("name", bytes: 1...64))
+    }
+}

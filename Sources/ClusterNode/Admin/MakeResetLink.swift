@@ -1,0 +1,48 @@
+import AdminWire
+import Base
+import Credentials
+import Gateway
+import Membership
+import Placement
+
+/// Also serves an account without a password, such as an imported one. It changes nothing yet.
+struct MakeResetLink: AdminOperation {
+    static let route = AdminRoutes.resetLink
+    let input: ChangeOf<UserReference, ResetLinkRequest>
+    private var expires = WallTime(milliseconds: 0)
+    private var user: UserID?
+
+    init(input: ChangeOf<UserReference, ResetLinkRequest>) { self.input = input }
+
+    var change: AuditedChange.Request? { user.map { .account($0, action: "reset-link") } }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .third else {
+            return [.refusing("links work once the cluster's upgrade is finished")]
+        }
+        let now = node.clientTime(at: moment)
+        expires = WallTime(milliseconds: now.milliseconds + Int64(input.body.minutes) * 60_000)
+        return [.lookUp(input.subject)]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        guard case .found(.account(let account)) = response else { return nil }
+        user = account.user
+        if let obstacle = account.resetObstacle { return [.refusing(obstacle)] }
+        guard let made = node.gateway.read({ $0.resetLink(for: account, until: expires) }) else {
+            return [AdminDirective(failing: .failed(.notReady))]
+        }
+        let link = ResetLink(
+            link: made.url, name: account.name, code: made.code.text, expires: expires)
+        return [.audit, respond(link, status: 201)]
+    }
+}
+
+extension AdminDirective {
+    /// For a request that the state of an account or of the cluster does not allow.
+    static func refusing(_ reason: String) -> AdminDirective {
+        .refuse(409, AdminError(code: "not_allowed", message: reason))
+    }
+}

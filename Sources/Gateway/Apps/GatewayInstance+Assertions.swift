@@ -1,0 +1,64 @@
+import Base
+import ChatWire
+import Credentials
+import Settings
+
+// Log-ins with assertions: of apps with a shared secret, and of issuers with public keys.
+extension GatewayInstance {
+    /// More than can wait for the keys of all issuers, so unknown keys do not displace known ones.
+    private static let signatureChecksMaximum = 1_024
+
+    func logIn(
+        with text: String, _ body: AssertionRequest, _ request: OperationRequest
+    ) throws(ErrorReport) -> any RunningOperation {
+        do throws(AssertionFailure) {
+            let token = try SignedClaims(text)
+            if !issuers.isEmpty, !assertions.hasSigned(token),
+                let logIn = try IssuerLogIn(token, body, among: issuers, request)
+            {
+                return logIn
+            }
+            let claims = try assertions.claims(of: text)
+            return AssertedLogIn(try Assertion(claims: claims, at: now.wall), body)
+        } catch {
+            throw ErrorReport(error)
+        }
+    }
+
+    mutating func start(
+        _ check: SignatureCheck, of operation: any RunningOperation, for context: RequestContext
+    ) -> OperationResult? {
+        guard signatureChecksCount < Self.signatureChecksMaximum else {
+            counters.limited += 1
+            let limit = GatewayLimit.signatureChecks(maximum: Self.signatureChecksMaximum)
+            return .refused(limit.report(settings))
+        }
+        signatureChecksCount += 1
+        directives.append(.work(remember(.signature(operation, context)), .check(check)))
+        return nil
+    }
+
+    var logInsAnswer: LogInsAnswer {
+        let providers = issuers.compactMap { issuer in
+            issuer.web.map { web in
+                LogInsAnswer.Provider(
+                    name: issuer.name, title: web.title, clientID: issuer.audiences[0],
+                    scope: web.scope, authorizationEndpoint: web.authorizationEndpoint,
+                    tokenEndpoint: web.tokenEndpoint)
+            }
+        }
+        return LogInsAnswer(
+            isRegistrationOpen: settings.isRegistrationOpen,
+            hasPasswordReset: !resets.hooks.isEmpty, providers: providers)
+    }
+}
+
+extension ErrorReport {
+    init(_ failure: AssertionFailure) {
+        self = .invalidField("assertion", failure.description)
+        switch failure {
+        case .forged, .expired, .refused: code = .wrongCredentials
+        case .invalid: break
+        }
+    }
+}

@@ -1,0 +1,29 @@
+public import Base
+
+/// Asks the worker that has an issuer's public keys whether one of them has made a signature.
+public struct SignatureCheck: Hashable, Sendable {
+    public enum Verdict: Hashable, Sendable {
+        case valid
+        case forged
+        case unknownKey
+        /// The key that `kid` names is for this algorithm.
+        case otherAlgorithm(String)
+        /// No known key fits, and the present keys cannot be read.
+        case unavailable
+    }
+
+    /// Its name in the configuration.
+    public let issuer: String
+    public let algorithm: String
+    public let keyID: Bytes?
+    public let signed: Bytes
+    public let signature: Bytes
+
+    public init(issuer: String, algorithm: String, keyID: Bytes?, signed: Bytes, signature: Bytes) {
+        self.issuer = issuer
+        self.algorithm = algorithm
+        self.keyID = keyID
+        self.signed = signed
+        self.signature = signature
+    }
+}

@@ -1,0 +1,115 @@
+public import Base
+
+/// The keys in a JSON Web Key Set (RFC 7517 §5), or in a file in PEM.
+public struct PublicKeySet: Sendable {
+    /// A token without `kid` is tried with all keys.
+    private static let keysMaximum = 32
+    private static let bytesMaximum = 64 << 10
+
+    public private(set) var keys: [PublicKey] = []
+    /// Why a key was left out. A provider's set may have keys for other purposes.
+    private var omission = "the set is empty"
+
+    /// Nil if there is a key.
+    public var lack: String? { keys.isEmpty ? "no key is usable: \(omission)" : nil }
+
+    public init(json: Bytes, using library: Cryptography) throws(CryptographyFailure) {
+        let list: [JSONValue]?
+        do throws(JSONFailure) {
+            list = try JSONValue.parse(json)["keys"]?.array
+        } catch {
+            throw CryptographyFailure("it is not JSON of up to 64 KiB: \(error)")
+        }
+        guard let list, list.count <= Self.keysMaximum else {
+            throw CryptographyFailure("\"keys\" must be a list of up to \(Self.keysMaximum) keys")
+        }
+        for member in list {
+            do throws(CryptographyFailure) {
+                keys.append(try Self.key(member, library))
+            } catch {
+                omission = error.description
+            }
+        }
+    }
+
+    public init(file path: String, using library: Cryptography) throws(CryptographyFailure) {
+        let bytes = try Self.read(path)
+        // An editor may have put a byte-order mark first.
+        if let start = bytes.array.firstIndex(of: UInt8(ascii: "{")) {
+            try self.init(json: bytes.suffix(from: start), using: library)
+        } else {
+            try self.init(pem: bytes, using: library)
+        }
+    }
+
+    private init(pem: Bytes, using library: Cryptography) throws(CryptographyFailure) {
+        let blocks: [PEMFile.Block]
+        do throws(TLSFailure) {
+            blocks = try PEMFile(bytes: pem.array, failure: "it is not PEM").blocks
+        } catch {
+            throw CryptographyFailure(error.description)
+        }
+        guard (1...Self.keysMaximum).contains(blocks.count),
+            blocks.allSatisfy({ $0.label == "PUBLIC KEY" })
+        else {
+            throw CryptographyFailure(
+                "it must be a JWKS, or 1 to \(Self.keysMaximum) blocks BEGIN PUBLIC KEY as"
+                    + " \"openssl pkey -pubout\" writes them")
+        }
+        for block in blocks {
+            guard let der = Base64.decode(Bytes(block.body)), !der.isEmpty else {
+                throw CryptographyFailure("key \(keys.count + 1) is not base64")
+            }
+            keys.append(try PublicKey(der: der.array, id: nil, using: library))
+        }
+    }
+
+    private static func read(_ path: String) throws(CryptographyFailure) -> Bytes {
+        do throws(SystemCallFailure) {
+            let file = try OpenFile(path, .read)
+            let count = try file.byteCount
+            if count <= bytesMaximum { return try file.read(0..<count) }
+        } catch {
+            throw CryptographyFailure(error.reason)
+        }
+        throw CryptographyFailure("it has over \(bytesMaximum) bytes")
+    }
+
+    private static func key(
+        _ member: JSONValue, _ library: Cryptography
+    ) throws(CryptographyFailure) -> PublicKey {
+        guard member["d"] == nil else { throw CryptographyFailure("a key is private") }
+        guard (member["use"]?.string ?? "sig") == "sig",
+            member["key_ops"]?.array?.contains(.text("verify")) != false
+        else { throw CryptographyFailure("a key is not for signatures") }
+        let key = try PublicKey(der: try der(of: member), id: member["kid"]?.bytes, using: library)
+        guard member["alg"] == nil || member["alg"]?.string == key.algorithm.rawValue else {
+            throw CryptographyFailure("alg of a key must be \(key.algorithm.rawValue)")
+        }
+        return key
+    }
+
+    /// Source: RFC 7518 §6 and RFC 8037 §2.
+    private static func der(of member: JSONValue) throws(CryptographyFailure) -> [UInt8] {
+        func number(_ name: StaticString) throws(CryptographyFailure) -> [UInt8] {
+            // Some providers pad, against the standard.
+            guard let text = member[name]?.string,
+                let bytes = Base64URL.decode(text.prefix { $0 != "=" })
+            else { throw CryptographyFailure("\(name) of a key must be base64url") }
+            return bytes.array
+        }
+        switch (member["kty"]?.string, member["crv"]?.string) {
+        case ("RSA"?, _):
+            let (modulus, exponent) = (DER.integer(try number("n")), DER.integer(try number("e")))
+            return DER.publicKey(DER.sequence(modulus + exponent), of: DER.rsa)
+        case ("EC"?, "P-256"?):
+            // Some libraries leave out leading zeros.
+            let point = [try number("x"), try number("y")].flatMap {
+                [UInt8](repeating: 0, count: max(0, 32 - $0.count)) + $0
+            }
+            return DER.publicKey([4] + point, of: DER.p256)
+        case ("OKP"?, "Ed25519"?): return DER.publicKey(try number("x"), of: DER.ed25519)
+        default: throw CryptographyFailure("a key must be RSA, P-256 or Ed25519")
+        }
+    }
+}

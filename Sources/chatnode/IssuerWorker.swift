@@ -1,0 +1,81 @@
+import Base
+import ClusterNode
+import Configuration
+import Gateway
+import SystemIO
+
+/// The thread that reads one issuer's keys and checks its signatures. It goes on checking while a
+/// provider hangs.
+final class IssuerWorker: ThreadBody {
+    private static let timeout: Duration = .seconds(4)
+    /// The mailbox, libcurl's wake-up, and one connection while it looks for an address.
+    static let descriptorsMaximum = 6
+
+    let tasks: Mailbox<(WorkID, SignatureCheck)>
+    private let source: IssuerKeySource
+    private let results: Mailbox<ShellMessage>
+
+    init(_ source: IssuerKeySource, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        self.source = source
+        self.results = results
+    }
+
+    func run() {
+        var cache = IssuerKeyCache(at: SystemClock.instant())
+        while true {
+            if cache.beginReading(at: SystemClock.instant()) {
+                let keys = read(serving: &cache)
+                cache.endReading(with: keys)
+            } else {
+                let rest = cache.nextDeadline.map { max(.zero, $0 - SystemClock.instant()) }
+                tasks.wakeUp.wait(timeout: rest)
+            }
+            serve(&cache)
+        }
+    }
+
+    private func serve(_ cache: inout IssuerKeyCache) {
+        var batch = ContiguousArray<(WorkID, SignatureCheck)>()
+        tasks.drain(into: &batch)
+        for (work, check) in batch { cache.check(check, for: work) }
+        for (work, verdict) in cache.takeVerdicts() {
+            results.post(.workCompleted(work, .checked(verdict)))
+        }
+    }
+
+    /// Nil after a failure, which it reports.
+    private func read(serving cache: inout IssuerKeyCache) -> [PublicKey]? {
+        do {
+            let set =
+                switch source.place {
+                case .file(let path): try PublicKeySet(file: path, using: source.library)
+                case .url(let url, let curl):
+                    try PublicKeySet(json: fetch(url, curl, serving: &cache), using: source.library)
+                }
+            if let lack = set.lack { results.post(.keysUnread(issuer: source.name, reason: lack)) }
+            return set.keys
+        } catch {
+            let reason = (error as? HTTPTransfer.Failure)?.reason ?? "\(error)"
+            results.post(.keysUnread(issuer: source.name, reason: reason))
+            return nil
+        }
+    }
+
+    private func fetch(
+        _ url: String, _ curl: Curl, serving cache: inout IssuerKeyCache
+    ) throws -> Bytes {
+        let transfers = try HTTPTransfers(curl, timeout: Self.timeout, connectionsMaximum: 1)
+        let headers = ["User-Agent: Rookery/\(Release.version)"]
+        transfers.start(HTTPTransfer(id: .init(rawValue: 0), url: url, headers: headers, body: nil))
+        while true {
+            serve(&cache)
+            guard let ended = transfers.wait(until: nil, or: tasks.wakeUp).first else { continue }
+            let answer = try ended.result.get()
+            guard answer.status == 200 else {
+                throw HTTPTransfer.Failure(reason: "status \(answer.status)")
+            }
+            return Bytes(answer.body)
+        }
+    }
+}
