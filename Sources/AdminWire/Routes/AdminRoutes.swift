@@ -81,6 +81,8 @@ public enum AdminRoutes {
 
     // MARK: Users
 
+    public static let accounts = AdminRoute<AccountsQuery, AccountList>(
+        .get, "/admin/v1/accounts", for: .pages)
     public static let userInPath = AdminRoute<UserReference, UserStatus>(.get, "/admin/v1/users/*")
     public static let userInQuery = AdminRoute<UserQuery, UserStatus>(.get, "/admin/v1/users")
     public static let importUser = AdminRoute<UserImport, UserImported>(.post, "/admin/v1/users")
@@ -88,6 +90,8 @@ public enum AdminRoutes {
         .get, "/admin/v1/users/*/devices")
     public static let changeUser = AdminRoute<ChangeOf<UserReference, AccountChange>, UserStatus>(
         .post, "/admin/v1/users/*/change")
+    public static let resetLink = AdminRoute<ChangeOf<UserReference, ResetLinkRequest>, ResetLink>(
+        .post, "/admin/v1/users/*/reset-link")
     public static let issueToken = AdminRoute<TokenRequest, IssuedToken>(.post, "/admin/v1/tokens")
     public static let voidTokens = AdminRoute<NoInput, TokensVoided>(.post, "/admin/v1/tokens/void")
     /// Sends a notification to each of the user's devices, and waits for the services' answers.
@@ -110,11 +114,12 @@ public enum AdminRoutes {
 
     // MARK: Server keys, reports and the audit log
 
-    public static let keys = Read<KeyList>(.get, "/admin/v1/keys")
+    public static let keys = Read<KeyList>(.get, "/admin/v1/keys", for: .pages)
     public static let createKey = AdminRoute<KeyCreation, KeyStatus>(.post, "/admin/v1/keys")
     public static let revokeKeys = AdminRoute<KeyRevocation, KeyRevocation>(
         .post, "/admin/v1/keys/revoke")
-    public static let reports = AdminRoute<PageQuery, ReportList>(.get, "/admin/v1/reports")
+    public static let reports = AdminRoute<PageQuery, ReportList>(
+        .get, "/admin/v1/reports", for: .pagesWithReports)
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
 }
 
