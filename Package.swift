@@ -8,7 +8,7 @@ import PackageDescription
 
 /// A module may use modules of lower layers only. In `base`, the order of declaration counts.
 enum Layer: Int {
-    case base, mechanisms, senders, stateMachines, services, node, programs
+    case base, mechanisms, senders, descriptions, stateMachines, services, node, programs
 }
 
 enum Kind {
@@ -86,6 +86,10 @@ let modules: [Module] = [
     Module(
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+    // Descriptions: a protocol as data, for the tools of others.
+    Module(
+        name: "ChatSchema", layer: .descriptions, kind: .pure,
+        uses: ["ChatWire", "ChatTypes", "Base"], isCold: true, hasTests: false),
     // State machines: what replica groups agree on.
     Module(
         name: "Coordination", layer: .stateMachines, kind: .pure,
@@ -109,7 +113,7 @@ let modules: [Module] = [
         name: "Gateway", layer: .services, kind: .pure,
         uses: [
             "Messages", "Membership", "ChatWire", "HTTPWire", "Credentials", "Placement",
-            "PushWire", "ChatTypes", "Base", "Settings",
+            "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
         ]),
     Module(
         name: "CoordinationService", layer: .services, kind: .pure,
@@ -162,7 +166,7 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
             "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO", "CSystem",
-            "Base", "Settings",
+            "ChatSchema", "Base", "Settings",
         ],
         testUses: [
             "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",

@@ -7,7 +7,7 @@ public struct Signal: Hashable, Sendable {
     /// A JSON value.
     public var data: Bytes?
 
-    static let nameBytesMaximum = 64
+    public static let nameBytesMaximum = 64
     public static let dataBytesMaximum = 8 << 10
     public static let recipientsMaximum = 1_024
 

@@ -2,7 +2,7 @@ public import Base
 
 /// The files that nodes give to browsers, by the paths under which they serve them.
 public enum WebFiles {
-    /// For the chat port: the web client, the JavaScript library and the manual's style sheet.
+    /// For the chat port: the web client, the JavaScript library and what the manual loads.
     public static func forClients() -> [String: Bytes] {
         let page = EmbeddedFolder("Page")
         func joined(_ name: String, with folder: String) -> Bytes {
@@ -21,6 +21,7 @@ public enum WebFiles {
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
             "/docs/manual.css": joined("manual.css", with: "styles"),
+            "/docs/manual.js": Bytes(page["manual.js"]),
         ]
     }
 

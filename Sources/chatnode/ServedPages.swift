@@ -1,18 +1,27 @@
 import Base
+import ChatSchema
 import Gateway
 import Manual
 import SystemIO
 import WebClient
 
-/// The files of `WebClient` and `Manual`, compressed and with their content types.
+/// The files of `WebClient` and `Manual` and the OpenAPI description, compressed and with their
+/// content types.
 enum ServedPages {
     /// Joins and compresses the files on a thread, while the node reads its log.
     final class Preparation: ThreadBody {
         func run() { _ = ServedPages.forClients }
     }
 
-    static let forClients: [StaticPage] = pages(WebFiles.forClients()) + pages(ManualPages().files)
+    static let forClients: [StaticPage] =
+        pages(WebFiles.forClients()) + pages(ManualPages().files) + [openAPI]
     static let forOperators: [StaticPage] = pages(WebFiles.forOperators())
+
+    private static var openAPI: StaticPage {
+        let document = OpenAPIDocument(OperationTable.calls, sections: ProtocolSections.ofCalls())
+        return StaticPage(
+            path: "/openapi.json", contentType: "application/json", body: document.encoded())
+    }
 
     private static func pages(_ files: [String: Bytes]) -> [StaticPage] {
         files.map { StaticPage(path: $0.key, contentType: contentType(of: $0.key), body: $0.value) }

@@ -11,9 +11,9 @@ import Testing
         return String(decoding: data, as: UTF8.self)
     }()
 
-    /// The first cell of each row in the tables of calls.
+    /// The headings of the calls.
     static let calls: [String] = reference.components(separatedBy: "\n").compactMap { line in
-        guard line.hasPrefix("| `"), let call = line.split(separator: "`").dropFirst().first,
+        guard line.hasPrefix("### `"), let call = line.split(separator: "`").dropFirst().first,
             call.contains(" /v1/")
         else { return nil }
         return String(call)
@@ -23,9 +23,11 @@ import Testing
         #expect(Self.calls.sorted() == OperationTable.endpoints.sorted())
     }
 
-    @Test func `the reference has an example of each call`() {
-        let examples = Self.reference.components(separatedBy: "\n").filter { $0.hasPrefix("> ") }
+    @Test func `the section of each call has an example of it`() {
+        let lines = Self.reference.components(separatedBy: "\n")
         for endpoint in OperationTable.endpoints {
+            let examples = lines.drop { $0 != "### `\(endpoint)`" }.dropFirst()
+                .prefix { !$0.hasPrefix("#") }.filter { $0.hasPrefix("> ") }
             let parts = endpoint.components(separatedBy: "?")
             let pattern = parts[0].components(separatedBy: "/")
             let isShown = examples.contains { example in

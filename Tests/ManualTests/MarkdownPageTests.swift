@@ -10,17 +10,17 @@ import Testing
         ("` ** [a] [b]( <http", "<p>` ** [a] [b]( &lt;http</p>"),
         ("[a](b.md#c)", #"<p><a href="docs/b#c">a</a></p>"#),
         ("<http://a/b.md>", #"<p><a href="http://a/b.md">http://a/b.md</a></p>"#),
-        ("```sh\n# <a>\n```\nb", "<pre><code># &lt;a></code></pre><p>b</p>"),
-        ("```\nunclosed", "<pre><code>unclosed</code></pre>"),
-        ("    a", "<pre><code>a</code></pre>"),
+        ("```sh\n# <a>\n```\nb", "<pre tabindex=0><code># &lt;a></code></pre><p>b</p>"),
+        ("```\nunclosed", "<pre tabindex=0><code>unclosed</code></pre>"),
+        ("    a", "<pre tabindex=0><code>a</code></pre>"),
         ("- a\n  b\n- c", "<ul><li><p>a b</p></li><li><p>c</p></li></ul>"),
         (
             "2. a\n   ```\n   b\n   ```",
-            #"<ol start="2"><li><p>a</p><pre><code>b</code></pre></li></ol>"#
+            #"<ol start="2"><li><p>a</p><pre tabindex=0><code>b</code></pre></li></ol>"#
         ),
         (
             "| a | b |\n| --- | ---: |\n| | c \\| d |",
-            #"<figure><table><tr><th>a</th><th class="end">b</th></tr>"#
+            #"<figure tabindex=0><table><tr><th>a</th><th class="end">b</th></tr>"#
                 + #"<tr><td></td><td class="end">c | d</td></tr></table></figure>"#
         ),
     ])

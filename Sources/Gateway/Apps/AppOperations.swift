@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Credentials
@@ -125,6 +126,8 @@ private struct CreateAppUser: RunningOperation {
 struct FindExternalUser: Operation {
     static let endpoint = Endpoint(
         "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "external")
+    static let contract = Contract(
+        "findUsers", query: ["external?": .externalID], answers: [200: .usersAnswer])
     private let external: Bytes
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -7,6 +8,8 @@ import Messages
 /// Reads the message as the user sees it now, and stores the report with a copy.
 struct CreateReport: Operation {
     static let endpoint = Endpoint("POST /v1/reports", .user, onBehalf: .needs(.write))
+    static let contract = Contract(
+        "createReport", body: .reportRequest, answers: [200: .reportAnswer, 201: .reportAnswer])
     private let user: UserID
     /// If it names an edit, its subject becomes the edited message.
     private var body: ReportRequest

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Messages
@@ -6,6 +7,8 @@ import Messages
 /// Adds the history of a chat from another system, with one command.
 struct ImportEntries: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import))
+    static let contract = Contract(
+        "importEntries", body: .importRequest, answers: [200: .importAnswer])
     /// Leaves room in a log entry for what the leader looks up.
     private static let batchBytesMaximum = Limits.commandBytesMaximum / 16 * 13
 

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -14,6 +15,9 @@ extension OperationTable {
 
 struct CreateAttachment: Operation {
     static let endpoint = Endpoint("POST /v1/attachments", .user, onBehalf: .needs(.write))
+    static let contract = Contract(
+        "createAttachment", body: .uploadRequest,
+        answers: [201: .object("UploadAnswer", ["attachment": .text])])
     private let upload: Upload
     private let quotaBytes: UInt64
     private var id = AttachmentID(0)
@@ -55,6 +59,10 @@ struct CreateAttachment: Operation {
 /// Stores a chunk as parts of equal size, one after the other.
 struct PutChunk: Operation {
     static let endpoint = Endpoint("PUT /v1/attachments/{key}", .user, onBehalf: .needs(.write))
+    static let contract = Contract(
+        "putChunk", query: ["offset?": .number.noting("Only an empty chunk needs none.")],
+        body: .file, isBodyOptional: true,
+        answers: [200: .object("ChunkAnswer", ["offset": .number])])
     private let user: UserID
     private let id: AttachmentID
     private let partBytes: Int
@@ -91,6 +99,9 @@ struct PutChunk: Operation {
 
 struct GetAttachment: Operation {
     static let endpoint = Endpoint("GET /v1/attachments/{key}", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "getAttachment", headers: ["Range?": .text, "If-Range?": .text, "If-None-Match?": .text],
+        answers: [200: .file, 206: .file, 304: .nothing, 416: .errorReport])
     private var access: AttachmentAccess
     private let range: String?
 

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Messages
@@ -6,6 +7,16 @@ import Messages
 /// A page of the user's uploads. One message group has them all.
 struct ListUploads: Operation {
     static let endpoint = Endpoint("GET /v1/attachments", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listUploads", query: ["cursor?": .cursor],
+        answers: [
+            200: .object(
+                "UploadsAnswer",
+                [
+                    "attachments": .list(.listedUpload), "bytes": .number, "cursor?": .cursor,
+                    "done": .flag,
+                ])
+        ])
     private let user: UserID
     private let place: UploadPlace?
 
@@ -32,6 +43,7 @@ struct ListUploads: Operation {
 /// Ends one of the user's uploads. One that has ended already is no error.
 struct DeleteUpload: Operation {
     static let endpoint = Endpoint("DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write))
+    static let contract = Contract("deleteUpload", answers: [204: .nothing])
     private let user: UserID
     private let id: AttachmentID
 

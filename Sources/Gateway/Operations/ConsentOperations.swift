@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -11,6 +12,7 @@ extension OperationTable {
 
 struct AcceptChat: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/accept", .user, onBehalf: .needs(.members))
+    static let contract = Contract("acceptChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -24,6 +26,7 @@ struct AcceptChat: Operation {
 
 struct DeclineChat: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/decline", .user, onBehalf: .needs(.members))
+    static let contract = Contract("declineChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -38,6 +41,7 @@ struct DeclineChat: Operation {
 /// Declines all requests of one sender.
 struct DeclineSender: Operation {
     static let endpoint = Endpoint("DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("declineSender", answers: [204: .nothing])
     private let user: UserID
     private let sender: UserID
     private var settlement: Settlement?

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Credentials
@@ -13,6 +14,9 @@ extension OperationTable {
 /// Exchanges a refresh token for a new pair of tokens.
 struct RefreshSession: Operation {
     static let endpoint = Endpoint("POST /v1/sessions/refresh", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "refreshSession", body: .object("RefreshRequest", ["refresh?": .text]),
+        answers: [200: .refreshAnswer])
     private let text: Bytes
     private let isCookie: Bool
     private var token: RefreshToken?
@@ -50,6 +54,7 @@ struct RefreshSession: Operation {
 
 struct LogOut: Operation {
     static let endpoint = Endpoint("DELETE /v1/sessions/current", .user, onBehalf: .never)
+    static let contract = Contract("logOut", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) {
@@ -62,6 +67,8 @@ struct LogOut: Operation {
 
 struct ListDevices: Operation {
     static let endpoint = Endpoint("GET /v1/devices", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listDevices", answers: [200: .object("DevicesAnswer", ["devices": .list(.device)])])
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.devices(of: user))) }
@@ -81,6 +88,7 @@ struct ListDevices: Operation {
 
 struct RemoveDevice: Operation {
     static let endpoint = Endpoint("DELETE /v1/devices/{id}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("removeDevice", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -12,6 +13,12 @@ extension OperationTable {
 
 struct ListFriends: Operation {
     static let endpoint = Endpoint("GET /v1/friends", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listFriends",
+        answers: [
+            200: .object(
+                "FriendsAnswer", ["friends": .list(.friend), "people": .list(.userProfile)])
+        ])
     private let user: UserID
     private let format: ClusterFormat
     /// While the membership group is asked who shows his presence.
@@ -52,6 +59,9 @@ extension FriendsAnswer.Relation {
 
 struct RequestFriend: Operation {
     static let endpoint = Endpoint("POST /v1/friends", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "requestFriend", body: .object("FriendRequest", ["user": .id]), answers: [204: .nothing],
+        errors: [.alreadyFriends])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -67,6 +77,7 @@ struct RequestFriend: Operation {
 
 struct AcceptFriend: Operation {
     static let endpoint = Endpoint("POST /v1/friends/{id}/accept", .user, onBehalf: .needs(.users))
+    static let contract = Contract("acceptFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -79,6 +90,7 @@ struct AcceptFriend: Operation {
 
 struct DeclineFriend: Operation {
     static let endpoint = Endpoint("POST /v1/friends/{id}/decline", .user, onBehalf: .needs(.users))
+    static let contract = Contract("declineFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -91,6 +103,7 @@ struct DeclineFriend: Operation {
 
 struct RemoveFriend: Operation {
     static let endpoint = Endpoint("DELETE /v1/friends/{id}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("removeFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -103,6 +116,8 @@ struct RemoveFriend: Operation {
 
 struct ListBlocks: Operation {
     static let endpoint = Endpoint("GET /v1/blocks", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listBlocks", answers: [200: .object("BlocksAnswer", ["blocks": .list(.id)])])
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.blocked(by: user))) }
@@ -116,6 +131,7 @@ struct ListBlocks: Operation {
 /// Answered when the blocked user can no longer write in the direct chat of the two.
 struct Block: Operation {
     static let endpoint = Endpoint("PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("blockUser", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -128,6 +144,7 @@ struct Block: Operation {
 
 struct Unblock: Operation {
     static let endpoint = Endpoint("DELETE /v1/blocks/{id}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("unblockUser", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

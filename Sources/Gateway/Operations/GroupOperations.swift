@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -14,6 +15,9 @@ extension OperationTable {
 
 struct EditGroup: Operation {
     static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "editGroup", body: .groupEditRequest,
+        answers: [200: .object("GroupEditAnswer", ["seq": .number])])
     private let command: GroupCommand
     private var claims: AttachmentClaims
 
@@ -35,6 +39,10 @@ struct EditGroup: Operation {
 
 struct CreateInvite: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "createInvite", headers: ["Idempotency-Key?": .idempotencyKey],
+        body: .object("InviteRequest", ["uses?": .number(from: 1), "expires?": .time]),
+        answers: [201: .inviteAnswer], errors: [.clientIDConflict])
     private let user: UserID
     private let chat: ChatID
     private let terms: InviteTerms
@@ -68,6 +76,8 @@ struct CreateInvite: Operation {
 struct ListInvites: Operation {
     // The codes let anybody join, so a key needs more than `read`.
     static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "listInvites", answers: [200: .object("InvitesAnswer", ["invites": .list(.inviteAnswer)])])
     private let query: InviteQuery
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -91,6 +101,13 @@ struct ListInvites: Operation {
 
 struct ShowInvite: Operation {
     static let endpoint = Endpoint("GET /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "showInvite",
+        answers: [
+            200: .object(
+                "InvitedGroupAnswer",
+                ["chat": .id, "title?": .text, "avatar?": .text, "members_count": .number])
+        ])
     private let query: InviteQuery
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -113,6 +130,7 @@ struct ShowInvite: Operation {
 
 struct JoinGroup: Operation {
     static let endpoint = Endpoint("POST /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract("joinGroup", answers: [200: .conversationAnswer])
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -132,6 +150,7 @@ struct JoinGroup: Operation {
 
 struct RevokeInvite: Operation {
     static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract("revokeInvite", answers: [204: .nothing])
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -149,6 +168,16 @@ struct RevokeInvite: Operation {
 
 struct ListBans: Operation {
     static let endpoint = Endpoint("GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "listBans",
+        answers: [
+            200: .object(
+                "BansAnswer",
+                [
+                    "bans": .list(.object("Ban", ["user": .id, "time": .time])),
+                    "people": .list(.userProfile),
+                ])
+        ])
     private static let peopleMaximum = 1_000
     private let chat: ChatID
     private let viewer: Viewer
@@ -179,6 +208,7 @@ struct ListBans: Operation {
 struct LiftBan: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members))
+    static let contract = Contract("liftBan", answers: [204: .nothing])
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

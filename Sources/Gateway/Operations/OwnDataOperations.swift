@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -12,6 +13,7 @@ extension OperationTable {
 /// Changes how the user sees a chat.
 struct PutSettings: Operation {
     static let endpoint = Endpoint("PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write))
+    static let contract = Contract("putSettings", body: .settingsRequest, answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -31,6 +33,8 @@ struct PutSettings: Operation {
 
 struct ListValues: Operation {
     static let endpoint = Endpoint("GET /v1/users/me/data", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listValues", answers: [200: .object("ValuesAnswer", ["data": .list(.valueAnswer)])])
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
     func start() -> Step { .ask(.lookUp(.data(of: user, key: nil))) }
@@ -45,6 +49,7 @@ struct ListValues: Operation {
 
 struct ShowValue: Operation {
     static let endpoint = Endpoint("GET /v1/users/me/data/{key}", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showValue", answers: [200: .valueAnswer])
     private let user: UserID
     private let key: String
 
@@ -71,6 +76,9 @@ struct ShowValue: Operation {
 
 struct PutValue: Operation {
     static let endpoint = Endpoint("PUT /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "putValue", body: .object("ValueRequest", ["value": .anyJSON, "version?": .number]),
+        answers: [200: .valueAnswer], errors: [.versionConflict])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -91,6 +99,7 @@ struct PutValue: Operation {
 struct RemoveValue: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("removeValue", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

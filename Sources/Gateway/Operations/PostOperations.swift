@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -11,6 +12,9 @@ extension OperationTable {
 /// Repeated HTTP requests do not come here: `HTTPSession.Call` keeps what they need.
 struct PostMessage: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write))
+    static let contract = Contract(
+        "postMessage", body: .messageDraft, answers: [200: .sendReceipt, 201: .sendReceipt],
+        errors: [.clientIDConflict, .clientIDEarly, .clientIDExpired, .outOfOrder, .tooLong])
     private var post: Post
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -12,6 +13,8 @@ extension OperationTable {
 struct FindUser: Operation {
     static let endpoint = Endpoint(
         "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "name")
+    static let contract = Contract(
+        "findUsers", query: ["name?": .text], answers: [200: .usersAnswer])
     private let name: String
     private let viewer: Viewer
     private let showsExternal: Bool
@@ -41,6 +44,7 @@ struct FindUser: Operation {
 
 struct ShowUser: Operation {
     static let endpoint = Endpoint("GET /v1/users/{id}", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showUser", answers: [200: .userProfile])
     private let user: UserID
     private let viewer: Viewer
     private let showsExternal: Bool
@@ -68,6 +72,9 @@ struct ShowUser: Operation {
 struct ListUsers: Operation {
     static let endpoint = Endpoint(
         "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "ids")
+    static let contract = Contract(
+        "findUsers", query: ["ids?": .text(matching: "^[0-9]+(,[0-9]+){0,\(idsMaximum - 1)}$")],
+        answers: [200: .usersAnswer])
     private let users: [UserID]
     private let viewer: Viewer
     private let showsExternal: Bool
@@ -101,6 +108,8 @@ struct ListUsers: Operation {
 /// Finds people by the start of a name. Each query reads a part of the accounts.
 struct SearchDirectory: Operation {
     static let endpoint = Endpoint("GET /v1/users", .user, onBehalf: .needs(.read), requiring: "q")
+    static let contract = Contract(
+        "findUsers", query: ["q?": .text(bytes: textBytes)], answers: [200: .usersAnswer])
     private static let textBytes = 1...256
     private let text: String
     private let viewer: Viewer

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -11,6 +12,11 @@ extension OperationTable {
 
 struct ShowPush: Operation {
     static let endpoint = Endpoint("GET /v1/push", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "showPush",
+        answers: [
+            200: .object("PushProviders", ["providers": .list(.text), "webpush_key?": .text])
+        ])
     private let answer: PushProviders
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -23,6 +29,11 @@ struct ShowPush: Operation {
 
 struct SetPush: Operation {
     static let endpoint = Endpoint("PUT /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "setPush",
+        body: .object(
+            "PushRequest", ["provider": .text(bytes: 1...64), "token": .text(bytes: 1...4_096)]),
+        answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -46,6 +57,7 @@ struct SetPush: Operation {
 
 struct RemovePush: Operation {
     static let endpoint = Endpoint("DELETE /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
+    static let contract = Contract("removePush", answers: [204: .nothing])
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -12,6 +13,7 @@ extension OperationTable {
 
 struct ShowChat: Operation {
     static let endpoint = Endpoint("GET /v1/chats/{id}", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showChat", answers: [200: .conversationHead])
     private let user: UserID
     private let chat: ChatID
     private var query: MessageQuery
@@ -64,6 +66,9 @@ struct ShowChat: Operation {
 
 struct ListChats: Operation {
     static let endpoint = Endpoint("GET /v1/chats", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listChats", query: ["cursor?": .cursor, "limit?": .limit],
+        answers: [200: .conversationPage])
     private let user: UserID
     private var list: ChatList
     private var isReset = false
@@ -109,6 +114,12 @@ struct ListChats: Operation {
 
 struct ReadPage: Operation {
     static let endpoint = Endpoint("GET /v1/chats/{id}/messages", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "readPage",
+        query: [
+            "after?": .number, "before?": .number, "at?": .number, "limit?": .limit,
+            "only?": .word("messages"),
+        ], answers: [200: .entryPage])
     private let chat: ChatID
     private let user: UserID
     private let query: MessageQuery

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Membership
@@ -7,6 +8,20 @@ import Settings
 
 struct SearchMessages: Operation {
     static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "searchMessages",
+        query: [
+            "q": .text(bytes: 1...Search.bytesMaximum), "chat?": .id, "cursor?": .cursor,
+            "limit?": .limit,
+        ],
+        answers: [
+            200: .object(
+                "SearchAnswer",
+                [
+                    "entries": .list(.entry), "people": .list(.userProfile), "cursor?": .cursor,
+                    "done": .flag,
+                ])
+        ])
     /// So many previews fit a page.
     private static let hitsMaximum = 30
     private static let invalidWords = ErrorReport.invalidField(

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatWire
 import Credentials
 
@@ -20,6 +21,7 @@ extension PollRequest {
 struct BeginPolling: Operation {
     // A polled session belongs to the caller's own device, and a key has none of the user's.
     static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never)
+    static let contract = Contract("beginPolling", body: .pollHello, answers: [201: .welcome])
     private let step: Step
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -38,6 +40,10 @@ struct BeginPolling: Operation {
 
 struct ReceiveFrames: Operation {
     static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract(
+        "receiveFrames", query: ["ack?": .number, "wait_ms?": .number],
+        answers: [200: .object("PolledFrames", ["ack": .number, "frames": .list(.serverFrame)])],
+        errors: [.wrongNode])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -52,6 +58,11 @@ struct ReceiveFrames: Operation {
 
 struct PostFrames: Operation {
     static let endpoint = Endpoint("POST /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract(
+        "postFrames",
+        body: .object(
+            "PostedFrames", ["frames": .list(.clientFrame, atMost: PolledFrames.countMaximum)]),
+        answers: [202: .nothing], errors: [.wrongNode])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -63,6 +74,7 @@ struct PostFrames: Operation {
 
 struct EndPolling: Operation {
     static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract("endPolling", answers: [204: .nothing], errors: [.wrongNode])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -19,7 +19,7 @@ public struct ManualPages {
         return files
     }
 
-    private static func source(of name: String) -> [UInt8] {
+    static func source(of name: String) -> [UInt8] {
         guard let text = embeddedTexts["\(name).md"] else {
             unreachable("\(name).md is not compiled in")
         }
@@ -36,8 +36,13 @@ public struct ManualPages {
             <title>\(page.title) · Rookery</title>
             <link rel="icon" href="\(base)../icon.svg">
             <link rel="stylesheet" href="\(base)manual.css">
+            <script type="module" src="\(base)manual.js"></script>
             <header>
             <a href="\(base)"><img src="\(base)../icon.svg" alt="">Rookery \(Release.version)</a>
+            <search hidden>
+            <label>Search <input type="search" maxlength="200" autocomplete="off"></label>
+            <div hidden><p role="status"></p><ol></ol></div>
+            </search>
             <a href="#all.pages">Pages</a>
             <a href="\(base)\(name).md">Plain text</a>
             </header>
@@ -55,9 +60,16 @@ public struct ManualPages {
         index.links.map { link in
             let opening = "<a href=\"\(base)\(link.target)\""
             guard link.target == name else { return "\(opening)>\(link.label)</a>" }
-            let sections = page.sections.map { "<a href=\"#\($0.target)\">\($0.label)</a>" }
+            let sections = page.sections.map(Self.navigation)
             return "\(opening) aria-current=\"page\">\(link.label)</a>"
                 + "<div>\(sections.joined())</div>"
         }.joined(separator: "\n")
+    }
+
+    /// - Parameter headings: that of a section, and those within it.
+    private static func navigation(to headings: [MarkdownPage.Link]) -> String {
+        let links = headings.map { "<a href=\"#\($0.target)\">\($0.label)</a>" }.joined()
+        guard headings.count > 1 else { return links }
+        return "<details><summary>\(headings[0].label)</summary>\(links)</details>"
     }
 }

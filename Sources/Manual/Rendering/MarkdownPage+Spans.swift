@@ -43,6 +43,8 @@ extension MarkdownPage {
 extension MarkdownPage.Text {
     func begins(_ text: String) -> Bool { starts(with: text.utf8) }
 
+    var string: String { String(decoding: self, as: UTF8.self) }
+
     var trimmed: Self {
         var rest = drop { $0 == 0x20 }
         while rest.last == 0x20 { rest = rest.dropLast() }
@@ -65,7 +67,7 @@ extension MarkdownPage.Text {
     }
 
     /// Removes a span from the beginning and returns its content; nil if none begins here.
-    fileprivate mutating func take(between opening: String, and closing: String) -> Self? {
+    mutating func take(between opening: String, and closing: String) -> Self? {
         guard begins(opening) else { return nil }
         let rest = dropFirst(opening.utf8.count)
         guard let end = rest.indices.first(where: { rest[$0...].begins(closing) }) else {

@@ -11,8 +11,8 @@ public struct MarkdownPage {
 
     public private(set) var html = ""
     private(set) var title = ""
-    /// The headings of the second level.
-    private(set) var sections: [Link] = []
+    /// Each heading of the second level, followed by the lower ones in its section.
+    private(set) var sections: [[Link]] = []
     /// To other pages of the manual.
     var links: [Link] = []
     let base: String
@@ -74,19 +74,24 @@ public struct MarkdownPage {
         return html
     }
 
+    /// Code and tables may scroll sideways. The keyboard can do that only if they take the focus.
     private static func code(_ lines: some Sequence<Text>) -> String {
-        "<pre><code>\(lines.map(\.escaped).joined(separator: "\n"))</code></pre>\n"
+        let text = lines.map(\.escaped).joined(separator: "\n")
+        return "<pre tabindex=0><code>\(text)</code></pre>\n"
     }
 
     /// Its id follows GitHub's, so that a link works in the repository as well.
     private mutating func heading(_ line: Text, level: Int) -> String {
         let text = line.dropFirst(level).trimmed
         let id = String(
-            String(decoding: text, as: UTF8.self).lowercased().map { $0 == " " ? "-" : $0 }
+            text.string.lowercased().map { $0 == " " ? "-" : $0 }
                 .filter { $0.isLetter || $0.isNumber || $0 == "-" || $0 == "_" })
         let label = spans(text)
         if level == 1 { title = text.escaped }
-        if level == 2 { sections.append(Link(label: label, target: id)) }
+        if level == 2 { sections.append([]) }
+        if level >= 2, !sections.isEmpty {
+            sections[sections.count - 1].append(Link(label: label, target: id))
+        }
         return "<h\(level) id=\"\(id)\">\(label)</h\(level)>\n"
     }
 
@@ -113,7 +118,7 @@ public struct MarkdownPage {
             }
             html += "</tr>"
         }
-        return "<figure>\(html)</table></figure>\n"
+        return "<figure tabindex=0>\(html)</table></figure>\n"
     }
 
     private static func cells(of line: Text) -> [Text] {

@@ -1,0 +1,29 @@
+public import ChatWire
+
+/// What an operation takes and answers.
+public struct Contract: Sendable {
+    /// The `operationId`. Rows with the same method and path share it.
+    let name: String
+    let query: [Schema.Member]
+    let headers: [Schema.Member]
+    let body: Schema
+    let isBodyOptional: Bool
+    /// By their status.
+    let answers: KeyValuePairs<Int, Schema>
+    /// Besides those that every call has, see `ErrorResponse`.
+    let errors: [ErrorCode]
+
+    public init(
+        _ name: String, query: Schema.Members = [:], headers: Schema.Members = [:],
+        body: Schema = .nothing, isBodyOptional: Bool = false,
+        answers: KeyValuePairs<Int, Schema>, errors: [ErrorCode] = []
+    ) {
+        self.name = name
+        self.query = Schema.members(query)
+        self.headers = Schema.members(headers)
+        self.body = body
+        self.isBodyOptional = isBodyOptional
+        self.answers = answers
+        self.errors = errors
+    }
+}

@@ -1,0 +1,56 @@
+import Base
+import ChatWire
+
+/// The errors of a call that have one status.
+struct ErrorResponse {
+    /// A request that arrives too slowly or has too large a head never reaches an operation.
+    private static let unread: [ErrorResponse] = [
+        ErrorResponse(status: 408, codes: [.timeout]),
+        ErrorResponse(status: 414, codes: [.malformed]),
+        ErrorResponse(status: 431, codes: [.malformed]),
+    ]
+
+    let status: Int
+    let codes: [ErrorCode]
+
+    static func all(of call: DescribedCall) -> [ErrorResponse] {
+        var codes: SortedMap<Int, [ErrorCode]> = SortedMap()
+        for response in unread { codes[response.status] = response.codes }
+        for code in ErrorCode.allCases
+        where isCommon(code, to: call.method) || call.contract.errors.contains(code) {
+            codes[code.status] = (codes[code.status] ?? []) + [code]
+        }
+        return codes.map { ErrorResponse(status: $0.key, codes: $0.value) }
+    }
+
+    private static func isCommon(_ code: ErrorCode, to method: String) -> Bool {
+        switch code {
+        case .malformed, .unknownOperation, .invalidField, .unauthenticated, .tokenExpired,
+            .notAllowed, .notFound, .tooLarge, .rateLimited, .noQuorum, .notReady, .overloaded,
+            .timeout, .internal:
+            true
+        case .limitReached: method != "get"
+        case .wrongCredentials, .nameTaken, .clientIDConflict, .alreadyMember, .notMember,
+            .alreadyFriends, .outOfOrder, .versionConflict, .clientIDEarly, .clientIDExpired,
+            .tooLong, .wrongNode:
+            false
+        }
+    }
+
+    /// Calls with the same errors share one response under this name.
+    var name: String { codes.map { $0.rawValue }.joined(separator: ".") }
+
+    func json(content: JSONValue) -> JSONValue {
+        var response: JSONObject = [
+            "description": .text(codes.map { "`\($0.rawValue)`" }.joined(separator: ", ")),
+            "x-codes": .array(codes.map { .text($0.rawValue) }), "content": content,
+        ]
+        if codes.contains(where: { $0.retry == .same }) {
+            let header: JSONValue = [
+                "description": "Seconds to wait before a repeat.", "schema": ["type": "integer"],
+            ]
+            response.set("headers", to: ["Retry-After": header])
+        }
+        return .object(response)
+    }
+}

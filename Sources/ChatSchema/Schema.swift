@@ -1,0 +1,125 @@
+public import Base
+
+/// The JSON values that may stand in one place of a body, a frame or a query.
+public struct Schema: Equatable, Sendable {
+    /// By their names. The name of an optional member ends with `?`.
+    public typealias Members = KeyValuePairs<String, Schema>
+
+    struct Member: Equatable, Sendable {
+        let name: String
+        let isRequired: Bool
+        let schema: Schema
+    }
+
+    indirect enum Form: Equatable, Sendable {
+        case keywords(JSONObject)
+        case list(Schema, countMaximum: Int?)
+        case object(name: String, [Member])
+        case union(name: String, [Schema])
+        case noted(Schema, String)
+        case file
+        case nothing
+    }
+
+    let form: Form
+
+    /// A body that is the bytes of a file.
+    public static let file = Schema(form: .file)
+    /// No body.
+    public static let nothing = Schema(form: .nothing)
+
+    /// It also has the members of `bases`, except those that it declares again.
+    public static func object(_ name: String, extending bases: Schema..., with own: Members)
+        -> Schema
+    {
+        var all = members(own)
+        for base in bases {
+            guard case .object(_, let inherited) = base.form else {
+                unreachable("\(name) extends a schema that is no object")
+            }
+            all += inherited.filter { member in !all.contains { $0.name == member.name } }
+        }
+        return Schema(form: .object(name: name, all))
+    }
+
+    public static func object(_ name: String, _ members: Members) -> Schema {
+        object(name, with: members)
+    }
+
+    /// Generated clients take the first variant that fits, so the most general one goes last.
+    public static func union(_ name: String, _ variants: [Schema]) -> Schema {
+        Schema(form: .union(name: name, variants))
+    }
+
+    public static func list(_ element: Schema, atMost count: Int? = nil) -> Schema {
+        Schema(form: .list(element, countMaximum: count))
+    }
+
+    /// Adds a description for people.
+    public func noting(_ text: String) -> Schema { Schema(form: .noted(self, text)) }
+
+    static func members(_ declared: Members) -> [Member] {
+        declared.map { key, schema in
+            let name = String(key.prefix { $0 != "?" })
+            return Member(name: name, isRequired: name == key, schema: schema)
+        }
+    }
+}
+
+// The values that have no parts.
+extension Schema {
+    public static let anyJSON: Schema = keywords([:])
+    public static let flag: Schema = keywords(["type": "boolean"])
+    public static let text: Schema = keywords(["type": "string"])
+    public static let id: Schema = text(matching: "^[0-9]{1,20}$")
+    public static let number: Schema = number(from: 0)
+    public static let time: Schema = number.noting("Milliseconds since 1970.")
+    public static let cursor: Schema = text.noting("Opaque. An answer gives it for the next call.")
+
+    public static func number(from minimum: Int64, through maximum: Int64 = 1 << 53 - 1) -> Schema {
+        keywords([
+            "type": "integer", "format": "int64", "minimum": .integer(minimum),
+            "maximum": .integer(maximum),
+        ])
+    }
+
+    /// JSON Schema counts Unicode scalars, so only the description can name the bytes.
+    public static func text(bytes: ClosedRange<Int>) -> Schema {
+        text(scalars: min(bytes.lowerBound, 1)...bytes.upperBound)
+            .noting("\(bytes.lowerBound) to \(bytes.upperBound) bytes of UTF-8.")
+    }
+
+    static func text(scalars: ClosedRange<Int>) -> Schema {
+        keywords([
+            "type": "string", "minLength": .integer(Int64(scalars.lowerBound)),
+            "maxLength": .integer(Int64(scalars.upperBound)),
+        ])
+    }
+
+    public static func text(matching pattern: String) -> Schema {
+        keywords(["type": "string", "pattern": .text(pattern)])
+    }
+
+    /// Exactly this string.
+    public static func word(_ word: String) -> Schema {
+        keywords(["type": "string", "const": .text(word)])
+    }
+
+    static func choice(_ words: [String]) -> Schema {
+        keywords(["type": "string", "enum": .array(words.map(JSONValue.text))])
+    }
+
+    public static func choice<Choice: JSONNamed>(_ type: Choice.Type) -> Schema {
+        choice(type.allCases.map { $0.jsonName })
+    }
+
+    public static func choice<Choice: RawRepresentable<String> & CaseIterable>(_ type: Choice.Type)
+        -> Schema
+    {
+        choice(type.allCases.map { $0.rawValue })
+    }
+
+    private static func keywords(_ keywords: JSONObject) -> Schema {
+        Schema(form: .keywords(keywords))
+    }
+}

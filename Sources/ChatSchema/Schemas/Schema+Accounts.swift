@@ -1,0 +1,123 @@
+import ChatTypes
+import ChatWire
+
+// Accounts, profiles and log-ins.
+extension Schema {
+    /// Of an account, or a key in a path.
+    public static let name: Schema = text(matching: "^[A-Za-z0-9._-]{1,64}$")
+    public static let newPassword: Schema = text(scalars: 2...511).noting(
+        "At least 8 bytes, at most 128 characters, and not a very common one.")
+    public static let externalID: Schema = text(bytes: 1...128).noting(
+        "The app's own id. Only for server keys.")
+    static let pictureID: Schema = text(matching: "^[A-Za-z0-9_-]{0,64}$")
+
+    private static let contact: Schema = object(
+        "Contact", ["display_name?": text(bytes: 0...256), "email?": text(bytes: 0...254)])
+
+    public static let registration: Schema = union(
+        "Registration",
+        [
+            object(
+                "UserRequest", extending: contact, with: ["name": name, "password": newPassword]),
+            object(
+                "AppUserRequest", extending: contact,
+                with: ["external": externalID, "name?": name, "password?": newPassword]),
+        ])
+
+    public static let userAnswer: Schema = object("UserAnswer", ["user": id])
+
+    private static let status: Schema = object(
+        "StatusNote",
+        ["emoji?": text(bytes: 0...64), "text?": text(bytes: 0...256), "until?": time])
+
+    private static let shownUser: Schema = object(
+        "ShownUser",
+        [
+            "user": id, "display_name?": text, "about?": text, "status?": status, "bot?": flag,
+            "avatar?": text.noting("An `https` address, or the id of a picture."),
+        ])
+
+    public static let userProfile: Schema = object(
+        "UserProfile", extending: shownUser,
+        with: ["name?": text, "deleted?": flag, "external?": text.noting("Only for server keys.")])
+
+    public static let usersAnswer: Schema = object("UsersAnswer", ["users": list(userProfile)])
+
+    private static let choices: Schema = object(
+        "Choices",
+        [
+            "receipts?": flag, "reach?": choice(Reach.self),
+            "presence?": choice(PresenceAudience.self), "directory?": flag,
+        ])
+
+    public static let ownUserAnswer: Schema = object(
+        "OwnUserAnswer", extending: shownUser, choices, with: ["name": text, "email?": text])
+
+    public static let profileRequest: Schema = object(
+        "ProfileRequest", extending: contact, choices,
+        with: [
+            "about?": text(bytes: 0...1_024), "status?": status, "avatar?": pictureID,
+            "disabled?": flag.noting("Only for server keys."),
+        ])
+
+    private static let logInOptions: Schema = object(
+        "LogInOptions",
+        [
+            "device?": id.noting("That of an earlier log-in."),
+            "cookie?": flag.noting("Puts the refresh token into a cookie."),
+        ])
+
+    public static let logIn: Schema = union(
+        "LogIn",
+        [
+            object(
+                "SessionRequest", extending: logInOptions, with: ["name": text, "password": text]),
+            object("AssertionRequest", extending: logInOptions, with: ["assertion": text]),
+        ])
+
+    public static let refreshAnswer: Schema = object(
+        "RefreshAnswer", ["token": text, "refresh?": text, "expires": time])
+
+    public static let sessionAnswer: Schema = object(
+        "SessionAnswer", extending: refreshAnswer,
+        with: ["user": id, "device": id, "gateway": homeNodeAnswer])
+
+    public static let homeNodeAnswer: Schema = object(
+        "HomeNodeAnswer",
+        [
+            "node": number, "url": text, "ring_epoch": number, "after_ms": number,
+            "others?": list(text),
+        ])
+
+    static let clientApp: Schema = object(
+        "ClientApp",
+        [
+            "name?": text(bytes: 0...ClientApp.bytesMaximum),
+            "version?": text(bytes: 0...ClientApp.bytesMaximum),
+        ])
+
+    public static let device: Schema = object(
+        "Device", ["device": id, "client?": clientApp, "last_seen?": time, "push?": flag])
+
+    public static let friend: Schema = object(
+        "Friend",
+        [
+            "user": id, "relation": choice(FriendsAnswer.Relation.self),
+            "state?": choice(Presence.State.self),
+        ])
+
+    public static let valueAnswer: Schema = object(
+        "ValueAnswer", ["key?": text, "value?": anyJSON, "version": number])
+
+    private static let complaint: Schema = object(
+        "Complaint", ["reason": text(bytes: 1...64), "text?": text(bytes: 0...1_024)])
+
+    public static let reportRequest: Schema = union(
+        "ReportRequest",
+        [
+            object("MessageReport", extending: complaint, with: ["chat": id, "seq": number]),
+            object("UserReport", extending: complaint, with: ["user": id]),
+        ])
+
+    public static let reportAnswer: Schema = object("ReportAnswer", ["report": id])
+}

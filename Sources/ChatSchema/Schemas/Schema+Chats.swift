@@ -1,0 +1,86 @@
+import ChatTypes
+import ChatWire
+
+// Chats, their members and their settings.
+extension Schema {
+    public static let role: Schema = choice(ChatRole.self)
+    public static let idempotencyKey: Schema = text(bytes: 1...64).noting(
+        "A repeat with this key creates nothing.")
+    public static let limit: Schema = number(from: 1).noting(
+        "A value above the page's maximum counts as that maximum.")
+    private static let title: Schema = text(bytes: 0...1_024)
+
+    private static let origin: Schema = object(
+        "Origin", ["external?": externalID, "time?": time.noting("When an imported chat began.")])
+
+    public static let conversationRequest: Schema = union(
+        "ConversationRequest",
+        [
+            object("DirectRequest", extending: origin, with: ["kind": word("direct"), "user": id]),
+            object(
+                "GroupRequest", extending: origin,
+                with: [
+                    "kind": word("group"), "title?": title,
+                    "members": list(id, atMost: GroupRequest.membersMaximum),
+                    "history?": choice(HistoryAccess.self), "reuse?": flag,
+                ]),
+        ])
+
+    public static let conversationAnswer: Schema = object(
+        "ConversationAnswer", ["chat": id, "seq": number])
+
+    static let groupSettings: Schema = object(
+        "GroupSettings",
+        [
+            "avatar?": pictureID, "about?": text(bytes: 0...1_024),
+            "post?": choice(GroupSettings.Posting.self),
+            "slow_s?": number(from: 0, through: 86_400),
+        ])
+
+    public static let groupEditRequest: Schema = object(
+        "GroupEditRequest", extending: groupSettings, with: ["title?": title])
+
+    public static let settingsRequest: Schema = object(
+        "SettingsRequest",
+        [
+            "muted_until?": time, "notify?": choice(["all", "mentions"]), "pinned?": flag,
+            "archived?": flag, "hidden_through?": number,
+        ])
+
+    static let conversationSettings: Schema = object(
+        "ConversationSettings", extending: settingsRequest,
+        with: ["request?": flag, "requested_by?": id, "declined?": flag])
+
+    public static let conversationHead: Schema = object(
+        "ConversationHead", extending: groupSettings, conversationSettings,
+        with: [
+            "chat": id, "kind": choice(ChatKind.self), "title?": text, "head": head, "ord": ord,
+            "read": number, "unread": number, "mentions?": number, "users?": list(id),
+            "role?": role, "members_count?": number, "members_version": number, "last?": entry,
+            "last_message?": entry, "pins?": list(number),
+        ])
+
+    public static let conversationPage: Schema = object(
+        "ConversationPage",
+        [
+            "chats": list(conversationHead), "changes?": list(union("UserChange", userChanges)),
+            "people?": list(userProfile), "unread_total?": number, "unread_chats?": number,
+            "reset?": flag.noting("Discard all stored chats and entries."), "cursor": cursor,
+            "done": flag,
+        ])
+
+    public static let member: Schema = object(
+        "ChatMember", ["user": id, "role": role, "silenced_until?": time])
+
+    public static let memberAnswer: Schema = object(
+        "MemberAnswer", ["seq": number, "members_version": number])
+
+    public static let inviteAnswer: Schema = object(
+        "InviteAnswer", ["invite": text, "uses?": number, "expires?": time])
+
+    public static let marksRequest: Schema = object(
+        "MarksRequest", ["delivered?": number, "read?": number])
+
+    public static let positions: Schema = object(
+        "MemberPositions", ["user": id, "delivered": number, "read?": number])
+}

@@ -1,0 +1,41 @@
+import ChatWire
+
+// What the cluster posts to a hook.
+extension Schema {
+    static let hookHeaders: [Member] = members([
+        "Rookery-Signature": text(matching: #"^[0-9]+\.[0-9a-f]{64}$"#).noting(
+            "`TIME.MAC`: seconds since 1970, and the HMAC-SHA-256 of `TIME.BODY`.")
+    ])
+
+    static let hookRequest: Schema = object("HookRequest", ["events": list(hookEvent)])
+
+    private static let hookEvent: Schema = union(
+        "HookEvent", [entryEvent, notifyEvent, unreadEvent, reportEvent])
+
+    private static let eventID: Schema = text.noting("A repeat has the same id.")
+
+    private static let entryEvent: Schema = object(
+        "EntryEvent", ["event": eventID, "kind": choice(EntryKind.self), "entry": entry])
+
+    private static let deviceEvent: Schema = object(
+        "DeviceEvent",
+        [
+            "event": eventID, "user": id, "device": id, "provider": text, "token": text,
+            "unread_total?": number,
+        ])
+
+    private static let notifyEvent: Schema = object(
+        "NotifyEvent", extending: deviceEvent,
+        with: ["kind": word("notify"), "name": text, "title?": text, "entry": entry])
+
+    private static let unreadEvent: Schema = object(
+        "UnreadEvent", extending: deviceEvent,
+        with: ["kind": word("unread"), "chat": id, "read": number])
+
+    private static let reportEvent: Schema = object(
+        "ReportEvent",
+        [
+            "event": eventID, "kind": word("report"), "report": id, "time": time, "from": id,
+            "user": id, "reason": text, "text?": text, "entry?": entry,
+        ])
+}

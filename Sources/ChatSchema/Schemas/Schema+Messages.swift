@@ -1,0 +1,129 @@
+import Base
+import ChatTypes
+import ChatWire
+
+// Entries as clients send, import and read them, and their files.
+extension Schema {
+    static let head: Schema = number.noting("The chat's newest `seq`.")
+    static let ord: Schema = number.noting("The number of messages up to here.")
+    static let clientID: Schema = text(
+        matching: "^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-7[0-9a-fA-F]{3}-[89abAB][0-9a-fA-F]{3}-"
+            + "[0-9a-fA-F]{12}$"
+    ).noting("A UUID of version 7.")
+    private static let hash: Schema = text(matching: "^[0-9a-f]{16}$")
+    private static let messageText: Schema = text(scalars: 0...Limits.textScalarsMaximum)
+    private static let messageType: Schema = text(bytes: 1...MessageExtras.typeBytesMaximum)
+    private static let emoji: Schema = text(bytes: Amendment.emojiBytes)
+    private static let mentions: Schema = list(id, atMost: MessageDraft.mentionsMaximum)
+    private static let attachments: Schema = list(
+        text(bytes: 0...MessageDraft.attachmentBytesMaximum),
+        atMost: MessageDraft.attachmentsMaximum)
+
+    private static let draft: Schema = object(
+        "Draft",
+        [
+            "client_id": clientID.noting("Make it from the present time, and keep it for repeats."),
+            "seen?": number.noting("The highest `seq` that the device has displayed."),
+            "follows?": clientID.noting("That of your previous message to the chat."),
+        ])
+
+    private static let content: Schema = object(
+        "Content",
+        [
+            "text": messageText, "data?": anyJSON, "mentions?": mentions, "mention_all?": flag,
+            "attachments?": attachments,
+        ])
+
+    static let newMessage: Schema = object(
+        "NewMessage", extending: draft, content, with: ["reply_to?": number, "type?": messageType])
+
+    static let messageEdit: Schema = object(
+        "MessageEdit", extending: draft, content, with: ["op": word("edit"), "seq": number])
+
+    static let messageDeletion: Schema = object(
+        "MessageDeletion", extending: draft, with: ["op": word("delete"), "seq": number])
+
+    static let reactionChange: Schema = object(
+        "ReactionChange", extending: draft,
+        with: [
+            "op": word("react"), "seq": number, "emoji": emoji, "on": flag,
+            "user?": id.noting("Whose reaction a moderator removes."),
+        ])
+
+    static let pinChange: Schema = object(
+        "PinChange", extending: draft, with: ["op": word("pin"), "seq": number, "on": flag])
+
+    public static let messageDraft: Schema = union(
+        "MessageDraft", [messageEdit, messageDeletion, reactionChange, pinChange, newMessage])
+
+    public static let sendReceipt: Schema = object(
+        "SendReceipt",
+        [
+            "seq": number, "ord": ord, "time": time, "duplicate?": flag,
+            "offline?": list(id).noting("Recipients without a connection."), "offline_more?": flag,
+        ])
+
+    private static let reaction: Schema = object(
+        "Reaction", ["emoji": text, "count": number, "users": list(id)])
+
+    public static let entry: Schema = object(
+        "EntryFrame",
+        [
+            "chat": id, "seq": number, "ord": ord, "time": time, "from": id,
+            "kind": choice(EntryKind.self), "digest": hash, "body_hash?": hash, "client_id?": text,
+            "text?": text, "type?": text, "data?": anyJSON, "reply_to?": number,
+            "mentions?": list(id), "mention_all?": flag, "attachments?": list(text),
+            "reactions?": list(reaction), "deleted?": flag,
+            "more?": flag.noting("This is a preview. A page has the whole entry."),
+            "edited?": number.noting("The `seq` of the message's newest edit."),
+            "target?": number.noting("The `seq` of the message that this entry changes."),
+            "emoji?": text, "on?": flag, "by?": id, "users?": list(id), "role?": role,
+            "title?": text, "settings?": groupSettings, "banned?": flag, "silenced_until?": time,
+        ])
+
+    public static let entryPage: Schema = object(
+        "EntryPage", ["entries": list(entry), "head": head, "digest_before?": hash])
+
+    private static let imported: Schema = object(
+        "Imported",
+        ["source": text(bytes: 1...ImportRequest.sourceBytesMaximum), "time": time, "from": id])
+
+    private static let importedEntry: Schema = union(
+        "ImportedEntry",
+        [
+            object(
+                "ImportedMessage", extending: imported,
+                with: [
+                    "kind": word("message"), "text": messageText, "reply_to?": number,
+                    "mentions?": mentions, "type?": messageType, "data?": anyJSON,
+                ]),
+            object(
+                "ImportedReaction", extending: imported,
+                with: ["kind": word("react"), "target": number, "emoji": emoji, "on?": flag]),
+            object(
+                "ImportedPin", extending: imported,
+                with: ["kind": word("pin"), "target": number, "on?": flag]),
+        ])
+
+    public static let importRequest: Schema = object(
+        "ImportRequest",
+        ["dry_run?": flag, "entries": list(importedEntry, atMost: ImportRequest.entriesMaximum)])
+
+    private static let importResult: Schema = object(
+        "ImportResult", ["source": text, "seq?": number, "error?": errorReport])
+
+    public static let importAnswer: Schema = object(
+        "ImportAnswer", ["entries": list(importResult), "head": head])
+
+    public static let uploadRequest: Schema = object(
+        "UploadRequest",
+        [
+            "name": text(bytes: 1...UploadRequest.nameBytesMaximum),
+            "type?": text.noting("A media type, such as `image/png`."),
+            "size": number.noting("In bytes."),
+        ])
+
+    public static let listedUpload: Schema = object(
+        "ListedUpload", extending: uploadRequest,
+        with: ["attachment": text, "type": text, "offset?": number, "time": time])
+}

@@ -1,0 +1,105 @@
+"""/openapi.json agrees with the sources, the manual and a node's answers."""
+
+import json
+import re
+import unittest
+from collections import defaultdict
+from collections.abc import Iterator
+from urllib.request import urlopen
+
+from description import CAN_VALIDATE, json_schema
+from manual import PAGES, ROOT, url
+from scene import EVENTS, AppCluster, Caller
+from tour import Tour
+
+needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test-packages")
+# Where a codec writes or reads a member.
+MEMBER = re.compile(r'\b(?:members?|key|fields\.\w+)\(\s*"(\w+)"')
+
+
+def declarations(folder: str) -> Iterator[tuple[str, str]]:
+    """The name and the source of each type and extension at the top level."""
+    for file in sorted((ROOT / "Sources" / folder).rglob("*.swift")):
+        pattern = r"(?ms)^(?:\w+ )?(?:struct|enum|extension) ([\w.]+)([^\n]*[^}\n]\n.*?)^}"
+        yield from re.findall(pattern, file.read_text())
+
+
+class OpenAPI(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = cls.enterClassContext(AppCluster(1))
+        cls.call = Caller(**cls.cluster.open())
+        cls.description = cls.call.description
+
+    def test_schemas_have_the_members_of_their_codecs(self) -> None:
+        schemas, coded = self.description.schemas, defaultdict(set)
+        for name, source in declarations("ChatWire"):
+            coded[name.split(".")[-1]].update(MEMBER.findall(source))
+        self.assertGreater(len(coded.keys() & schemas.keys()), 60)
+        for name in coded.keys() & schemas.keys():
+            described = self.description.members(schemas[name], depth=1)
+            self.assertEqual(coded[name] - described, set(), name)
+        hooks = "".join(source for _, source in declarations("ClusterNode/Hooks"))
+        self.assertEqual(
+            set(MEMBER.findall(hooks)).union(*coded.values(), {"events"}),
+            set().union(*map(self.description.members, schemas.values())),
+        )
+
+    def test_contracts_have_what_their_operations_read_and_answer(self) -> None:
+        found = set()
+        for name, source in declarations("Gateway"):
+            if not source.startswith(": Operation "):
+                continue
+            with self.subTest(name):
+                operation = self.description.operation(re.search(r'"(\w+ /v1/.*?)"', source)[1])
+                found.add(operation["operationId"])
+                self.assertIn(f'"{operation["operationId"]}"', source)
+                read = set(re.findall(r'query\.\w+\((?:of: )?"(\w+)"', source))
+                read |= {"Idempotency-Key"} if "request.idempotencyKey" in source else set()
+                self.assertLessEqual(read, {each["name"] for each in operation["parameters"]})
+                statuses = set(re.findall(r"status: (\d+)", source))
+                self.assertLessEqual(statuses, operation["responses"].keys())
+                self.assertTrue("request.body(" not in source or "requestBody" in operation)
+        self.assertEqual(len(found), len(self.description.operations))
+
+    def test_each_call_quotes_the_manual_with_links_that_work(self) -> None:
+        texts = [operation["description"] for operation in self.description.operations.values()]
+        self.assertEqual([text for text in texts if "```\n> " not in text], [])
+        links = set(re.findall(r"\]\((?!http)([^)#]*)#?(.*?)\)", "".join(texts)))
+        self.assertGreater(len(links), 10)
+        for path, fragment in links:
+            with urlopen(f"{url(self.cluster)}/{path}", timeout=60) as page:
+                self.assertIn(fragment, ["", *re.findall(r'id="(.*?)"', page.read().decode())])
+
+    @needs_validator
+    def test_the_examples_of_the_manual_fit(self) -> None:
+        text = (PAGES / "protocol.md").read_text().replace("\n  ", "")
+        examples = re.findall(r"(?m)^([<>]) (\d+|\w+ /\S+|) ?({.*})?", text)
+        self.assertGreater(len(examples), 150)
+        line = ""
+        for direction, start, body in examples:
+            line = start if "/" in start else line
+            if not body or ", ..." in body:
+                continue
+            if not start:
+                name = "ClientFrame" if direction == ">" else "ServerFrame"
+                schema = self.description.schemas[name]
+            elif direction == ">":
+                schema = json_schema(self.description.operation(line)["requestBody"])
+            else:
+                schema = json_schema(self.description.response(line, int(start)))
+            self.description.check(json.loads(body), schema, body)
+
+    @needs_validator
+    def test_a_node_gives_each_described_answer_and_no_other(self) -> None:
+        Tour(self.call).run()
+        described = {
+            (operation["operationId"], int(status))
+            for operation in self.description.operations.values()
+            for status, response in operation["responses"].items()
+            if "$ref" not in response
+        }
+        self.assertEqual(described - self.call.answered, set(), "tour.py lacks these answers")
+        for kind in EVENTS:
+            self.call.await_event(kind=kind)
+        self.call.check_hook_requests()

@@ -1,0 +1,39 @@
+"""The manual at /docs: its search, and the keyboard."""
+
+from playwright.sync_api import expect
+
+from harness.check import PHONE, Check
+
+
+class Manual(Check):
+    def test_the_search_of_the_manual_leads_to_a_call(self) -> None:
+        tab = self.new_tab(url=f"{self.cluster.url}/docs")
+        page = tab.page
+        field, status = page.get_by_role("searchbox"), page.get_by_role("status")
+        page.route("**/docs/backup", lambda route: route.abort())
+        field.fill("<img src=x> (")
+        expect(status).to_contain_text("No section has all these words. 1 of")
+        page.unroute("**/docs/backup")
+        page.locator("h1").click(position={"x": 1, "y": 1})
+        expect(status).to_be_hidden()
+        page.keyboard.press("/")
+        page.keyboard.insert_text("put /v1/BLOCKS")
+        first = page.locator("search a").first
+        expect(first).to_contain_text("Client protocol › PUT /v1/blocks/{id}")
+        expect(status).not_to_contain_text("did not load")
+        self.examine(tab, "manual-search")
+        page.keyboard.press("ArrowDown")
+        expect(first).to_be_focused()
+        page.keyboard.press("Enter")
+        expect(page.get_by_role("heading", name="PUT /v1/blocks/{id}")).to_be_in_viewport()
+
+    def test_the_keyboard_scrolls_code_in_the_manual(self) -> None:
+        address = f"{self.cluster.url}/docs/protocol#get-v1devices"
+        tab = self.new_tab(self.new_device(**PHONE), address)
+        tab.page.keyboard.press("Tab")
+        # Chromium would give it the focus anyway. Other browsers need the attribute.
+        expect(tab.page.locator("pre:focus")).to_have_attribute("tabindex", "0")
+        tab.page.keyboard.press("ArrowRight")
+        tab.wait_until("document.activeElement.scrollLeft > 0")
+        width = tab.page.evaluate("document.documentElement.scrollWidth")
+        self.assertEqual(width, PHONE["viewport"]["width"])
