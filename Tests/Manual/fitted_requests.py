@@ -1,8 +1,9 @@
 """Schemathesis loads this. It puts real ids into most requests, so that they can succeed.
 
-Each call gets a scene of its own, because calls end log-ins, accounts and memberships.
+After a call that changes something, the next one gets a new scene.
 """
 
+import functools
 import json
 import pathlib
 import re
@@ -18,16 +19,21 @@ from scene import Caller, Scene, headers_of
 call = Caller(**json.loads(pathlib.Path("access.json").read_text()))
 # After these, Anna's token, password or request is gone.
 USING_UP = """deleteUser logOut removeDevice changePassword acceptFriend declineFriend removeFriend
-    revokeInvite endPolling removeMember""".split()
-SCENES_MAXIMUM = 3
+    revokeInvite endPolling removeMember resetPassword""".split()
+SCENES_MAXIMUM = 2
+
+
+@functools.cache
+def reset_code(scene: Scene) -> str:
+    return call.reset_code(scene.anna)
 
 
 class Fitter:
     """The requests of one call."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, scene: Scene) -> None:
         self.name = name
-        self.scene = Scene(call)
+        self.scene = scene
         self.scenes_count = 1
         self.requests_count = 0
 
@@ -47,8 +53,10 @@ class Fitter:
                 values["chat"] = scene.imported
             case "createUser":
                 values["name"] = f"u{secrets.token_hex(8)}"
-            case "logIn" | "findUsers":
+            case "logIn" | "findUsers" | "requestResetCode":
                 values["name"] = anna["name"]
+            case "resetPassword":
+                values |= {"name": anna["name"], "code": reset_code(scene)}
             case "searchMessages":
                 values["q"] = "ferry"
         return values
@@ -95,17 +103,16 @@ fitters: dict[str, Fitter] = {}
 def before_call(context: Any, case: schemathesis.Case, kwargs: Json) -> None:
     route = case.operation.label
     if route not in fitters:
+        unchanged = [each.scene for last, each in fitters.items() if last.startswith("GET")]
+        scene = unchanged[0] if unchanged else Scene(call)
         fitters.clear()
-        fitters[route] = Fitter(call.description.operations[route]["operationId"])
+        fitters[route] = Fitter(call.description.operations[route]["operationId"], scene)
     fitters[route].fit(case)
 
 
 @schemathesis.hook
 def after_call(context: Any, case: schemathesis.Case, response: schemathesis.Response) -> None:
     route, status = case.operation.label, response.status_code
-    # It also tries methods that the path does not have.
-    if not route.startswith(case.method.upper()):
-        return
     with open("answers", "a") as file:
         code = response.json()["code"] if status >= 400 else ""
         file.write(json.dumps([route, status, code]) + "\n")

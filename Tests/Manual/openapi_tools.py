@@ -13,6 +13,9 @@ from scene import AppCluster, Caller
 # The other checks demand that a schema alone decides whether a request is accepted.
 CHECKS = """not_a_server_error status_code_conformance content_type_conformance
     response_headers_conformance response_schema_conformance""".split()
+# Only described methods. A node answers TRACE with 501, as RFC 9110 section 9.1 recommends for a
+# method that is not implemented, and Schemathesis would count that as a server error.
+SETTINGS = "[phases.coverage]\nunexpected-methods = []\n"
 
 
 class Tools(unittest.TestCase):
@@ -52,10 +55,11 @@ class Tools(unittest.TestCase):
         folder = self.cluster.folder
         (folder / "closed.json").write_text(json.dumps(self.call.description.document))
         (folder / "access.json").write_text(json.dumps(self.access))
+        (folder / "schemathesis.toml").write_text(SETTINGS)
         command = ["schemathesis", "run", "closed.json", "--url", url(self.cluster)]
         command += ["--checks", ",".join(CHECKS), "--phases", "coverage,fuzzing"]
         command += ["--max-examples", os.environ.get("ROOKERY_EXAMPLES", "50")]
-        command += ["--suppress-health-check", "all", "--request-timeout", "60"]
+        command += ["--suppress-health-check", "all", "--request-timeout", "60", "--no-shrink"]
         if seed := os.environ.get("ROOKERY_SEED"):
             command += ["--seed", seed]
         environment = os.environ | {

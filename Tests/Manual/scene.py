@@ -15,7 +15,7 @@ from manual import PASSWORD, Cluster, url
 from nodes import give_way, message
 
 EVENTS = """message edit delete react pin join leave role title settings
-    notify unread report""".split()
+    notify unread report password_reset""".split()
 
 
 class Hook(http.server.BaseHTTPRequestHandler):
@@ -108,6 +108,10 @@ class Caller:
             assert time.monotonic() < end, f"the hook got no event with {wanted}"
             give_way()
         return found[-1]
+
+    def reset_code(self, user: Json) -> str:
+        self({}, "POST /v1/passwords", {"name": user["name"]})
+        return self.await_event(kind="password_reset", name=user["name"])["code"]
 
     def check_hook_requests(self) -> None:
         hook = self.description.document["webhooks"]["events"]["post"]

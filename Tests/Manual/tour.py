@@ -87,6 +87,8 @@ class Tour(Scene):
         for _ in range(2):
             call(call.key, "POST /v1/users", {"external": "4712"})
         call(call.key, "GET /v1/users?external=4712")
+        headers = {"On-Behalf-Of": self.anna["user"], "Idempotency-Key": "once"}
+        call(call.key, f"POST {self.chat}/messages", {"text": "No id"}, **headers)
         origin = {"time": 2, "from": self.ben["user"]}
         entries = [
             origin | {"source": "1", "kind": "message", "text": "Old"},
@@ -164,3 +166,7 @@ class Tour(Scene):
         call(anna, "PUT /v1/users/me/password", {"old": PASSWORD, "new": "battery staple"})
         call(anna, "DELETE /v1/sessions/current")
         call(ben, f"DELETE /v1/devices/{ben['device']}")
+        call({}, "GET /v1/logins")
+        reset = {"name": anna["name"], "code": call.reset_code(anna), "password": PASSWORD}
+        for error in "", "wrong_credentials":
+            call({}, "PUT /v1/passwords", reset, error)

@@ -75,6 +75,15 @@ extension Schema {
             object("AssertionRequest", extending: logInOptions, with: ["assertion": text]),
         ])
 
+    public static let provider: Schema = object(
+        "Provider",
+        [
+            "name": text, "title": text, "client_id": text, "scope": text,
+            "authorization_endpoint": text, "token_endpoint": text,
+        ])
+
+    public static let emptyAnswer: Schema = object("EmptyAnswer", [:])
+
     public static let refreshAnswer: Schema = object(
         "RefreshAnswer", ["token": text, "refresh?": text, "expires": time])
 

@@ -26,7 +26,8 @@ extension Schema {
     private static let frameID: Schema = union(
         "FrameID", [number(from: 1 - 1 << 53), text(bytes: 0...FrameID.textBytesMaximum)])
 
-    private static let posting: Schema = object("Posting", ["id": frameID, "chat": id])
+    private static let posting: Schema = object(
+        "Posting", ["id": frameID, "chat": id, "client_id": clientID])
 
     private static let getFrame: Schema = object(
         "GetFrame",

@@ -4,13 +4,17 @@ import ChatWire
 extension Schema {
     static let hookHeaders: [Member] = members([
         "Rookery-Signature": text(matching: #"^[0-9]+\.[0-9a-f]{64}$"#).noting(
-            "`TIME.MAC`: seconds since 1970, and the HMAC-SHA-256 of `TIME.BODY`.")
+            "`TIME.MAC`: seconds since 1970, and the HMAC-SHA-256 of `TIME.BODY`."),
+        "webhook-id": standardHeader, "webhook-timestamp": standardHeader,
+        "webhook-signature": standardHeader,
     ])
+
+    private static let standardHeader: Schema = text.noting("As in Standard Webhooks.")
 
     static let hookRequest: Schema = object("HookRequest", ["events": list(hookEvent)])
 
     private static let hookEvent: Schema = union(
-        "HookEvent", [entryEvent, notifyEvent, unreadEvent, reportEvent])
+        "HookEvent", [entryEvent, notifyEvent, unreadEvent, reportEvent, resetEvent])
 
     private static let eventID: Schema = text.noting("A repeat has the same id.")
 
@@ -31,6 +35,13 @@ extension Schema {
     private static let unreadEvent: Schema = object(
         "UnreadEvent", extending: deviceEvent,
         with: ["kind": word("unread"), "chat": id, "read": number])
+
+    private static let resetEvent: Schema = object(
+        "PasswordResetEvent",
+        [
+            "event": eventID, "kind": word("password_reset"), "user": id, "name": text,
+            "email?": text, "code": text, "link?": text, "expires": time,
+        ])
 
     private static let reportEvent: Schema = object(
         "ReportEvent",

@@ -22,7 +22,7 @@ extension Schema {
     private static let draft: Schema = object(
         "Draft",
         [
-            "client_id": clientID.noting("Make it from the present time, and keep it for repeats."),
+            "client_id?": clientID.noting("Required, except from a server key. A repeat keeps it."),
             "seen?": number.noting("The highest `seq` that the device has displayed."),
             "follows?": clientID.noting("That of your previous message to the chat."),
         ])
