@@ -39,7 +39,8 @@ class OpenAPI(unittest.TestCase):
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, set(), name)
-        hooks = "".join(source for _, source in declarations("ClusterNode/Hooks"))
+        senders = [*declarations("ClusterNode/Hooks"), *declarations("Gateway/LogIns")]
+        hooks = "".join(source for _, source in senders)
         self.assertEqual(
             set(MEMBER.findall(hooks)).union(*coded.values(), {"events"}),
             set().union(*map(self.description.members, schemas.values())),

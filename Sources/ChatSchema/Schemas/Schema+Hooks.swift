@@ -40,7 +40,7 @@ extension Schema {
         "PasswordResetEvent",
         [
             "event": eventID, "kind": word("password_reset"), "user": id, "name": text,
-            "email?": text, "code": text, "link?": text, "expires": time,
+            "email?": text, "code": text, "link": text, "expires": time,
         ])
 
     private static let reportEvent: Schema = object(
