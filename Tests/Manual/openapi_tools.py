@@ -1,4 +1,4 @@
-"""The tools of others on /openapi.json and three nodes. scripts/test-openapi runs this."""
+"""The tools of others on /openapi.json and a cluster. scripts/test-openapi runs this."""
 
 import json
 import os
@@ -21,7 +21,7 @@ SETTINGS = "[phases.coverage]\nunexpected-methods = []\n"
 class Tools(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.cluster = cls.enterClassContext(AppCluster(3))
+        cls.cluster = cls.enterClassContext(AppCluster(int(os.environ.get("ROOKERY_NODES", "3"))))
         cls.access = cls.cluster.open()
         cls.call = Caller(**cls.access)
 
@@ -38,7 +38,7 @@ class Tools(unittest.TestCase):
         # So the push tokens that it invents go only to the hook of this test.
         self.assertEqual(self.call(self.call.key, "GET /v1/push")["providers"], [])
         self.assertEqual(self.run_schemathesis(), 0)
-        self.assertEqual([process.poll() for process in self.cluster.processes], [None] * 3)
+        self.assertEqual({process.poll() for process in self.cluster.processes}, {None})
         lines = (self.cluster.folder / "answers").read_text().splitlines()
         answers = [tuple(json.loads(line)) for line in lines]
         successes = Counter(route for route, status, _ in answers if status < 300)
