@@ -175,7 +175,8 @@ class LogIns(unittest.TestCase):
 
     def test_wrong_files_are_explained(self) -> None:
         def check() -> str:
-            result = self.cluster.run("clusterctl", "config", "check")
+            path = self.cluster.folder / "cluster.json5"
+            result = self.cluster.run("clusterctl", "config", "check", path)
             self.assertNotEqual(result.returncode, 0)
             return result.stdout + result.stderr
 
