@@ -1,0 +1,60 @@
+// The page's language. The code has the English texts, and `languages/` translates them.
+import { preference } from "./preferences.js";
+
+/** @typedef {string | Partial<Record<Intl.LDMLPluralRule, string>>} Translation */
+
+/** Each language, with its own name for itself. */
+export const LANGUAGES = { en: "English", de: "Deutsch", es: "Español", ar: "العربية" };
+const TABLE_WAIT_MILLISECONDS = 5000;
+
+/** @param {string} tag Such as "de-AT". */
+function languageOf(tag) {
+  return tag.split("-")[0];
+}
+
+/** @returns {Promise<[string, Record<string, Translation>]>} */
+async function loadLanguage() {
+  const wishes = [preference("language") ?? "", ...navigator.languages].map(languageOf);
+  const wanted = wishes.find((wish) => Object.hasOwn(LANGUAGES, wish)) ?? "en";
+  if (wanted === "en") return ["en", {}];
+  try {
+    const signal = AbortSignal.timeout(TABLE_WAIT_MILLISECONDS);
+    const response = await fetch(`languages/${wanted}.json`, { signal });
+    return [wanted, { ...(await response.json()).texts }];
+  } catch (error) {
+    console.info("The translation did not load, so the page is in English.", error);
+    return ["en", {}];
+  }
+}
+
+// All other modules wait for this, so their constants may be texts too.
+export const [pageLanguage, translations] = await loadLanguage();
+
+/** For all formats of `Intl`: the page's language, with the user's region if there is one. */
+export const pageLocale =
+  navigator.languages.find((tag) => /^\w+-[A-Z]{2}$/.test(tag) && languageOf(tag) === pageLanguage)
+  ?? pageLanguage;
+
+/** @type {Intl.PluralRules | undefined} */
+let pluralRules;
+
+/**
+ * Translates a text and fills its gaps: `t("Reply to {name}", { name })`. A bar separates singular
+ * and plural, and `count` chooses: `t("{count} file|{count} files", { count })`.
+ *
+ * Write a whole sentence in double quotes, directly in the call, since a check collects the texts
+ * from the sources. `+` may join the lines of a long one.
+ *
+ * @param {string} english
+ * @param {Record<string, string | number>} [values]
+ * @returns {string}
+ */
+export function t(english, values = {}) {
+  const [one, other = one] = english.split("|");
+  let text = translations[english] ?? (values.count === 1 ? one : other);
+  if (typeof text !== "string") {
+    pluralRules ??= new Intl.PluralRules(pageLanguage);
+    text = text[pluralRules.select(Number(values.count))] ?? text.other ?? other;
+  }
+  return text.replace(/\{(\w+)\}/g, (_, name) => `${values[name]}`);
+}
