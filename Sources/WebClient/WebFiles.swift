@@ -11,17 +11,22 @@ public enum WebFiles {
         let scripts = PageJoiner(parts: EmbeddedFolder("Page/page").files).join(
             page["app.js"], at: "./app.js", addition: page["screens.js"],
             additionParts: EmbeddedFolder("Page/screens").files)
-        return [
+        var files: [String: Bytes] = [
             "/": Bytes(page["index.html"]),
             "/style.css": joined("style.css", with: "styles"),
             "/app.js": PageJoiner.withoutComments(scripts.file),
-            "/screens.js": scripts.addition,
+            "/screens.js": PageJoiner.withoutComments(scripts.addition),
             "/client.js": PageJoiner.withoutComments(joined("client.js", with: "client")),
             "/worker.js": PageJoiner.withoutComments(joined("worker.js", with: "worker")),
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
             "/docs/manual.css": joined("manual.css", with: "styles"),
         ]
+        for (name, table) in EmbeddedFolder("Page/languages").files.sorted(by: { $0.key < $1.key })
+        {
+            files["/languages/" + name] = Bytes(table)
+        }
+        return files
     }
 
     /// For the admin port: the operator's page.

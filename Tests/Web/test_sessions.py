@@ -27,6 +27,7 @@ class Sessions(Check):
             tab.submit_login(*attempt)
             expect(tab.input(label).locator("+ [role=alert]")).to_contain_text(words)
         self.set_offline(tab, True)
+        tab.button("I have an account").click()
         tab.submit_login(name)
         expect(tab.alert).to_contain_text("No server answers")
         self.set_offline(tab, False)
@@ -130,8 +131,9 @@ class Sessions(Check):
         self.expect_logged_out(tab)
         expect(tab.alert).to_contain_text("This device was logged out")
 
-    def test_a_deleted_database_ends_the_login(self):
+    def test_a_deleted_database_without_the_cookie_ends_the_login(self):
         tab = self.log_in(self.anna, self.chat)
+        tab.page.context.clear_cookies()
         name = f"rookery {self.cluster.url}"
         tab.page.evaluate("(name) => { indexedDB.deleteDatabase(name) }", name)
         self.expect_logged_out(tab)

@@ -1,9 +1,11 @@
 // The web client. It knows the client library, and no frames.
-import { connect } from "./client.js";
+import { LogIns, connect } from "./client.js";
 import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
+import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
 import { applyAppearance } from "./page/preferences.js";
-import { fullAddress } from "./page/routes.js";
+import { currentRoute, fullAddress } from "./page/routes.js";
+import { pageLanguage, t } from "./page/texts.js";
 
 const CLIENT_OPTIONS = { cookie: true, app: { name: describeBrowser(), version: "1" } };
 
@@ -12,18 +14,25 @@ function describeBrowser() {
   const first = (names) => names.find((name) => navigator.userAgent.includes(name));
   const browser = first(["Firefox", "Edg", "Chrome", "Safari"])?.replace("Edg", "Edge");
   const system = first(["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"]);
-  return [browser ?? "Browser", system].filter(Boolean).join(" on ");
+  if (!browser || !system) return browser ?? system ?? "Browser";
+  return t("{browser} on {system}", { browser, system });
+}
+
+function findClient() {
+  const logIn = (credentials) => connect({ ...CLIENT_OPTIONS, ...credentials });
+  const ask = (error) => showLogIn(logIn, new LogIns(fullAddress(".")), error);
+  if (currentRoute().reset) return ask();
+  const stored = logIn({ resume: wasLoggedIn() });
+  return stored.then((client) => client ?? ask(history.state?.logout), ask);
 }
 
 async function start() {
-  const logIn = (credentials) => connect({ ...CLIENT_OPTIONS, ...credentials });
-  const client = await connect(CLIENT_OPTIONS).then(
-    (stored) => stored ?? showLogIn(logIn, history.state?.logout),
-    (error) => showLogIn(logIn, error),
-  );
+  const client = await findClient();
+  rememberLogIn();
   // Each change of the history costs the browser milliseconds.
-  if (history.state) history.replaceState(null, "");
+  if (history.state?.logout) history.replaceState(null, "");
   client.on("logout", (reason) => {
+    if (reason !== "erased") forgetLogIn();
     // A new page holds nothing of the last user.
     history.replaceState({ logout: reason === "logout" ? null : { code: reason } }, "", ".");
     location.reload();
@@ -31,6 +40,8 @@ async function start() {
   new Messenger(client).show();
 }
 
+document.documentElement.lang = pageLanguage;
+document.dir = pageLanguage === "ar" ? "rtl" : "ltr";
 start();
 applyAppearance();
 if (navigator.serviceWorker?.controller?.scriptURL !== fullAddress("worker.js")) {

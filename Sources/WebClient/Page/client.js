@@ -53,6 +53,7 @@ import { Groups } from "./client/groups.js";
 import { StoredHistory } from "./client/history.js";
 import { answerID } from "./client/identifiers.js";
 import { Inbox } from "./client/inbox.js";
+import { LogIns } from "./client/log-ins.js";
 import { Messages } from "./client/messages.js";
 import { readOptions } from "./client/options.js";
 import { Outbox } from "./client/outbox.js";
@@ -69,7 +70,7 @@ import { SharedConnection } from "./client/tabs.js";
 import { Timeline } from "./client/timeline.js";
 import { Typing } from "./client/typing.js";
 
-export { RookeryError };
+export { LogIns, RookeryError };
 
 const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
 
@@ -79,12 +80,14 @@ const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
  * @param {object} [options]
  * @param {string} [options.name]
  * @param {string} [options.password]
- * @param {boolean} [options.register] Creates the account first.
+ * @param {boolean | {display_name?: string, email?: string}} [options.register] Creates the
+ *     account first.
  * @param {string | (() => string | Promise<string>)} [options.assertion] From the app's server.
  * @param {string} [options.key] A server key.
  * @param {string | string[]} [options.url] Any nodes. Default: the one that served this file.
  * @param {boolean} [options.cookie] Keeps the refresh token in a cookie that scripts cannot read.
  *     Only for pages with the origin of `url`.
+ * @param {boolean} [options.resume] Continues with that cookie if the database has no log-in.
  * @param {?string} [options.storage] Names the local database, which holds one user. Tabs with
  *     the same name share a connection. `null` keeps everything in memory.
  * @param {{name: string, version: string}} [options.app] Appears in the list of devices.
@@ -99,7 +102,7 @@ export async function connect(options = {}) {
   let client = null;
   try {
     if (logsIn) await account.logIn(options);
-    else await account.restore();
+    else await account.restore(options);
     if (account.user) client = await Client.start(account, store, options.app);
     return client;
   } finally {

@@ -9,6 +9,8 @@ const FIRST_ADDRESSES = FILES.map((file) => scope + file);
 /** Not part of the first load. The page asks to store it when a user has logged in. */
 const SCREENS = `${scope}screens.js`;
 const ADDRESSES = [...FIRST_ADDRESSES, SCREENS];
+/** The page also asks to store the table of its language. */
+const TABLES = `${scope}languages/`;
 /** A page that is loading takes all its files from one version. */
 const UPDATE_DELAY_MILLISECONDS = 3000;
 
@@ -32,16 +34,20 @@ async function isCurrent(address) {
 async function updateFiles() {
   await new Promise((resolve) => setTimeout(resolve, UPDATE_DELAY_MILLISECONDS));
   try {
-    const areCurrent = await Promise.all(ADDRESSES.map(isCurrent));
-    if (areCurrent.includes(false)) await storeFiles(ADDRESSES, "no-cache");
+    const stored = (await (await caches.open(CACHE)).keys()).map(({ url }) => url);
+    const addresses = [...ADDRESSES, ...stored.filter((url) => url.startsWith(TABLES))];
+    const areCurrent = await Promise.all(addresses.map(isCurrent));
+    if (areCurrent.includes(false)) await storeFiles(addresses, "no-cache");
   } catch (error) {
     console.info("The node does not answer, so the stored page stays.", error);
   }
 }
 
-async function storeScreens() {
+async function storeScreens(table) {
   try {
-    if (!(await storedFile(SCREENS))) await storeFiles([SCREENS], "force-cache");
+    for (const address of table ? [TABLES + table, SCREENS] : [SCREENS]) {
+      if (!(await storedFile(address))) await storeFiles([address], "force-cache");
+    }
   } catch (error) {
     console.info("The node does not answer, so the next session stores the screens.", error);
   }
@@ -79,14 +85,15 @@ addEventListener("install", (event) => {
 addEventListener("activate", (event) => event.waitUntil(clients.claim()));
 
 addEventListener("message", (event) => {
-  const { notice } = event.data;
+  const { notice, table } = event.data;
   if (notice) event.waitUntil(showNotice(registration, notice).then(() => tellTabs("shown")));
-  else event.waitUntil(storeScreens());
+  else event.waitUntil(storeScreens(table));
 });
 
 addEventListener("fetch", (event) => {
   const [address] = event.request.url.split(/[?#]/);
-  if (event.request.method !== "GET" || !ADDRESSES.includes(address)) return;
+  const isOwnFile = ADDRESSES.includes(address) || address.startsWith(TABLES);
+  if (event.request.method !== "GET" || !isOwnFile) return;
   event.respondWith(storedFile(address).then((response) => response ?? fetch(event.request)));
   if (event.request.mode === "navigate") event.waitUntil(updateFiles());
 });

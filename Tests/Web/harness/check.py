@@ -4,10 +4,11 @@ import atexit
 import functools
 import unittest
 
+from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
 
 from .cluster import shared_cluster
-from .settings import CHROMIUM, ROOT, TIMEOUT_SECONDS
+from .settings import CHROMIUM, ROOT, RUNS_AXE, TIMEOUT_SECONDS
 from .tab import Tab
 from .users import User
 from .waiting import wait_for
@@ -98,6 +99,19 @@ class Check(unittest.TestCase):
         for node in tab.devtools("Accessibility.getFullAXTree")["nodes"]:
             if node["role"]["value"] in NAMED_ROLES:
                 self.assertTrue(node["name"]["value"], f"{name}: {node['role']} has no name")
+        if RUNS_AXE:
+            self.expect_accessible(tab, name)
+
+    def expect_accessible(self, tab, name):
+        """axe-core finds nothing serious."""
+        findings = [
+            (rule["id"], node["html"][:200])
+            for rule in Axe().run(tab.page).response["violations"]
+            for node in rule["nodes"]
+            if rule["impact"] in ("serious", "critical")
+        ]
+        with self.subTest(name):
+            self.assertEqual(findings, [])
 
     def _record(self, message):
         if message.type == "error" and not message.text.startswith(NETWORK_MESSAGES):

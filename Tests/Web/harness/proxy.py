@@ -83,7 +83,7 @@ class Proxy:
 
     async def _serve_source(self, head, source, writer):
         # The scripts have the same headers, and the node may be older than one of them.
-        head = re.sub(r"^GET /\w+\.js\S*", "GET /app.js", head)
+        head = re.sub(r"^GET /[\w/]+\.js\S*", "GET /app.js", head)
         node_reader, node_writer = await asyncio.open_connection("127.0.0.1", self.node_port)
         with contextlib.closing(node_writer):
             node_writer.write(head.encode())

@@ -7,12 +7,14 @@ from .settings import PAGE
 
 IMPORT = re.compile(r'^@?import [^"\n]*"(.+)";\n', re.MULTILINE)
 SHARED_IMPORT = re.compile(r'^import {(.*)} from "../page/', re.MULTILINE)
+COMMENT = re.compile(r"(?m)^ *(//.*|/\*\*((?!\*/)[\s\S])*\*/)$")
 BODY_HEADERS = re.compile(rb"(?im)^(Content-Length|ETag):.*\n")
 
 
 def source_of(path):
     """The file that a node serves at this path, or None."""
     files = {f"/{file.name}": file for file in PAGE.glob("*.*")}
+    files.update({f"/languages/{file.name}": file for file in PAGE.glob("languages/*")})
     return files.get("/index.html" if path == "/" else path.split("?")[0])
 
 
@@ -23,7 +25,7 @@ def shared_names():
 
 
 def served(file):
-    """Follows the rules of `PageJoiner`, but keeps the comments."""
+    """Follows the rules of `PageJoiner`."""
     if file.name == "app.js":
         return f"{joined(file, set())}export {{ {shared_names()} }};\n"
     if file.name == "screens.js":
@@ -47,7 +49,7 @@ def joined(file, included):
 
 def with_source(head, file):
     """An answer with the head of the node's answer, and the file as its body."""
-    body = served(file).encode()
+    body = COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), served(file)).encode()
     if b"content-encoding: gzip" in head.lower():
         body = gzip.compress(body)
     headers = BODY_HEADERS.sub(b"", head).removesuffix(b"\r\n")

@@ -29,6 +29,9 @@ class Tab:
         return self.page.locator(f".chats a[href='#/{chat}']")
 
     def submit_login(self, name, password=PASSWORD, button="Log in"):
+        expect(self.input("Name")).to_be_visible()
+        if button == "Create account" and not self.input("Display name").count():
+            self.button(button).click()
         self.input("Name").fill(name)
         self.input("Password").fill(password)
         self.button(button).click()
@@ -37,8 +40,10 @@ class Tab:
         self.page.evaluate("(place) => { location.hash = `#/${place}` }", place)
 
     def open(self, chat):
+        """Shows the newest messages of a chat, as a second click on its row does."""
         self.go(chat)
         expect(self.row(chat)).to_have_attribute("aria-current", "page")
+        self.row(chat).dispatch_event("click")
         expect(self.page.locator(".entry").last).to_be_visible()
 
     def write(self, text):

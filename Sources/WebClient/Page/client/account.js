@@ -45,7 +45,8 @@ export class Account {
       ({ subject: name, ...credentials } = await fetchAssertion(assertion));
       this.#assertionSource = assertion;
     } else if (register) {
-      await this.endpoints.fetch("POST", "/v1/users", { body: credentials });
+      const body = { ...credentials, display_name: register.display_name, email: register.email };
+      await this.endpoints.fetch("POST", "/v1/users", { body });
     }
     const earlier = await this.#store.get("account");
     const device = earlier?.name === name ? earlier.device : undefined;
@@ -58,13 +59,22 @@ export class Account {
   }
 
   /** Reads the stored log-in. Without a database, only the cookie outlives the page. */
-  async restore() {
+  async restore({ resume }) {
     this.#state = (await this.#store.get("account")) ?? {};
-    if (this.#store.name || !this.#usesCookie) return;
+    if (this.user || !this.#usesCookie || (this.#store.name && !resume)) return;
+    // A refresh token works once, so tabs take turns.
+    const work = () => this.#resume();
+    await (globalThis.navigator?.locks?.request(`resume ${this.url}`, work) ?? work());
+  }
+
+  async #resume() {
+    this.#state = (await this.#store.get("account")) ?? {};
+    if (this.user) return;
     try {
       await this.refresh();
-      const { user } = await fetchJSON("GET", `${this.url}/v1/users/me`, { token: this.token });
-      await this.#save({ user });
+      const own = await fetchJSON("GET", `${this.url}/v1/users/me`, { token: this.token });
+      Object.assign(this.#state, { user: own.user, name: own.name });
+      await this.#store.put("account", this.#state);
     } catch (error) {
       // A refusal means that there is no log-in to continue.
       if (error.retry !== "no") throw error;

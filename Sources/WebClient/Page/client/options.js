@@ -1,5 +1,6 @@
 const LOG_IN_OPTIONS = /** @type {const} */ (["name", "assertion", "key"]);
-const OPTIONS = [...LOG_IN_OPTIONS, "password", "register", "url", "cookie", "storage", "app"];
+const OTHER_OPTIONS = ["password", "register", "url", "cookie", "storage", "app", "resume"];
+const OPTIONS = [...LOG_IN_OPTIONS, ...OTHER_OPTIONS];
 
 /**
  * Checks the options of `connect`, and fills in their defaults. Throws a `TypeError`.

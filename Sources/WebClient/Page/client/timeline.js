@@ -3,9 +3,11 @@ import { RookeryError } from "./errors.js";
 import { Events } from "./events.js";
 import { Excerpts } from "./excerpts.js";
 import { joinEntries } from "./history.js";
+import { mentionsUser } from "./rows.js";
 import { coalesced } from "./timing.js";
 
 const PAGE_ENTRIES = 40;
+const SCANNED_PAGE_ENTRIES = 200;
 const WINDOW_ENTRIES_MAXIMUM = 150;
 /** So many changes count as one entry, or the reactions to a message would displace it. */
 const CHANGES_PER_ENTRY = 50;
@@ -36,6 +38,7 @@ export class Timeline {
   #changedThrough = 0;
   #excerpts;
   #refreshSoon;
+  #isClosed = false;
 
   constructor(context, chat, seq) {
     const { events } = (this.#context = context);
@@ -132,6 +135,23 @@ export class Timeline {
     return statesAsOf(head, entries).find((entry) => entry.seq === seq);
   }
 
+  /** Resolves to the `seq` of the first message after `after` that mentions the user, if any. */
+  async nextMention(after) {
+    const { server, user, chats } = this.#context;
+    const isMention = (entry) =>
+      entry.kind === "message" && entry.from !== user && mentionsUser(entry, user);
+    const head = chats.get(this.chat)?.head;
+    let position = Math.max(after, this.#hiddenThrough);
+    while (position < head && !this.#isClosed) {
+      const request = { op: "get", chat: this.chat, after: position, limit: SCANNED_PAGE_ENTRIES };
+      const { entries = [] } = await server.request(request);
+      const found = entries.find(isMention);
+      if (found) return found.seq;
+      position = entries.at(-1)?.seq ?? head;
+    }
+    return undefined;
+  }
+
   /** Any entry of the chat, or `undefined`. Fetches a missing or old one, and reports a change. */
   peek(seq) {
     if (seq <= this.#hiddenThrough) return undefined;
@@ -139,6 +159,7 @@ export class Timeline {
   }
 
   close() {
+    this.#isClosed = true;
     for (const stop of this.#subscriptions) stop();
     this.#changes = new Events();
   }

@@ -3,6 +3,7 @@ import { confirmAction, copyText, showFailure } from "./dialogs.js";
 import { withScreens } from "./loader.js";
 import { addressOf, fullAddress } from "./routes.js";
 import { isAdminOf, writingLimit } from "./rules.js";
+import { t } from "./texts.js";
 
 /** The actions that the user has the right to, as `{key, icon, label, run, isTool}`. */
 export function messageActions(context, message) {
@@ -16,24 +17,27 @@ export function messageActions(context, message) {
   const mayEdit = isOwn && client.supports("edit") && !writingLimit(client, chat).isBlocked;
   const moderate = () => withScreens((screens) => screens.openReactionRemoval(client, message));
   const report = () =>
-    withScreens((screens) => screens.openReport(client, "this message", { chat, seq }));
+    withScreens((screens) => screens.openReport(client, t("this message"), { chat, seq }));
   const pin = () => client.messages.pin(message, !isPinned);
   const copy = async () => copyText(await wholeText(timeline, message));
-  const consequence = "The message disappears for everybody.";
-  const erase = () => confirmAction("Delete", consequence, () => client.messages.delete(message));
+  const consequence = t("The message disappears for everybody.");
+  const erase = () =>
+    confirmAction(t("Delete"), consequence, () => client.messages.delete(message));
   const action = (key, name, label, work, isTool = false) => {
     return { key, icon: name, label, isTool, run: () => showFailure(work) };
   };
   return [
-    client.supports("react") && action("+", "emoji", "React", react, true),
-    action("R", "reply", "Reply", () => context.reply(message), true),
-    mayEdit && action("E", "pen", "Edit", () => context.edit(message)),
-    mayPin && client.supports("pin") && action("P", "pinned", isPinned ? "Unpin" : "Pin", pin),
-    action("C", "copy", "Copy text", copy),
-    action("L", "link", "Copy link", () => copyText(fullAddress(addressOf(chat, seq)))),
-    isAdmin && message.reactions?.length > 0 && action("-", "emoji", "Remove reactions", moderate),
-    (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", "Delete", erase),
-    !isOwn && client.supports("reports") && action("!", "flag", "Report", report),
+    client.supports("react") && action("+", "emoji", t("React"), react, true),
+    action("R", "reply", t("Reply"), () => context.reply(message), true),
+    mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
+    mayPin && client.supports("pin") &&
+      action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
+    action("C", "copy", t("Copy text"), copy),
+    action("L", "link", t("Copy link"), () => copyText(fullAddress(addressOf(chat, seq)))),
+    isAdmin && message.reactions?.length > 0 &&
+      action("-", "emoji", t("Remove reactions"), moderate),
+    (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", t("Delete"), erase),
+    !isOwn && client.supports("reports") && action("!", "flag", t("Report"), report),
   ].filter(Boolean);
 }
 

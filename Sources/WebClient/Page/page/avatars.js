@@ -1,6 +1,7 @@
 import { element, setClasses } from "./elements.js";
 import { PICTURE_BYTES_MAXIMUM } from "./files.js";
-import { chatTitle, fullName, partnerOf } from "./names.js";
+import { chatTitle, fullName, handleOf, partnerOf } from "./names.js";
+import { t } from "./texts.js";
 
 const AVATARS_MAXIMUM = 300;
 /** Promises of blob URLs by attachment, the least recently used first. */
@@ -66,7 +67,7 @@ export function nameLine(selector, { name, isBot }) {
 }
 
 export function botMark() {
-  return element("span.bot", "bot");
+  return element("span.bot", t("bot"));
 }
 
 /** An avatar beside a name and a second line. */
@@ -77,6 +78,5 @@ export function card(look, detail) {
 
 /** Display names are not unique, so the card of a user shows the account's name too. */
 export function userCard(client, user, remark) {
-  const name = client.people.get(user)?.name;
-  return card(userLook(client, user), [name && `@${name}`, remark].filter(Boolean).join(" · "));
+  return card(userLook(client, user), [handleOf(client, user), remark].filter(Boolean).join(" · "));
 }

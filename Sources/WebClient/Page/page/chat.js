@@ -1,17 +1,21 @@
 import { avatar, chatLook, nameLine } from "./avatars.js";
 import { Composer } from "./composer.js";
+import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
 import { loading } from "./forms.js";
 import { iconButton } from "./icons.js";
 import { loadScreens, withScreens } from "./loader.js";
 import { MessageLog } from "./log.js";
-import { counted, describePresence, describeTyping, nameList, partnerOf } from "./names.js";
+import { describePresence, describeTyping, handleOf, nameList, partnerOf } from "./names.js";
+import { isMarkedUnread, setMarkedUnread } from "./reminders.js";
 import { Roster } from "./roster.js";
 import { goTo } from "./routes.js";
 import { writingLimit } from "./rules.js";
+import { backToList } from "./steps.js";
+import { t } from "./texts.js";
 
 function hasFiles({ dataTransfer }) {
-  return dataTransfer.types.includes("Files");
+  return dataTransfer.types.includes(t("Files"));
 }
 
 /** One open chat: header, messages, composer, and the details beside them. */
@@ -36,7 +40,7 @@ export class ChatView {
       rewrite: (text, files) => this.#composer.restore(text, files),
     });
     this.#composer = new Composer(client, chat, this.#members, this.#log);
-    const label = "About this chat";
+    const label = t("About this chat");
     const aside = element("aside.details", { "aria-label": label, hidden: true, tabindex: -1 });
     const toggleDetails = ({ ChatDetails }) => {
       this.#details ??= new ChatDetails(client, chat, this.#members, { node: aside, opener });
@@ -46,9 +50,9 @@ export class ChatView {
     const opener = iconButton("more", label, { "aria-expanded": "false", onclick });
     const header = element(
       "header",
-      iconButton("back", "Back to chats", { class: "icon back", onclick: () => goTo() }),
+      iconButton("back", t("Back to chats"), { class: "icon back", onclick: backToList }),
       this.#heading,
-      iconButton("search", "Search in this chat", { onclick: () => search.begin(chat) }),
+      iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
       opener,
     );
     const { pinned, node: log } = this.#log;
@@ -63,6 +67,9 @@ export class ChatView {
     const names = ["chats", "people", "presence", "typing", "contacts", "properties", "features"];
     this.#stopListening = listen(client, names, redraw);
     this.#draw();
+    // No signal tells of a change that an app has made, or that came while this page was offline.
+    client.people.outdate(client.chats.get(chat).users);
+    if (isMarkedUnread(chat)) showFailure(() => setMarkedUnread(client, chat, false));
   }
 
   /** On a touch screen the keyboard would cover the messages. */
@@ -120,13 +127,14 @@ export class ChatView {
     const client = this.#client;
     const partner = partnerOf(row);
     if (partner) {
-      const { name, status } = client.people.get(partner) ?? {};
-      const presence = describePresence(client, partner) || (name && `@${name}`);
+      const { status } = client.people.get(partner) ?? {};
+      const presence = describePresence(client, partner) || handleOf(client, partner);
       return [presence, status?.text].filter(Boolean).join(" · ");
     }
     const { others } = this.#members;
     const online = others.filter((user) => client.presence.isOnline(user)).length;
-    const names = nameList(client, others) || counted(row.members_count ?? 1, "member");
-    return online > 0 ? `${names} · ${online} online` : names;
+    const count = row.members_count ?? 1;
+    const names = nameList(client, others) || t("{count} member|{count} members", { count });
+    return online > 0 ? `${names} · ${t("{count} online", { count: online })}` : names;
   }
 }

@@ -2,10 +2,12 @@ import { element } from "./elements.js";
 import { actionButton, button } from "./forms.js";
 import { iconButton } from "./icons.js";
 import { explain } from "./refusals.js";
+import { addLayer } from "./steps.js";
+import { t } from "./texts.js";
 
 /** Opens a modal dialog. The browser keeps the focus in it, and closes it on Escape. */
 export function openDialog(title, ...children) {
-  const close = iconButton("close", "Close", { onclick: () => dialog.close() });
+  const close = iconButton("close", t("Close"), { onclick: () => dialog.close() });
   const dialog = element(
     "dialog",
     { "aria-label": title, closedby: "any", onclose: () => dialog.remove() },
@@ -14,6 +16,7 @@ export function openDialog(title, ...children) {
   );
   document.body.append(dialog);
   dialog.showModal();
+  addLayer({ isOpen: () => dialog.open, close: () => dialog.close() });
   return dialog;
 }
 
@@ -24,8 +27,8 @@ export function closeDialogs() {
 /** Asks before an action that cannot be undone. */
 export function confirmAction(label, consequence, action) {
   const confirm = actionButton(label, () => action().then(() => dialog.close()), "plain.danger");
-  const buttons = element("div.buttons", button("Cancel", () => dialog.close()), confirm);
-  const dialog = openDialog(`${label}?`, element("p", consequence), buttons);
+  const buttons = element("div.buttons", button(t("Cancel"), () => dialog.close()), confirm);
+  const dialog = openDialog(t("{action}?", { action: label }), element("p", consequence), buttons);
 }
 
 export function dangerButton(label, consequence, action) {
@@ -37,11 +40,11 @@ export async function copyText(text) {
   try {
     await navigator.clipboard.writeText(text);
   } catch {
-    const box = element("textarea", { readonly: true, "aria-label": "Text to copy" }, text);
-    openDialog("Copy this", element("div.field", box));
+    const box = element("textarea", { readonly: true, "aria-label": t("Text to copy") }, text);
+    openDialog(t("Copy this"), element("div.field", box));
     return box.select();
   }
-  showToast("Copied");
+  showToast(t("Copied"));
 }
 
 export function showToast(text, milliseconds = 1500) {

@@ -1,6 +1,7 @@
 import { Bubble } from "./bubble.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
-import { counted, describeChange } from "./names.js";
+import { describeChange } from "./names.js";
+import { t } from "./texts.js";
 import { dayName, isSameDay } from "./times.js";
 
 /** Messages of one sender within this time share a name and an avatar. */
@@ -10,13 +11,13 @@ const RUN_MILLISECONDS = 600_000;
 export class EntryRows {
   node = element("div", {
     role: "log",
-    "aria-label": "Messages",
+    "aria-label": t("Messages"),
     onkeydown: (event) => walkByKey(event, this.#bubbles.map((bubble) => bubble.node)),
     onfocusin: () => this.#placeTabStop(),
   });
   #context;
   #rows = [];
-  /** The chat's row as it was on opening, which places the line above the new messages. */
+  /** The chat's row as the user found it, which places the line above the new messages. */
   #opened;
   /** The last entry at the time of drawing. It may be of a kind that has no row. */
   #lastSeq = 0;
@@ -25,11 +26,25 @@ export class EntryRows {
 
   constructor(context) {
     this.#context = context;
-    this.#opened = context.client.chats.get(context.timeline.chat);
+    this.markUnread();
   }
 
   find(seq) {
     return this.#rows.find((row) => row.item.seq === seq);
+  }
+
+  /** The first row at or after `seq`. */
+  findFrom(seq) {
+    return this.#rows.find((row) => row.item.seq >= seq);
+  }
+
+  seqOf(node) {
+    return this.#rows.find((row) => row.node === node)?.item.seq;
+  }
+
+  /** Moves the line above the messages that are unread now. */
+  markUnread() {
+    this.#opened = this.#context.client.chats.get(this.#context.timeline.chat);
   }
 
   /** The position up to which a user has read the chat who sees these rows. */
@@ -130,9 +145,10 @@ class EntryRow {
     this.item = item;
     const day = previous && !isSameDay(previous.time, item.time) && dayName(item.time);
     const change = !this.bubble && describeChange(this.#client, item);
+    const news = (count) => t("{count} new message|{count} new messages", { count });
     fillIfChanged(this.#notes, [day, newCount, change], () => [
       day && element("p.note", element("span.day", day)),
-      newCount > 0 && element("p.note.new", counted(newCount, "new message")),
+      newCount > 0 && element("p.note.new", news(newCount)),
       change && element("p.note", change),
     ]);
     const isFirst = Boolean(day) || newCount > 0 || !isSameRun(previous, item);

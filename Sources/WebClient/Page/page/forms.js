@@ -1,6 +1,7 @@
 // Controls that show a refusal beside what it is about.
 import { element, setAttributes } from "./elements.js";
 import { explain } from "./refusals.js";
+import { t } from "./texts.js";
 
 let lastFieldNumber = 0;
 
@@ -48,7 +49,7 @@ export function form({ submit, fieldOf = {}, words = {} }, ...children) {
     const label = submitter.textContent;
     clearOutcome();
     node.ariaBusy = "true";
-    submitter.textContent = "One moment …";
+    submitter.textContent = t("One moment …");
     try {
       outcome.textContent = await submit(Object.fromEntries(new FormData(node)), submitter);
     } catch (error) {
@@ -108,8 +109,8 @@ export function toggle(label, checked, change) {
 
 /** Shows the nodes that `load` resolves to, or its failure with a button to try again. */
 export function loading(load) {
-  const node = element("div.stack", { tabindex: -1 }, element("small", "One moment …"));
-  const failure = (error) => [problem(explain(error)), button("Try again", reload)];
+  const node = element("div.stack", { tabindex: -1 }, element("small", t("One moment …")));
+  const failure = (error) => [problem(explain(error)), button(t("Try again"), reload)];
   async function reload() {
     if (node.contains(document.activeElement)) node.focus();
     node.replaceChildren(...(await load(reload).catch(failure)));

@@ -1,4 +1,5 @@
 import { element, setAttributes } from "./elements.js";
+import { t } from "./texts.js";
 
 const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
 
@@ -7,6 +8,7 @@ function circlePath(x, y, radius) {
 }
 
 const ICON_PATHS = {
+  at: `${circlePath(12, 12, 3.5)}M15.5 8.5V13a2.5 2.5 0 0 0 5 0v-1a8.5 8.5 0 1 0-3.5 6.9`,
   back: "M15 5 8 12l7 7",
   bin: "M4.5 7h15M9.5 7V4h5v3M6.5 7l1 13h9l1-13M10.3 11v5.5M13.7 11v5.5",
   clip: "m19 12-7 7a4.9 4.9 0 0 1-7-7l7.5-7.5a3.2 3.2 0 0 1 4.5 4.5L10 16a1.4 1.4 0 0 1-2-2l6-6",
@@ -31,6 +33,13 @@ const ICON_PATHS = {
   waiting: `${circlePath(12, 12, 7)}M12 8v4l2.5 1.5`,
 };
 
+const DELIVERY_WORDS = {
+  waiting: t("waiting"),
+  sent: t("sent"),
+  delivered: t("delivered"),
+  read: t("read"),
+};
+
 /** Screen readers skip an icon without a label. */
 export function icon(name, label) {
   const picture = document.createElementNS(SVG_NAMESPACE, "svg");
@@ -38,13 +47,14 @@ export function icon(name, label) {
   const meaning = label ? { role: "img", "aria-label": label } : { "aria-hidden": true };
   setAttributes(picture, { viewBox: "0 0 24 24", ...meaning });
   path.setAttribute("d", ICON_PATHS[name]);
+  if (["back", "reply", "send", "forward"].includes(name)) picture.classList.add("pointing");
   picture.append(path);
   return picture;
 }
 
 /** The clock or ticks of an own message: "waiting", "sent", "delivered" or "read". */
 export function deliveryIcon(state) {
-  const picture = icon(state === "read" ? "delivered" : state, state);
+  const picture = icon(state === "read" ? "delivered" : state, DELIVERY_WORDS[state]);
   picture.classList.add("delivery", state);
   return picture;
 }

@@ -1,4 +1,5 @@
 import { withScreens } from "./loader.js";
+import { isMarkedUnread } from "./reminders.js";
 
 /** Handles the keys that work everywhere outside of dialogs. */
 export function installShortcuts(messenger) {
@@ -16,7 +17,8 @@ export function installShortcuts(messenger) {
 function actionOfKey(event, { view, sidebar: { search, list } }) {
   const direction = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (event.altKey && direction) {
-    return () => list.step(direction, (row) => !event.shiftKey || row.unread > 0);
+    const isUnread = (row) => row.unread > 0 || isMarkedUnread(row.chat);
+    return () => list.step(direction, (row) => !event.shiftKey || isUnread(row));
   }
   if (event.key === "k" && (event.ctrlKey || event.metaKey)) return () => search.begin();
   if (event.key === "?" && !event.target.matches("input, textarea")) {

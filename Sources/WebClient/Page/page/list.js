@@ -1,13 +1,15 @@
 import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elements.js";
 import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
 import { drawPreview } from "./preview.js";
+import { isMarkedUnread } from "./reminders.js";
 import { goTo, linkTo } from "./routes.js";
+import { t } from "./texts.js";
 
 const isAccepted = (row) => !row.request && !row.declined;
 
 export const FILTERS = {
   All: (row) => isAccepted(row) && !row.archived,
-  Unread: (row) => FILTERS.All(row) && row.unread > 0,
+  Unread: (row) => FILTERS.All(row) && (row.unread > 0 || isMarkedUnread(row.chat)),
   Groups: (row) => FILTERS.All(row) && row.kind === "group",
   Archived: (row) => isAccepted(row) && row.archived,
   Requests: (row) => row.request,
@@ -32,6 +34,7 @@ export class ChatList {
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
     this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
     listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw);
+    addEventListener("reminders", redraw);
     // The row of the open chat shows no draft.
     client.on("draft", (chat) => chat !== this.#selected && redraw());
     // The next frame belongs to the bubble, and the row follows one frame later.
@@ -122,8 +125,8 @@ export class ChatList {
     const { isLoaded } = this.#client.chats;
     fillIfChanged(this.#notice, [isEmpty, isLoaded, this.filter], () => {
       if (!isEmpty) return [];
-      if (!isLoaded) return skeleton("Loading chats");
-      return this.filter !== "All" && element("p.empty", "No such chats.");
+      if (!isLoaded) return skeleton(t("Loading chats"));
+      return this.filter !== "All" && element("p.empty", t("No such chats."));
     });
   }
 }

@@ -1,6 +1,7 @@
 // Loads the screens that the first load leaves out.
 import { showFailure } from "./dialogs.js";
 import { fullAddress } from "./routes.js";
+import { pageLanguage } from "./texts.js";
 
 /** @typedef {typeof import("../screens.js")} Screens */
 
@@ -33,7 +34,8 @@ export function withScreens(open) {
 export async function keepScreens() {
   try {
     await loadScreens();
-    navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage("store screens"));
+    const wish = { table: pageLanguage !== "en" && `${pageLanguage}.json` };
+    navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage(wish));
   } catch (error) {
     console.info("The screens will load when they are needed.", error);
   }

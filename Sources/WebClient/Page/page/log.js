@@ -1,15 +1,35 @@
 import { wholeText } from "./actions.js";
+import { isInFront } from "./attention.js";
+import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, listen, skeleton } from "./elements.js";
 import { EntryRows } from "./entries.js";
 import { button } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
+import { withScreens } from "./loader.js";
 import { firstName, partnerOf } from "./names.js";
 import { PinnedLine } from "./pins.js";
 import { watchReading } from "./reading.js";
 import { explain } from "./refusals.js";
 import { addressOf } from "./routes.js";
 import { Scroller } from "./scroller.js";
+import { replaceAddress } from "./steps.js";
+import { t } from "./texts.js";
 import { calendarDate } from "./times.js";
+
+/** The newest page of a timeline has at least so many entries. */
+const NEWEST_ENTRIES = 40;
+/** `{seq, offset}` of the top row, for each chat that the user has left above its end. */
+const keptPlaces = new Map();
+
+/** The place of a chat's first unread entry, if there is one. */
+function unreadPlace({ unread, read, hidden_through: hidden = 0 }) {
+  return unread > 0 ? { seq: Math.max(read, hidden) + 1 } : undefined;
+}
+
+/** The entry around which a timeline must load for a place. None means the newest ones. */
+function anchorOf(place, { head }) {
+  return place?.seq <= head - NEWEST_ENTRIES ? Math.max(1, place.seq - 1) : undefined;
+}
 
 /** The messages of the open chat. It loads pages as they come near the view. */
 export class MessageLog {
@@ -18,37 +38,55 @@ export class MessageLog {
   #rows;
   #scroller;
   #reading;
-  #stopListening;
+  #subscriptions;
   #start = element("div.edge");
   #end = element("div");
-  #newest = iconButton("down", "To the newest message", {
+  #newest = iconButton("down", t("To the newest message"), {
     class: "icon newest",
     hidden: true,
     onclick: () => this.reveal(),
   });
+  #mention = iconButton("at", t("To the next mention"), {
+    class: "icon newest next-mention",
+    hidden: true,
+    onclick: () => showFailure(() => this.#revealMention()),
+  });
   #redraw = beforeNextFrame(() => this.#draw());
   /** The message to scroll to when it has loaded. */
   #wantedSeq;
+  /** Or the place at which the view is to begin. */
+  #wantedPlace;
+  /** Whether messages arrive before the user's eyes. Only they push unread ones out of view. */
+  #isWatched = false;
+  #drawnHead;
   #isPaging = false;
 
   /** `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text, files)`. */
   constructor(client, chat, seq, actions) {
     this.#client = client;
     this.#wantedSeq = seq;
-    this.#timeline = client.open(chat, seq);
+    const row = client.chats.get(chat);
+    this.#drawnHead = row.head;
+    if (!seq) this.#wantedPlace = keptPlaces.get(chat) ?? unreadPlace(row);
+    this.#timeline = client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
     this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
     this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
-    this.#reading = watchReading(client, chat, () => this.lastVisibleSeq);
-    this.node = element("div.log", this.#scroller.node, this.#newest);
+    const seenSeq = () => (this.#wantedPlace ? 0 : this.lastVisibleSeq);
+    this.#reading = watchReading(client, chat, seenSeq);
+    this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     const names = ["chats", "people", "receipts", "status", "properties", "features"];
-    this.#stopListening = listen(client, names, () => {
-      this.#rows.invalidate();
-      this.#redraw();
-    });
+    this.#subscriptions = [
+      listen(client, names, () => {
+        this.#rows.invalidate();
+        this.#redraw();
+      }),
+      client.on("status", () => (this.#isWatched = false)),
+      client.on("message", (entry) => entry.chat === chat && (this.#isWatched = isInFront())),
+    ];
     this.#drawEnd();
   }
 
@@ -76,18 +114,20 @@ export class MessageLog {
   reveal(seq) {
     const timeline = this.#timeline;
     this.#wantedSeq = seq;
+    this.#wantedPlace = undefined;
+    this.#isWatched = true;
     if (seq ? !this.#rows.find(seq) : timeline.hasNewer) timeline.jump(seq);
     if (!seq) {
       timeline.isFollowing = true;
       this.#scroller.scrollToEnd();
       const address = addressOf(timeline.chat);
-      if (location.hash !== address) history.replaceState(null, "", address);
+      if (location.hash !== address) replaceAddress(address);
     }
     this.#redraw();
   }
 
   close() {
-    this.#stopListening();
+    for (const stop of this.#subscriptions) stop();
     this.#reading.stop();
     this.#scroller.close();
     this.#timeline.close();
@@ -95,6 +135,7 @@ export class MessageLog {
 
   #draw() {
     if (!this.node.isConnected) return;
+    this.#noticeMissedMessages();
     const change = () => {
       this.pinned.draw();
       this.#rows.draw();
@@ -108,16 +149,56 @@ export class MessageLog {
       this.#scroller.scrollToRow(wanted.node);
       wanted.highlight();
     }
+    if (this.#wantedPlace) this.#takePlace();
     this.#viewMoved();
+  }
+
+  #noticeMissedMessages() {
+    const timeline = this.#timeline;
+    const row = this.#client.chats.get(timeline.chat);
+    const isMissed = row.head > this.#drawnHead && !this.#isWatched && row.unread > 0;
+    this.#drawnHead = row.head;
+    if (!isMissed || !timeline.isFollowing || timeline.unsent.length > 0) return;
+    this.#wantedPlace = unreadPlace(row);
+    this.#rows.markUnread();
+    const anchor = anchorOf(this.#wantedPlace, row);
+    if (anchor) timeline.jump(anchor);
+  }
+
+  /** The place stays wanted until the entries above and below it have loaded. */
+  #takePlace() {
+    const { entries, isLoaded, hasOlder, hasNewer, error } = this.#timeline;
+    const { seq, offset } = this.#wantedPlace;
+    const row = this.#rows.findFrom(seq);
+    if (row) this.#scroller.placeRow(row.node, offset);
+    else this.#scroller.scrollToEnd();
+    const isPartial = (hasOlder && entries[0]?.seq > seq) || (hasNewer && this.#scroller.isAtEnd);
+    if (isLoaded && (!isPartial || error)) this.#wantedPlace = undefined;
+  }
+
+  #keepPlace() {
+    const { chat, isFollowing } = this.#timeline;
+    if (isFollowing) return keptPlaces.delete(chat);
+    const [top] = this.#scroller.visibleRows;
+    const seq = this.#rows.seqOf(top);
+    if (seq) keptPlaces.set(chat, { seq, offset: this.#scroller.offsetOf(top) });
+  }
+
+  async #revealMention() {
+    const { read } = this.#client.chats.get(this.#timeline.chat);
+    const seq = await this.#timeline.nextMention(Math.max(read, this.lastVisibleSeq));
+    if (seq && this.node.isConnected) this.reveal(seq);
   }
 
   #drawStart() {
     const { entries, hasOlder, error } = this.#timeline;
     const { isOnline } = this.#client;
     fillIfChanged(this.#start, [hasOlder, entries[0]?.time, error?.code, isOnline], () => {
-      if (!hasOlder) return entries[0] && `The beginning, ${calendarDate(entries[0].time)}`;
-      if (!error) return "Loading earlier messages …";
-      return this.#failure("Earlier messages", () => this.#timeline.loadOlder());
+      const date = !hasOlder && entries[0] && calendarDate(entries[0].time);
+      if (!hasOlder) return date && t("The beginning, {date}", { date });
+      if (!error) return t("Loading earlier messages …");
+      const retry = () => this.#timeline.loadOlder();
+      return this.#failure(t("Earlier messages need a connection"), retry);
     });
   }
 
@@ -126,32 +207,48 @@ export class MessageLog {
     const hasMessages = unsent.length > 0 || entries.some((entry) => entry.kind === "message");
     const isEmpty = !hasMessages && !hasOlder && !hasNewer;
     const isStuck = error && (hasNewer || !isLoaded);
-    const partner = partnerOf(this.#client.chats.get(chat));
-    const name = partner ? firstName(this.#client, partner) : "everybody";
-    fillIfChanged(this.#end, [isLoaded, isEmpty, isStuck, name], () => {
-      const subject = isLoaded ? "Newer messages" : "These messages";
-      if (isStuck) return element("div.edge", this.#failure(subject, () => this.reveal()));
-      if (!isLoaded) return skeleton("Loading messages");
-      return isEmpty && element("p.empty", `Say hello to ${name}`);
+    const row = this.#client.chats.get(chat);
+    const [partner, isAlone] = [partnerOf(row), row.members_count === 1];
+    const name = partner && firstName(this.#client, partner);
+    fillIfChanged(this.#end, [isLoaded, isEmpty, isStuck, name, isAlone], () => {
+      const offline = isLoaded
+        ? t("Newer messages need a connection")
+        : t("These messages need a connection");
+      if (isStuck) return element("div.edge", this.#failure(offline, () => this.reveal()));
+      if (!isLoaded) return skeleton(t("Loading messages"));
+      if (isEmpty && isAlone && !partner) return this.#invitation();
+      const greeting = name ? t("Say hello to {name}", { name }) : t("Say hello to everybody");
+      return isEmpty && element("p.empty", greeting);
     });
   }
 
-  #failure(subject, retry) {
-    if (!this.#client.isOnline) return `${subject} need a connection`;
-    return [explain(this.#timeline.error), button("Try again", retry, "link")];
+  #invitation() {
+    const share = (screens) => screens.shareInvite(this.#client, this.#timeline.chat);
+    const invite = button(t("Invite people"), () => withScreens(share));
+    return element("div.empty", element("p", t("Only you can read this chat.")), invite);
+  }
+
+  #failure(offline, retry) {
+    if (!this.#client.isOnline) return offline;
+    return [explain(this.#timeline.error), button(t("Try again"), retry, "link")];
   }
 
   #viewMoved() {
     const timeline = this.#timeline;
     const { isAtEnd } = this.#scroller;
+    // The store may have the newest messages, if the wanted ones cannot load.
+    if (timeline.error) this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     if (!timeline.isLoaded || !this.node.isConnected) return;
-    const isJumping = this.#wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
+    const wantedSeq = this.#wantedSeq ?? this.#wantedPlace?.seq;
+    const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
     if (!isAtEnd) timeline.isFollowing = false;
     else if (!timeline.hasNewer && !isJumping) timeline.isFollowing = true;
-    const { unread } = this.#client.chats.get(timeline.chat);
+    const { unread, mentions } = this.#client.chats.get(timeline.chat);
     const badge = () => unread > 0 && element("span.count", `${unread}`);
     fillIfChanged(this.#newest, unread, () => [icon("down"), badge()]);
     this.#newest.toggleAttribute("hidden", timeline.isFollowing);
+    this.#mention.toggleAttribute("hidden", timeline.isFollowing || mentions === 0);
+    if (!this.#wantedPlace) this.#keepPlace();
     this.#reading.check();
     if (!this.#isPaging) this.#loadNearbyPage();
   }

@@ -1,52 +1,167 @@
+// The forms for a user who is not logged in.
 import { element, fill } from "./elements.js";
-import { field, form, problem } from "./forms.js";
+import { button, field, form, problem } from "./forms.js";
 import { icon } from "./icons.js";
+import { isolated } from "./names.js";
 import { removeNotifications } from "./notifications.js";
 import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
+import { currentRoute } from "./routes.js";
+import { replaceAddress } from "./steps.js";
+import { t } from "./texts.js";
 
-/** Shows the form until `logIn` succeeds, and resolves to the client. `error` says why it shows. */
-export function showLogIn(logIn, error) {
-  removeNotifications();
-  navigator.clearAppBadge?.().catch(console.info);
+/** For a node that does not say what it offers. */
+const USUAL_WAYS = { registration: true, password_reset: false, providers: [] };
+
+/** Shows the forms until `logIn` succeeds, and resolves to the client. `error` says why. */
+export function showLogIn(logIn, logIns, error) {
+  // A link for a new password also opens while somebody is logged in.
+  if (!currentRoute().reset) {
+    removeNotifications();
+    navigator.clearAppBadge?.().catch(console.info);
+  }
   // A browser holds one log-in, so this tab follows when another one logs in.
   const otherTabs = new BroadcastChannel(`login ${location.pathname}`);
   otherTabs.onmessage = () => location.reload();
   return new Promise((resolve) => {
-    async function submit({ name, password }, pressed) {
-      const register = pressed.value === "register";
-      resolve(await logIn({ name: name.trim(), password, register }));
+    async function enter(credentials) {
+      resolve(await logIn(credentials));
+      onhashchange = null;
       otherTabs.postMessage(null);
       otherTabs.close();
     }
-    const fieldOf = { name_taken: "name", wrong_credentials: "password" };
-    const heading = [icon("rook"), element("h1", "Rookery")];
-    const content = form({ submit, fieldOf }, error && problem(explain(error)), logInControls());
-    fill(document.body, element("main.login", element("header", heading), content));
-    content.elements.name.focus();
+    const door = new Door(enter, logIns);
+    onhashchange = () => door.open();
+    door.open(error);
   });
 }
 
-function logInControls() {
-  return [
-    field("Name", {
-      name: "name",
-      hint: NAME_RULE,
-      required: true,
-      autocomplete: "username",
-      autocapitalize: "none",
-      spellcheck: "false",
-    }),
-    field("Password", {
-      name: "password",
-      hint: PASSWORD_RULE,
-      required: true,
-      type: "password",
-      autocomplete: "current-password",
-    }),
-    element(
-      "div.buttons",
-      element("button.primary", "Log in"),
-      element("button.plain", { value: "register" }, "Create account"),
-    ),
-  ];
+class Door {
+  #enter;
+  #logIns;
+  /** A promise of what the cluster offers. */
+  #ways;
+
+  constructor(enter, logIns) {
+    this.#enter = enter;
+    this.#logIns = logIns;
+    this.#ways = logIns.ways().catch((error) => {
+      console.info("The node does not list its ways to log in.", error);
+      return USUAL_WAYS;
+    });
+  }
+
+  async open(error) {
+    const { invite, reset } = currentRoute();
+    if (reset) this.#showReset(reset);
+    else if (invite && !error && (await this.#ways).registration) this.#showRegistration();
+    else this.#showLogIn(error);
+  }
+
+  get #typedName() {
+    return document.querySelector("[name=name]")?.value;
+  }
+
+  #show(title, content, ...others) {
+    const header = element("header", icon("rook"), element("h1", "Rookery"));
+    const parts = [header, invitationNotice(), title && element("h2", title), content, others];
+    fill(document.body, element("main.login", parts));
+    content.querySelector("input:not([readonly])").focus();
+  }
+
+  /** The form does not wait for the node's answer. The other ways appear below it. */
+  async #showLogIn(error) {
+    const submit = ({ name, password }) => this.#enter({ name: name.trim(), password });
+    const content = form(
+      { submit, fieldOf: { wrong_credentials: "password" } },
+      error && problem(explain(error)),
+      accountNameField({ value: this.#typedName }),
+      passwordControls(t("Password"), { autocomplete: "current-password" }),
+      element("button.primary", t("Log in")),
+    );
+    const others = element("div.stack");
+    this.#show(null, content, others);
+    const ways = await this.#ways;
+    fill(
+      others,
+      ways.registration && button(t("Create account"), () => this.#showRegistration()),
+      ways.password_reset && button(t("Forgot your password?"), () => this.#showRequest(), "link"),
+      !ways.registration && element("small", t("For an account, ask the operator of this server.")),
+    );
+  }
+
+  async #showRegistration() {
+    const submit = ({ name, password, ...profile }) => {
+      const given = Object.entries(profile).filter(([, value]) => value.trim());
+      return this.#enter({ name: name.trim(), password, register: Object.fromEntries(given) });
+    };
+    const words = { not_allowed: t("For an account, ask the operator of this server.") };
+    const hint = t("Others see it beside your messages.");
+    const content = form(
+      { submit, words, fieldOf: { name_taken: "name" } },
+      field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
+      accountNameField({ value: this.#typedName, hint: `${t("You log in with it.")} ${NAME_RULE}` }),
+      passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
+      (await this.#ways).password_reset && emailField(),
+      element("button.primary", t("Create account")),
+    );
+    const other = button(t("I have an account"), () => this.#showLogIn(), "link");
+    this.#show(t("New account"), content, other);
+  }
+
+  #showRequest() {
+    const submit = async ({ name }) => {
+      await this.#logIns.requestReset(name.trim());
+      return t("If this account has an e-mail address, a link is on its way.");
+    };
+    const send = element("button.primary", t("Send me a link"));
+    const content = form({ submit }, accountNameField({ value: this.#typedName }), send);
+    const back = button(t("Back to the log-in"), () => this.#showLogIn(), "link");
+    this.#show(t("Forgot your password?"), content, back);
+  }
+
+  #showReset({ name, code }) {
+    const submit = async ({ password }) => {
+      await this.#logIns.reset({ name, code, password });
+      replaceAddress("#/");
+      // The code is used up, so a second attempt needs the usual form.
+      await this.#enter({ name, password }).catch((error) => this.#showLogIn(error));
+    };
+    const words = { wrong_credentials: t("This link is no longer valid. Ask for a new one.") };
+    const content = form(
+      { submit, words },
+      accountNameField({ value: name, readonly: true }),
+      passwordControls(t("New password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
+      element("button.primary", t("Save and log in")),
+    );
+    const back = button(t("Back to the log-in"), () => location.replace("."), "link");
+    this.#show(t("Choose a password"), content, back);
+  }
+}
+
+/** The title comes from the link. The cluster names the group after the log-in, before joining. */
+function invitationNotice() {
+  const { invite, title } = currentRoute();
+  const name = title && element("b", isolated(title));
+  return invite && element("p.invitation", t("You are invited to a group"), name);
+}
+
+function accountNameField(attributes) {
+  const typing = { autocomplete: "username", autocapitalize: "none", spellcheck: "false" };
+  return field(t("Name"), { name: "name", required: true, dir: "ltr", ...typing, ...attributes });
+}
+
+export function emailField(value) {
+  const hint = t("Optional. It helps if you forget your password. Other users do not see it.");
+  const typing = { inputmode: "email", autocomplete: "email", autocapitalize: "none", dir: "ltr" };
+  return field(t("E-mail address"), { name: "email", value, hint, ...typing });
+}
+
+function passwordControls(label, attributes) {
+  const typing = { type: "password", autocapitalize: "none", spellcheck: "false", dir: "ltr" };
+  const box = field(label, { name: "password", required: true, ...typing, ...attributes });
+  const input = box.querySelector("input");
+  const onchange = ({ target }) => (input.type = target.checked ? "text" : "password");
+  const choice = element("input", { type: "checkbox", onchange });
+  box.append(element("label.reveal", choice, t("Show password")));
+  return box;
 }

@@ -1,6 +1,7 @@
 import { card, userCard } from "./avatars.js";
 import { element, fill, setAttributes } from "./elements.js";
 import { includesText } from "./picker.js";
+import { t } from "./texts.js";
 import { mentionedNames } from "./words.js";
 
 const SUGGESTIONS_MAXIMUM = 5;
@@ -8,7 +9,11 @@ const EVERYBODY = { name: "all" };
 
 /** Suggests members after an `@`, and finds the mentions in a finished text. */
 export class Mentions {
-  node = element("div.suggestions", { id: "mentions", role: "listbox", "aria-label": "Members" });
+  node = element("div.suggestions", {
+    id: "mentions",
+    role: "listbox",
+    "aria-label": t("Members"),
+  });
   #client;
   #members;
   #input;
@@ -91,6 +96,6 @@ export class Mentions {
       onclick: () => this.#choose(profile),
     };
     if (profile.user) return element("div.row", attributes, userCard(this.#client, profile.user));
-    return element("div.row", attributes, card({ name: "Everybody", tone: "tone-2" }, "@all"));
+    return element("div.row", attributes, card({ name: t("Everybody"), tone: "tone-2" }, "@all"));
   }
 }

@@ -7,9 +7,12 @@ import { installShortcuts } from "./keys.js";
 import { keepScreens, withScreens } from "./loader.js";
 import { chatTitle } from "./names.js";
 import { preference, setPreference } from "./preferences.js";
+import { watchReminders } from "./reminders.js";
 import { addressOf, currentRoute, goTo } from "./routes.js";
 import { Sidebar } from "./sidebar.js";
 import { connectionLine } from "./status.js";
+import { forgetLayers, replaceAddress } from "./steps.js";
+import { t } from "./texts.js";
 
 /** The screen of a user who is logged in. It shows what the address names. */
 export class Messenger {
@@ -38,11 +41,12 @@ export class Messenger {
     if (client.isOnline) this.#complete();
     installShortcuts(this);
     watchAttention(client);
+    watchReminders(client);
     // The user has clicked a notification.
     if (navigator.serviceWorker) navigator.serviceWorker.onmessage = ({ data }) => goTo(data.chat);
     const lastChat = preference("chat");
     if (!location.hash && client.chats.get(lastChat) && matchMedia("(width >= 760px)").matches) {
-      history.replaceState(null, "", addressOf(lastChat));
+      replaceAddress(addressOf(lastChat));
     }
     this.#navigate();
   }
@@ -52,25 +56,30 @@ export class Messenger {
     const screens = await keepScreens();
     if (!screens || this.#hasAlerts) return;
     this.#hasAlerts = true;
+    screens.followProfiles(this.#client);
     screens.installAlerts(this.#client);
     screens.offerNotifications(this.#client, this.sidebar.node);
   }
 
   #navigate() {
-    const { chat, seq, name, invite } = currentRoute();
+    const { chat, seq, name, invite, reset } = currentRoute();
+    if (reset) return location.reload();
     const previous = this.view;
     closeDialogs();
+    forgetLayers();
     this.#update();
     this.sidebar.list.select(chat);
     if (previous && previous === this.view) previous.reveal(seq);
     if (previous && !chat) this.sidebar.list.focus(previous.chat);
-    if (name) this.#openNewChat(name);
-    if (invite) withScreens((screens) => screens.openInvitation(this.#client, invite));
+    if (name || invite) withScreens((screens) => this.#followLink(screens, { name, invite }));
     setPreference("chat", chat ?? "");
   }
 
-  #openNewChat(name) {
-    withScreens((screens) => screens.openNewChat(this.#client, name));
+  /** The link leaves the history, so that Back does not open its dialog again. */
+  #followLink(screens, { name, invite }) {
+    replaceAddress(addressOf());
+    if (invite) screens.openInvitation(this.#client, invite);
+    else screens.openNewChat(this.#client, name);
   }
 
   #update() {
@@ -102,11 +111,15 @@ export class Messenger {
     const notice = (title, text, action) => [element("h2", title), element("p", text), action];
     fillIfChanged(this.#notice, [chats.isLoaded, isEmpty, chat], () => {
       if (!chats.isLoaded) return [];
-      const back = button("Back to chats", () => goTo(), "primary");
-      const start = button("Start a chat", () => this.#openNewChat(), "primary");
-      if (chat) return notice("You are not in this chat", "An admin of it can add you.", back);
-      if (!isEmpty) return notice("Choose a chat", "Press ? to see the keyboard shortcuts.");
-      return notice("Nobody here yet", "Find somebody by name, or send a friend your link.", start);
+      const back = button(t("Back to chats"), () => goTo(), "primary");
+      const remedy = t("An admin of it can add you.");
+      if (chat) return notice(t("You are not in this chat"), remedy, back);
+      if (!isEmpty) return notice(t("Choose a chat"), t("Press ? to see the keyboard shortcuts."));
+      const open = (name) => () => withScreens((screens) => screens[name](this.#client));
+      const group = button(t("New group"), open("openNewGroup"), "primary");
+      const buttons = element("div.buttons", group, button(t("Start a chat"), open("openNewChat")));
+      const advice = t("Make a group and send its link, or find somebody by name.");
+      return notice(t("Nobody here yet"), advice, buttons);
     });
   }
 }

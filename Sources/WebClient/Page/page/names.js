@@ -1,4 +1,5 @@
 // Words for people, chats and entries.
+import { pageLanguage, t } from "./texts.js";
 import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
 
 /** Keeps the direction of a name from reordering the sentence around it. */
@@ -13,7 +14,7 @@ export function counted(count, noun) {
 }
 
 export function fullName(client, user) {
-  if (client.people.get(user)?.deleted) return "Deleted account";
+  if (client.people.get(user)?.deleted) return t("Deleted account");
   return isolated(client.people.name(user)) || "…";
 }
 
@@ -21,16 +22,30 @@ export function firstName(client, user) {
   return isolated(client.people.name(user).split(/\s/)[0]) || fullName(client, user);
 }
 
+/** "@anna". The names that the cluster makes up for an app's accounts, like `~6`, stay hidden. */
+export function handleOf(client, user) {
+  const name = client.people.get(user)?.name;
+  if (!name || name.startsWith("~")) return undefined;
+  return document.dir === "rtl" ? `\u2066@${name}\u2069` : `@${name}`;
+}
+
+/** In other languages "you" would change the words around it, so they use the user's name. */
+function isCalledYou(client, user) {
+  return user === client.user && pageLanguage === "en";
+}
+
 /** "Mara, Jon and Tomek", or "Mara, Jon, Tomek and 3 others". */
 export function nameList(client, users, total = users.length) {
-  const name = (user) => (user === client.user ? "you" : firstName(client, user));
+  const name = (user) => (isCalledYou(client, user) ? "you" : firstName(client, user));
   const names = users.slice(0, total > 4 ? 3 : 4).map(name);
-  if (total > names.length) names.push(counted(total - names.length, "other"));
+  const count = total - names.length;
+  if (count > 0) names.push(t("{count} other|{count} others", { count }));
   return enumerated(names);
 }
 
 function enumerated(words) {
-  return [words.slice(0, -1).join(", "), words.at(-1)].filter(Boolean).join(" and ");
+  if (words.length < 2) return words[0] ?? "";
+  return t("{first} and {last}", { first: words.slice(0, -1).join(t(", ")), last: words.at(-1) });
 }
 
 /** The other user of a direct chat. */
@@ -41,20 +56,22 @@ export function partnerOf(row) {
 export function chatTitle(client, row) {
   if (partnerOf(row)) return fullName(client, partnerOf(row));
   if (row.title?.trim()) return isolated(row.title);
-  return nameList(client, row.users, (row.members_count ?? 1) - 1) || "Only you";
+  return nameList(client, row.users, (row.members_count ?? 1) - 1) || t("Only you");
 }
 
 export function describeTyping(client, row) {
   const users = client.typing.users(row.chat);
   if (users.length === 0) return "";
-  return `${nameList(client, users)} ${users.length === 1 ? "is" : "are"} typing …`;
+  const names = nameList(client, users);
+  return t("{names} is typing …|{names} are typing …", { names, count: users.length });
 }
 
 export function describePresence(client, user) {
-  if (client.presence.isOnline(user)) return "online";
+  if (client.presence.isOnline(user)) return t("online");
   const time = client.presence.lastSeen(user);
   if (!time) return "";
-  return `last seen ${daysAgo(time) === 0 ? `at ${clockTime(time)}` : `on ${calendarDate(time)}`}`;
+  if (daysAgo(time) === 0) return t("last seen at {time}", { time: clockTime(time) });
+  return t("last seen on {date}", { date: calendarDate(time) });
 }
 
 /** Describes a change of the chat. Messages, their changes and unknown kinds have no words. */
@@ -64,56 +81,60 @@ export function describeChange(client, entry) {
 }
 
 function actorName(client, { from, by = from }) {
-  return by === client.user ? "You" : firstName(client, by);
+  return isCalledYou(client, by) ? "You" : firstName(client, by);
 }
 
 function describeDeed(client, entry) {
   const others = () => nameList(client, (entry.users ?? []).filter((user) => user !== entry.from));
   switch (entry.kind) {
     case "join":
-      if (entry.seq === 1) return "started the chat";
-      return others() ? `added ${others()}` : "joined";
+      if (entry.seq === 1) return t("started the chat");
+      return others() ? t("added {names}", { names: others() }) : t("joined");
     case "leave":
-      return others() ? `${entry.banned ? "banned" : "removed"} ${others()}` : "left";
+      if (!others()) return t("left");
+      if (entry.banned) return t("banned {names}", { names: others() });
+      return t("removed {names}", { names: others() });
     case "role":
       return describeRole(entry, others());
     case "title":
-      return entry.title ? `named the group “${isolated(entry.title)}”` : "removed the title";
+      if (!entry.title) return t("removed the title");
+      return t("named the group “{title}”", { title: isolated(entry.title) });
     case "settings":
       return describeSettings(entry.settings ?? {});
     case "pin":
-      return entry.on ? "pinned a message" : "unpinned a message";
+      return entry.on ? t("pinned a message") : t("unpinned a message");
     default:
       return "";
   }
 }
 
-function describeRole({ role, silenced_until: until }, others) {
-  if (until > 0) return `silenced ${others} until ${dateAndTime(until)}`;
-  if (until === 0) return `let ${others} write again`;
-  const words = { owner: "the owner", admin: "an admin" }[role] ?? "a member";
-  return others ? `made ${others} ${words}` : `became ${words}`;
+function describeRole({ role, silenced_until: until }, names) {
+  if (until > 0) return t("silenced {names} until {time}", { names, time: dateAndTime(until) });
+  if (until === 0) return t("let {names} write again", { names });
+  const words = { owner: t("the owner"), admin: t("an admin") }[role] ?? t("a member");
+  if (!names) return t("became {role}", { role: words });
+  return t("made {names} {role}", { names, role: words });
 }
 
 function describeSettings({ avatar, about, post, slow_s: seconds }) {
   const deeds = [
-    avatar !== undefined && (avatar ? "changed the picture" : "removed the picture"),
-    about !== undefined && (about ? "changed the description" : "removed the description"),
-    post && (post === "admins" ? "let only admins write" : "let everybody write"),
-    seconds > 0 && `set slow mode to ${duration(seconds)}`,
-    seconds === 0 && "turned slow mode off",
+    avatar !== undefined && (avatar ? t("changed the picture") : t("removed the picture")),
+    about !== undefined && (about ? t("changed the description") : t("removed the description")),
+    post && (post === "admins" ? t("let only admins write") : t("let everybody write")),
+    seconds > 0 && t("set slow mode to {duration}", { duration: duration(seconds) }),
+    seconds === 0 && t("turned slow mode off"),
   ].filter(Boolean);
-  return enumerated(deeds) || "changed the settings";
+  return enumerated(deeds) || t("changed the settings");
 }
 
 /** What stands in the place of a message without a text, else `undefined`. */
 export function describeMissingText(message) {
-  if (message.deleted) return "Deleted message";
+  if (message.deleted) return t("Deleted message");
   if (message.text) return undefined;
   const files = filesOf(message);
-  if (files.length === 0) return "A message that this app cannot show";
+  if (files.length === 0) return t("A message that this app cannot show");
   if (files.length > 1) return counted(files.length, files.every(isPicture) ? "picture" : "file");
-  return isPicture(files[0]) ? "Picture" : isolated(files[0].name);
+  return isPicture(files[0]) ? t("Picture") : isolated(files[0].name);
 }
 
 /** `[{id, name, type, size, width, height}]`. A sender can put anything into `data`. */
@@ -123,7 +144,7 @@ export function filesOf({ attachments = [], data }) {
   return attachments.map((id, index) => {
     const file = data?.files?.[index] ?? {};
     const [size, width, height] = [file.size, file.width, file.height].map(count);
-    const name = text(file.name).slice(-255).trim() || "File";
+    const name = text(file.name).slice(-255).trim() || t("File");
     return { id, name, type: text(file.type), size, width, height };
   });
 }
@@ -148,14 +169,16 @@ export function describeEntry(client, entry) {
   switch (entry.kind) {
     case "message": {
       const isPlain = entry.from !== client.user && client.chats.get(entry.chat)?.kind === "direct";
-      return isPlain ? messageExcerpt(entry) : `${actor}: ${messageExcerpt(entry)}`;
+      const sender = entry.from === client.user ? t("You") : actor;
+      return isPlain ? messageExcerpt(entry) : `${sender}: ${messageExcerpt(entry)}`;
     }
     case "edit":
-      return `${actor} edited: ${messageExcerpt(entry)}`;
+      return t("{actor} edited: {text}", { actor, text: messageExcerpt(entry) });
     case "delete":
-      return `${actor} deleted a message`;
+      return t("{actor} deleted a message", { actor });
     case "react":
-      return entry.on ? `${actor} reacted ${isolated(entry.emoji)}` : `${actor} removed a reaction`;
+      if (!entry.on) return t("{actor} removed a reaction", { actor });
+      return t("{actor} reacted {emoji}", { actor, emoji: isolated(entry.emoji) });
     default:
       return describeChange(client, entry);
   }

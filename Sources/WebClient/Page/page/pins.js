@@ -2,6 +2,7 @@ import { element, fillIfChanged, setAttributes } from "./elements.js";
 import { icon } from "./icons.js";
 import { messageExcerpt } from "./names.js";
 import { addressOf, goTo } from "./routes.js";
+import { t } from "./texts.js";
 
 /** The line above the messages. It leads to a pinned message, and then shows the one before. */
 export class PinnedLine {
@@ -22,8 +23,9 @@ export class PinnedLine {
     const seq = (this.#shownSeq = pins.includes(this.#chosenSeq) ? this.#chosenSeq : pins.at(-1));
     setAttributes(this.node, { hidden: !seq, href: addressOf(this.#timeline.chat, seq) });
     const entry = seq && this.#timeline.peek(seq);
-    const text = entry ? messageExcerpt(entry) : "An earlier message";
-    const title = pins.length > 1 ? `Pinned ${pins.indexOf(seq) + 1} of ${pins.length}` : "Pinned";
+    const text = entry ? messageExcerpt(entry) : t("An earlier message");
+    const place = { number: pins.indexOf(seq) + 1, total: pins.length };
+    const title = pins.length > 1 ? t("Pinned {number} of {total}", place) : t("Pinned");
     fillIfChanged(this.node, [seq, title, text], () => {
       return seq && [icon("pinned"), element("b", title), element("bdi.line", text)];
     });

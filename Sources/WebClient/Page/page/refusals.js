@@ -1,37 +1,43 @@
-const NOT_YET = "This server does not have that feature yet. It comes with an upgrade.";
+import { t } from "./texts.js";
+
+const NOT_YET = t("This server does not have that feature yet. It comes with an upgrade.");
 /** No refusal tells whether a block, a choice of the other user or the server is the reason. */
 export const REACH_REFUSALS = {
-  not_allowed:
+  not_allowed: t(
     "You cannot reach this person now. They may not take requests from you, " +
-    "or this server may let only its app connect people.",
-  limit_reached: "One of you has too many chats, friends or open requests, or the group is full.",
+      "or this server may let only its app connect people.",
+  ),
+  limit_reached: t(
+    "One of you has too many chats, friends or open requests, or the group is full.",
+  ),
 };
 
 const REFUSALS = {
-  already_friends: "You are friends already.",
-  disabled: "This account is disabled. Ask the operator of this server.",
-  erased: "The data of this site was deleted from this browser. Log in again.",
-  limit_reached: "The limit is reached. Remove something first.",
-  name_taken: "This name is taken. Choose another one.",
-  not_allowed: "You are not allowed to do this.",
-  not_found: "This is no longer available.",
-  not_member: "This person is no longer in the group.",
-  offline: "No server answers. Check your connection and try again.",
-  revoked: "This device was logged out. Log in again.",
-  too_large: "This is too long. Shorten it.",
-  too_long: "This is too long. Shorten it.",
+  already_friends: t("You are friends already."),
+  disabled: t("This account is disabled. Ask the operator of this server."),
+  erased: t("The data of this site was deleted from this browser. Log in again."),
+  limit_reached: t("The limit is reached. Remove something first."),
+  name_taken: t("This name is taken. Choose another one."),
+  not_allowed: t("You are not allowed to do this."),
+  not_found: t("This is no longer available."),
+  not_member: t("This person is no longer in the group."),
+  offline: t("No server answers. Check your connection and try again."),
+  revoked: t("This device was logged out. Log in again."),
+  too_large: t("This is too long. Shorten it."),
+  too_long: t("This is too long. Shorten it."),
   unknown_op: NOT_YET,
-  wrong_credentials: "The name or the password is wrong.",
+  wrong_credentials: t("The name or the password is wrong."),
 };
 
-export const NAME_RULE = "Up to 64 letters a to z, digits, dots, hyphens and underscores.";
-export const PASSWORD_RULE = "8 to 128 characters, and not a common password.";
+export const NAME_RULE = t("Up to 64 letters a to z, digits, dots, hyphens and underscores.");
+export const PASSWORD_RULE = t("8 to 128 characters, and not a common password.");
 const FIELD_REFUSALS = {
-  attachments: "A file is gone. Attach it again.",
-  name: "This name has other characters, or too many.",
-  password: "This password is too short, too long or too common.",
-  new: "This password is too short, too long or too common.",
-  seq: "This message has been deleted.",
+  attachments: t("A file is gone. Attach it again."),
+  email: t("This is not an e-mail address."),
+  name: t("This name has other characters, or too many."),
+  password: t("This password is too short, too long or too common."),
+  new: t("This password is too short, too long or too common."),
+  seq: t("This message has been deleted."),
   // A cluster refuses these fields until its upgrade is finished.
   directory: NOT_YET,
   presence: NOT_YET,
@@ -44,12 +50,13 @@ export function explain(error, special = {}) {
   const known = special[error.code] ?? REFUSALS[error.code];
   if (typeof known === "string") return known;
   if (error.code === "invalid_field") {
-    return FIELD_REFUSALS[error.field] ?? "This is too long or not valid. Change it.";
+    return FIELD_REFUSALS[error.field] ?? t("This is too long or not valid. Change it.");
   }
   if (error.code === "rate_limited") {
-    return `Too many attempts. Try again in ${Math.ceil((error.after_ms ?? 1) / 1000)} s.`;
+    const seconds = Math.ceil((error.after_ms ?? 1) / 1000);
+    return t("Too many attempts. Try again in {seconds} s.", { seconds });
   }
-  if (error.retry === "same") return "The server is busy. Try again in a moment.";
+  if (error.retry === "same") return t("The server is busy. Try again in a moment.");
   if (error.name !== "RookeryError") console.error(error);
-  return `That did not work (${error.message}).`;
+  return t("That did not work ({reason}).", { reason: error.message });
 }

@@ -1,10 +1,22 @@
-// Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user, and
-// `#/join/kX3vPq8ZtB1m` an invite.
+// Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user,
+// `#/join/kX3vPq8ZtB1m?group=Choir` an invite, and `#reset=CODE&name=anna` sets a password.
+import { pushAddress } from "./steps.js";
+
+const LINKED_TITLE_LENGTH_MAXIMUM = 60;
 
 export function currentRoute() {
   const pattern = /^#\/(?:(\d{1,20})(?:\/(\d{1,15}))?|@([\w.-]+)|join\/([\w-]{1,128}))$/;
-  const [, chat, seq, name, invite] = location.hash.match(pattern) ?? [];
-  return { chat, seq: Number(seq) || undefined, name, invite };
+  const [path, query] = location.hash.split("?");
+  const [, chat, seq, name, invite] = path.match(pattern) ?? [];
+  const fields = new URLSearchParams(query ?? path.slice(1));
+  const code = fields.get("reset");
+  const reset = code && { code, name: fields.get("name") ?? "" };
+  const title = linkedTitle(fields.get("group") ?? "");
+  return { chat, seq: Number(seq) || undefined, name, invite, title, reset };
+}
+
+function linkedTitle(title) {
+  return [...title].slice(0, LINKED_TITLE_LENGTH_MAXIMUM).join("").trim();
 }
 
 /** Without a chat, it is the address of the list. */
@@ -12,8 +24,9 @@ export function addressOf(chat, seq) {
   return `#/${[chat, seq].filter(Boolean).join("/")}`;
 }
 
-export function addressOfInvite(invite) {
-  return `#/join/${invite}`;
+/** The title greets those who have no account yet, and so cannot ask the cluster for it. */
+export function addressOfInvite(invite, title = "") {
+  return `#/join/${invite}${title && `?${new URLSearchParams({ group: linkedTitle(title) })}`}`;
 }
 
 export function fullAddress(address) {
@@ -22,7 +35,7 @@ export function fullAddress(address) {
 
 export function goTo(chat, seq) {
   const address = addressOf(chat, seq);
-  if (location.hash !== address) history.pushState(null, "", address);
+  if (location.hash !== address) pushAddress(address);
   dispatchEvent(new HashChangeEvent("hashchange"));
 }
 

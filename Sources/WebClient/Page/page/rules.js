@@ -1,5 +1,6 @@
 // Who may write in a chat.
 import { partnerOf } from "./names.js";
+import { t } from "./texts.js";
 import { dateAndTime, duration } from "./times.js";
 
 export function isAdminOf(client, chat) {
@@ -9,8 +10,8 @@ export function isAdminOf(client, chat) {
 /** The rules of a group that differ from the defaults, as sentences. */
 export function describeRules({ post, slow_s }) {
   return [
-    post === "admins" && "Only admins can write here.",
-    slow_s > 0 && `Slow mode: ${duration(slow_s)} between messages.`,
+    post === "admins" && t("Only admins can write here."),
+    slow_s > 0 && t("Slow mode: {duration} between messages.", { duration: duration(slow_s) }),
   ].filter(Boolean);
 }
 
@@ -18,10 +19,11 @@ export function describeRules({ post, slow_s }) {
 export function writingLimit(client, chat, silencedUntil) {
   const partner = partnerOf(client.chats.get(chat) ?? {});
   if (partner && client.people.get(partner)?.deleted) {
-    return { text: "This account was deleted, so it gets no messages.", isBlocked: true };
+    return { text: t("This account was deleted, so it gets no messages."), isBlocked: true };
   }
   if (silencedUntil > client.time) {
-    return { text: `You are silenced until ${dateAndTime(silencedUntil)}.`, isBlocked: true };
+    const time = dateAndTime(silencedUntil);
+    return { text: t("You are silenced until {time}.", { time }), isBlocked: true };
   }
   const properties = client.properties.get(chat);
   if (isAdminOf(client, chat)) return {};

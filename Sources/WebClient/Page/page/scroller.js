@@ -66,6 +66,17 @@ export class Scroller {
     this.#settle();
   }
 
+  /** How far the bottom of a row is below the top of the view. */
+  offsetOf(row) {
+    return row.getBoundingClientRect().bottom - this.node.getBoundingClientRect().top;
+  }
+
+  /** Gives a row this offset. Without one, the view begins with the row. */
+  placeRow(row, offset = row.offsetHeight) {
+    this.node.scrollTop += this.offsetOf(row) - offset;
+    this.#settle();
+  }
+
   close() {
     this.#observer.disconnect();
   }

@@ -2,9 +2,11 @@ import { card, chatLook } from "./avatars.js";
 import { element, fill, walkByKey } from "./elements.js";
 import { actionButton, loading, section } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
-import { chatTitle, describeEntry, partnerOf } from "./names.js";
+import { chatTitle, describeEntry, handleOf, partnerOf } from "./names.js";
 import { TYPING_PAUSE_MILLISECONDS, findPeople, includesText, personButton } from "./picker.js";
 import { goTo, linkTo } from "./routes.js";
+import { addLayer } from "./steps.js";
+import { t } from "./texts.js";
 import { briefTime } from "./times.js";
 
 const CHAT_RESULTS_MAXIMUM = 8;
@@ -15,18 +17,19 @@ export class Search {
   /** The only chat to search in, if there is one. */
   #chat;
   #timer;
+  #layer = { isOpen: () => this.isActive, close: () => this.end() };
   #input = element("input", {
     type: "search",
-    placeholder: "Search",
-    "aria-label": "Search chats, people and messages",
+    placeholder: t("Search"),
+    "aria-label": t("Search chats, people and messages"),
     oninput: () => this.#draw(),
     onkeydown: (event) => this.#handleKey(event),
   });
 
   constructor(client) {
     this.#client = client;
-    const end = iconButton("close", "End search", { onclick: () => this.end() });
-    const shortcut = element("kbd", { "aria-hidden": true }, "Ctrl K");
+    const end = iconButton("close", t("End search"), { onclick: () => this.end() });
+    const shortcut = element("kbd", { "aria-hidden": true }, t("Ctrl K"));
     this.box = element("label.search", icon("search"), this.#input, shortcut, end);
     this.results = element("div.results", {
       hidden: true,
@@ -72,8 +75,10 @@ export class Search {
     clearTimeout(this.#timer);
     const words = this.#input.value.trim();
     const row = this.#client.chats.get(this.#chat);
-    const messages = section(row ? `Messages in ${chatTitle(this.#client, row)}` : "Messages");
+    const title = row && chatTitle(this.#client, row);
+    const messages = section(row ? t("Messages in {title}", { title }) : t("Messages"));
     this.results.hidden = !words && !row;
+    if (this.isActive) addLayer(this.#layer);
     fill(this.results, words && !row && this.#findChats(words), messages);
     if (!words) return;
     this.#timer = setTimeout(() => {
@@ -84,15 +89,15 @@ export class Search {
 
   #findChats(words) {
     const client = this.#client;
-    const accountName = (row) => partnerOf(row) && `@${client.people.get(partnerOf(row))?.name}`;
+    const accountName = (row) => partnerOf(row) && handleOf(client, partnerOf(row));
     const matches = (row) => includesText([chatTitle(client, row), accountName(row)], words);
     const hits = this.#rows.filter(matches).slice(0, CHAT_RESULTS_MAXIMUM).map((row) => {
-      const content = card(chatLook(client, row), accountName(row) ?? "Group");
+      const content = card(chatLook(client, row), partnerOf(row) ? accountName(row) : t("Group"));
       const link = element("a.row", linkTo(row.chat), content);
       link.addEventListener("click", () => this.end());
       return link;
     });
-    return hits.length > 0 && section("Chats", hits);
+    return hits.length > 0 && section(t("Chats"), hits);
   }
 
   async #findPeople(words) {
@@ -103,14 +108,14 @@ export class Search {
       this.end();
     };
     const hits = users.map((user) => personButton(client, user, open));
-    return hits.length > 0 ? [section("People", hits)] : [];
+    return hits.length > 0 ? [section(t("People"), hits)] : [];
   }
 
   async #findMessages(words, cursor) {
     const page = await this.#client.search(words, { chat: this.#chat, cursor });
     const hits = page.entries.flatMap((entry) => this.#messageHit(entry, words));
-    if (page.done) return hits.length > 0 ? hits : [element("small", "Nothing found.")];
-    const more = actionButton("Search older messages", async () => {
+    if (page.done) return hits.length > 0 ? hits : [element("small", t("Nothing found."))];
+    const more = actionButton(t("Search older messages"), async () => {
       const older = await this.#findMessages(words, page.cursor);
       more.replaceWith(...older);
       older[0].focus();

@@ -4,9 +4,17 @@ import { button } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { ChatList, FILTERS } from "./list.js";
 import { withScreens } from "./loader.js";
-import { counted } from "./names.js";
 import { Search } from "./search.js";
 import { unsentLine } from "./status.js";
+import { t } from "./texts.js";
+
+const FILTER_LABELS = {
+  All: t("All"),
+  Unread: t("Unread"),
+  Groups: t("Groups"),
+  Archived: t("Archived"),
+  Requests: t("Requests"),
+};
 
 /** The left column: the user's own menus, search, filters and the chat list. */
 export class Sidebar {
@@ -20,25 +28,26 @@ export class Sidebar {
     this.list = new ChatList(client);
     this.search = new Search(client);
     const openSettings = () => withScreens((screens) => screens.openSettings(client));
-    this.#account = iconButton("more", "Settings", { onclick: openSettings });
+    this.#account = iconButton("more", t("Settings"), { onclick: openSettings });
     const openFriends = () => withScreens((screens) => screens.openFriends(client));
-    this.#friends = iconButton("friends", "Friends", { onclick: openFriends });
+    this.#friends = iconButton("friends", t("Friends"), { onclick: openFriends });
     const openNewChat = () => withScreens((screens) => screens.openNewChat(client));
-    const newChat = iconButton("pen", "New chat", { onclick: openNewChat });
+    const newChat = iconButton("pen", t("New chat"), { onclick: openNewChat });
     for (const name of Object.keys(FILTERS)) {
-      this.#filters.set(name, button(name, () => this.#choose(name), "chip"));
+      this.#filters.set(name, button(FILTER_LABELS[name], () => this.#choose(name), "chip"));
     }
     this.node = element(
       "nav.sidebar",
-      { "aria-label": "Chats" },
-      element("header", this.#account, element("h1", "Chats"), this.#friends, newChat),
+      { "aria-label": t("Chats") },
+      element("header", this.#account, element("h1", t("Chats")), this.#friends, newChat),
       this.search.box,
       line,
       unsentLine(client),
       this.search.results,
-      element("div.filters", { role: "group", "aria-label": "Show" }, [...this.#filters.values()]),
+      element("div.filters", { role: "group", "aria-label": t("Show") }, ...this.#filters.values()),
       this.list.node,
     );
+    addEventListener("reminders", () => this.#draw());
     listen(client, ["chats", "people", "contacts"], beforeNextFrame(() => this.#draw()));
     this.#draw();
   }
@@ -54,7 +63,8 @@ export class Sidebar {
     const requests = this.#client.contacts.list("incoming").length;
     const badge = requests > 0 && element("span.count", `${requests}`);
     fillIfChanged(this.#friends, requests, () => [icon("friends"), badge]);
-    this.#friends.ariaLabel = badge ? `Friends, ${counted(requests, "request")}` : "Friends";
+    const asked = t("Friends, {count} request|Friends, {count} requests", { count: requests });
+    this.#friends.ariaLabel = badge ? asked : t("Friends");
     for (const [name, chip] of this.#filters) {
       const count = this.#client.chats.list().filter(FILTERS[name]).length;
       const isChosen = this.list.filter === name;
@@ -62,7 +72,8 @@ export class Sidebar {
       const hidden = ["Archived", "Requests"].includes(name) && count === 0 && !isChosen;
       setAttributes(chip, { "aria-pressed": `${isChosen}`, hidden });
       if (name !== "Unread" && name !== "Requests") continue;
-      fillIfChanged(chip, count, () => [name, count > 0 && element("b", ` ${count}`)]);
+      const number = () => count > 0 && element("b", ` ${count}`);
+      fillIfChanged(chip, count, () => [FILTER_LABELS[name], number()]);
     }
   }
 }

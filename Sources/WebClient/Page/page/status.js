@@ -1,7 +1,7 @@
 import { element, fillIfChanged, listen } from "./elements.js";
 import { button } from "./forms.js";
 import { withScreens } from "./loader.js";
-import { counted } from "./names.js";
+import { t } from "./texts.js";
 
 /** A change of node takes less, and nobody needs to know of it. */
 const OFFLINE_NOTICE_MILLISECONDS = 3000;
@@ -14,8 +14,12 @@ export function connectionLine(client) {
 
   function draw() {
     const waiting = client.outbox.list().filter((message) => !message.error).length;
-    const queue = `${counted(waiting, "message")} will be sent when it is back.`;
-    const text = isShown && `No connection. ${waiting > 0 ? queue : "You can keep writing."}`;
+    const queue = t(
+      "No connection. {count} message will be sent when it is back.|" +
+        "No connection. {count} messages will be sent when it is back.",
+      { count: waiting },
+    );
+    const text = isShown && (waiting > 0 ? queue : t("No connection. You can keep writing."));
     fillIfChanged(node, text, () => text);
   }
 
@@ -45,8 +49,10 @@ export function unsentLine(client) {
 
   function draw() {
     const count = chats.isLoaded ? withoutChat().length : 0;
-    const text = `${counted(count, "message")} could not be sent. `;
-    fillIfChanged(node, count, () => count > 0 && [text, button("Show", show, "link")]);
+    const text = t("{count} message could not be sent.|{count} messages could not be sent.", {
+      count,
+    });
+    fillIfChanged(node, count, () => count > 0 && [text, " ", button(t("Show"), show, "link")]);
   }
 
   listen(client, ["chats", "outbox"], draw);

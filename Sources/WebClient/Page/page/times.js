@@ -1,9 +1,11 @@
+import { pageLocale, t } from "./texts.js";
+
 const DAY_MILLISECONDS = 86_400_000;
 
 /** Creating a format takes milliseconds, so each is created when it is first used. */
 function timeFormat(options) {
   let format;
-  return (time) => (format ??= new Intl.DateTimeFormat(undefined, options)).format(time);
+  return (time) => (format ??= new Intl.DateTimeFormat(pageLocale, options)).format(time);
 }
 
 export const clockTime = timeFormat({ timeStyle: "short" });
@@ -18,7 +20,7 @@ export const dateAndTime = timeFormat({ dateStyle: "medium", timeStyle: "short" 
 export function duration(seconds) {
   const units = Object.entries({ day: 86_400, hour: 3600, minute: 60, second: 1 });
   const [unit, size] = units.find(([, size]) => seconds % size === 0) ?? units.at(-1);
-  return `${seconds / size} ${unit}${seconds === size ? "" : "s"}`;
+  return (seconds / size).toLocaleString(pageLocale, { style: "unit", unit, unitDisplay: "long" });
 }
 
 export function isSameDay(earlier, later) {
@@ -37,14 +39,14 @@ export function calendarDate(time) {
 
 /** "Today", "Yesterday" or "12 May". */
 export function dayName(time) {
-  return ["Today", "Yesterday"][daysAgo(time)] ?? calendarDate(time);
+  return [t("Today"), t("Yesterday")][daysAgo(time)] ?? calendarDate(time);
 }
 
 /** "14:05", "Yesterday", "Mon" or "5 Dec". */
 export function briefTime(time) {
   const days = daysAgo(time);
   if (days < 1) return clockTime(time);
-  if (days === 1) return "Yesterday";
+  if (days === 1) return t("Yesterday");
   if (days < 7) return weekday(time);
   return days > 300 ? fullDate(time) : shortDate(time);
 }

@@ -4,11 +4,19 @@ import { shortly } from "../page/elements.js";
 import { chatTitle, describeEntry, fullName } from "../page/names.js";
 import { NOTICE_CACHE, canNotify, withNotifications } from "../page/notifications.js";
 import { currentRoute } from "../page/routes.js";
+import { t } from "../page/texts.js";
 import { chime, wantsSound } from "./sound.js";
 import { updateSubscription, wantsNotifications } from "./subscription.js";
 
 /** The cluster does not tell a session that it has dropped the token. */
 const SUBSCRIPTION_CHECK_MILLISECONDS = 3_600_000;
+/** The service worker has no table of its own. */
+const NOTICE_WORDS = {
+  unknown: t("Open the app to see what is new."),
+  message: t("New message"),
+  file: t("File"),
+  files: t("{count} files", { count: "#" }),
+};
 
 /** @param {import("../client.js").RookeryClient} client */
 export function installAlerts(client) {
@@ -40,7 +48,7 @@ export async function introduceReader(client) {
   await withNotifications(async () => {
     const cache = await caches.open(NOTICE_CACHE);
     const { device } = client.session ?? (await (await cache.match("reader"))?.json()) ?? {};
-    const reader = { user: client.user, device, isSilent: !wantsSound() };
+    const reader = { user: client.user, device, isSilent: !wantsSound(), words: NOTICE_WORDS };
     await cache.put("reader", new Response(JSON.stringify(reader)));
   });
 }

@@ -2,8 +2,9 @@
 import { dangerButton } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton } from "../page/forms.js";
-import { fullName } from "../page/names.js";
+import { fullName, handleOf } from "../page/names.js";
 import { goTo } from "../page/routes.js";
+import { t } from "../page/texts.js";
 
 /**
  * Who asks, and the buttons that answer.
@@ -12,16 +13,16 @@ import { goTo } from "../page/routes.js";
  * @param {{chat: string, kind: string, requested_by?: string}} row A request or a declined chat.
  */
 export function requestControls(client, { chat, kind, requested_by: sender }) {
-  const accept = actionButton("Accept", () => client.chats.accept(chat), "primary");
-  if (!sender) return [element("p", "You declined this chat."), element("div.buttons", accept)];
-  const account = client.people.get(sender)?.name;
+  const accept = actionButton(t("Accept"), () => client.chats.accept(chat), "primary");
+  if (!sender) return [element("p", t("You declined this chat.")), element("div.buttons", accept)];
+  const account = handleOf(client, sender);
   // Anybody can choose any display name.
-  const name = [fullName(client, sender), account && `(@${account})`].filter(Boolean).join(" ");
-  const wish = kind === "group" ? "added you to this group" : "wants to chat with you";
-  const decline = actionButton("Decline", () => client.chats.decline(chat).then(() => goTo()));
+  const name = [fullName(client, sender), account && `(${account})`].filter(Boolean).join(" ");
+  const wish = kind === "group" ? t("added you to this group") : t("wants to chat with you");
+  const decline = actionButton(t("Decline"), () => client.chats.decline(chat).then(() => goTo()));
   return [
     element("p", { role: "status" }, element("b", name), ` ${wish}.`),
-    element("small", "Nobody sees that you have read this until you accept or answer."),
+    element("small", t("Nobody sees that you have read this until you accept or answer.")),
     element("div.buttons", accept, decline, blockButton(client, sender)),
   ];
 }
@@ -39,6 +40,6 @@ export function blockButton(client, user) {
     await client.chats.declineAll(user);
     goTo();
   }
-  const consequence = "This person can no longer write to you. Their requests are declined.";
-  return dangerButton("Block", consequence, block);
+  const consequence = t("This person can no longer write to you. Their requests are declined.");
+  return dangerButton(t("Block"), consequence, block);
 }

@@ -1,11 +1,14 @@
 import { avatar, botMark, chatLook } from "../page/avatars.js";
 import { dangerButton } from "../page/dialogs.js";
 import { element, fill, fillIfChanged } from "../page/elements.js";
-import { button, section, toggle } from "../page/forms.js";
+import { actionButton, button, section, toggle } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
-import { partnerOf } from "../page/names.js";
+import { handleOf, partnerOf } from "../page/names.js";
+import { setMarkedUnread } from "../page/reminders.js";
 import { goTo } from "../page/routes.js";
 import { describeRules, isAdminOf } from "../page/rules.js";
+import { addLayer, backToList } from "../page/steps.js";
+import { t } from "../page/texts.js";
 import { blockButton } from "./consent.js";
 import { openGroupEditor } from "./editor.js";
 import { relationButtons } from "./friends.js";
@@ -18,19 +21,19 @@ const MUTED_FOR_GOOD = Date.UTC(2200, 0);
 
 /** The personal settings of a chat: how to read each from a row, and how to write it. */
 const CHAT_SETTINGS = [
-  { label: "Pin to the top", isOn: (row) => row.pinned, changes: (pinned) => ({ pinned }) },
+  { label: t("Pin to the top"), isOn: (row) => row.pinned, changes: (pinned) => ({ pinned }) },
   {
-    label: "Mute",
+    label: t("Mute"),
     isOn: (row) => row.muted_until > Date.now(),
     changes: (isOn) => ({ muted_until: isOn ? MUTED_FOR_GOOD : 0 }),
   },
   {
-    label: "Notify only of mentions",
+    label: t("Notify only of mentions"),
     kind: "group",
     isOn: (row) => row.notify === "mentions",
     changes: (isOn) => ({ notify: isOn ? "mentions" : "all" }),
   },
-  { label: "Archive", isOn: (row) => row.archived, changes: (archived) => ({ archived }) },
+  { label: t("Archive"), isOn: (row) => row.archived, changes: (archived) => ({ archived }) },
 ];
 
 /** The third column: who is in the chat, and how the user sees it. */
@@ -42,6 +45,7 @@ export class ChatDetails {
   #administration = element("div.buttons");
   #actions = element("div.buttons");
   #switches = new Map();
+  #layer = { isOpen: () => this.isOpen, close: () => this.toggle() };
 
   constructor(client, chat, roster, { node, opener }) {
     this.node = node;
@@ -59,6 +63,7 @@ export class ChatDetails {
     if (!this.node.firstChild) this.#build();
     this.node.hidden = this.isOpen;
     this.opener.ariaExpanded = `${this.isOpen}`;
+    if (this.isOpen) addLayer(this.#layer);
     this.draw();
     (this.isOpen ? this.node : this.opener).focus();
   }
@@ -69,13 +74,14 @@ export class ChatDetails {
     const partner = partnerOf(row);
     const look = chatLook(this.#client, row);
     const properties = this.#client.properties.get(this.#chat);
-    const { name, about } = partner ? (this.#client.people.get(partner) ?? {}) : properties;
+    const name = partner && handleOf(this.#client, partner);
+    const { about } = partner ? (this.#client.people.get(partner) ?? {}) : properties;
     const rules = describeRules(properties);
     fillIfChanged(this.#profile, [look, name, about, rules], () => [
       avatar(look),
       element("b", look.name),
       look.isBot && botMark(),
-      name && element("small", `@${name}`),
+      name && element("small", name),
       about && element("p.about", { dir: "auto" }, about),
       rules.map((rule) => element("small", rule)),
     ]);
@@ -93,9 +99,9 @@ export class ChatDetails {
     const [client, chat] = [this.#client, this.#chat];
     const may = (feature) => isAdminOf(client, chat) && client.supports(feature);
     fillIfChanged(this.#administration, ["groups", "invites", "bans"].map(may), () => [
-      may("groups") && button("Edit group", () => openGroupEditor(client, chat)),
-      may("invites") && button("Invite links", () => openInvites(client, chat)),
-      may("bans") && button("Bans", () => openBans(client, chat)),
+      may("groups") && button(t("Edit group"), () => openGroupEditor(client, chat)),
+      may("invites") && button(t("Invite links"), () => openInvites(client, chat)),
+      may("bans") && button(t("Bans"), () => openBans(client, chat)),
     ]);
   }
 
@@ -113,12 +119,14 @@ export class ChatDetails {
       const change = (isOn) => this.#change(setting.changes(isOn));
       this.#switches.set(setting, toggle(setting.label, false, change));
     }
-    const close = iconButton("close", "Close", { onclick: () => this.toggle() });
-    const settings = section("For you", element("div", [...this.#switches.values()]));
+    const close = iconButton("close", t("Close"), { onclick: () => this.toggle() });
+    const remind = () => setMarkedUnread(this.#client, this.#chat, true).then(backToList);
+    const reminder = element("div.buttons", actionButton(t("Mark as unread"), remind));
+    const settings = section(t("For you"), element("div", [...this.#switches.values()]), reminder);
     const parts = [this.#profile, this.#administration, settings, this.#members.node];
     fill(
       this.node,
-      element("header", element("h2.line", "About this chat"), close),
+      element("header", element("h2.line", t("About this chat")), close),
       element("div.sheet", parts, this.#actions),
     );
   }
@@ -127,13 +135,14 @@ export class ChatDetails {
     const { chats, user } = this.#client;
     const hide = () => this.#change({ hidden_through: this.#row.head });
     const leave = () => chats.removeMember(this.#chat, user).then(() => goTo());
+    const hiding = t("The messages disappear for you. Others keep them.");
     const mayBlock = partner && relation !== "blocked";
     return [
       partner && relationButtons(this.#client, partner),
-      dangerButton("Clear history", "The messages disappear for you. Others keep them.", hide),
+      dangerButton(t("Clear history"), hiding, hide),
       mayBlock && blockButton(this.#client, partner),
       partner && reportButton(this.#client, partner),
-      !partner && dangerButton("Leave group", "Only an admin can let you in again.", leave),
+      !partner && dangerButton(t("Leave group"), t("Only an admin can let you in again."), leave),
     ];
   }
 }

@@ -1,16 +1,19 @@
 import { element } from "../page/elements.js";
 import { actionButton, loading } from "../page/forms.js";
+import { t } from "../page/texts.js";
 import { dayName } from "../page/times.js";
 
 export function deviceList(client) {
   function row({ device, client: app, last_seen }, reload) {
     const isThis = device === client.session?.device;
-    const use = isThis ? "This device" : last_seen && `Last used: ${dayName(last_seen)}`;
+    const lastUse = last_seen && t("Last used: {day}", { day: dayName(last_seen) });
+    const use = isThis ? t("This device") : lastUse;
+    const name = app?.name ?? t("Unnamed app");
     const remove = () => client.call("DELETE", `/v1/devices/${device}`).then(reload);
     return element(
       "div.row",
-      element("span.lines", element("b.line", app?.name ?? "Unnamed app"), element("small", use)),
-      !isThis && actionButton("Remove", remove),
+      element("span.lines", element("b.line", name), element("small", use)),
+      !isThis && actionButton(t("Remove"), remove),
     );
   }
 

@@ -3,13 +3,14 @@ import { chatLook } from "../page/avatars.js";
 import { openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { choiceField, field, form, loading } from "../page/forms.js";
+import { t } from "../page/texts.js";
 import { duration } from "../page/times.js";
 import { pictureChoice } from "./portraits.js";
 
 const SLOW_MODE_SECONDS = [0, 10, 30, 60, 300, 900, 3600];
 const POSTING_CHOICES = [
-  ["all", "Everybody"],
-  ["admins", "Only admins"],
+  ["all", t("Everybody")],
+  ["admins", t("Only admins")],
 ];
 
 /**
@@ -32,7 +33,7 @@ export function openGroupEditor(client, chat) {
     await client.groups.change(chat, { avatar: id });
     await client.chats.refresh(chat);
   }
-  const dialog = openDialog("Edit group", loading(controls));
+  const dialog = openDialog(t("Edit group"), loading(controls));
 }
 
 /**
@@ -43,7 +44,10 @@ export function openGroupEditor(client, chat) {
  */
 function groupForm({ title, about, post, slow_s }, save) {
   /** @param {number} seconds */
-  const pace = (seconds) => [seconds, seconds ? `${duration(seconds)} between messages` : "Off"];
+  const pace = (seconds) => [
+    seconds,
+    seconds ? t("{duration} between messages", { duration: duration(seconds) }) : t("Off"),
+  ];
   const paces = [...new Set([...SLOW_MODE_SECONDS, slow_s])].sort((left, right) => left - right);
   /** @param {Record<string, string>} values */
   const submit = (values) => {
@@ -54,11 +58,11 @@ function groupForm({ title, about, post, slow_s }, save) {
   };
   const node = form(
     { submit },
-    field("Title", { name: "title", value: title, autocomplete: "off", dir: "auto" }),
-    field("Description", { name: "about", rows: 3, dir: "auto" }, "textarea", about),
-    choiceField("Who may write", { name: "post" }, POSTING_CHOICES, post),
-    choiceField("Slow mode", { name: "slow_s" }, paces.map(pace), slow_s),
-    element("div.buttons", element("button.primary", "Save")),
+    field(t("Title"), { name: "title", value: title, autocomplete: "off", dir: "auto" }),
+    field(t("Description"), { name: "about", rows: 3, dir: "auto" }, "textarea", about),
+    choiceField(t("Who may write"), { name: "post" }, POSTING_CHOICES, post),
+    choiceField(t("Slow mode"), { name: "slow_s" }, paces.map(pace), slow_s),
+    element("div.buttons", element("button.primary", t("Save"))),
   );
   const before = Object.fromEntries(new FormData(node));
   return node;

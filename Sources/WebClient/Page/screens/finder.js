@@ -2,6 +2,7 @@ import { element, fill, walkByKey } from "../page/elements.js";
 import { field, problem } from "../page/forms.js";
 import { TYPING_PAUSE_MILLISECONDS, findPeople, personButton } from "../page/picker.js";
 import { explain } from "../page/refusals.js";
+import { t } from "../page/texts.js";
 
 /**
  * A field that finds people and calls `choose(user)`. Enter chooses the first one.
@@ -45,7 +46,10 @@ export function peoplePicker(client, { label, choose, excluded, name = "" }) {
   /** @param {string[]} users */
   function rows(users) {
     if (users.length === 0 && input.value.trim()) {
-      return element("small", { role: "status" }, "Nobody found. Type the whole account name.");
+      const advice = client.supports("directory")
+        ? t("Nobody found. Try the start of a name.")
+        : t("Nobody found. Type the whole account name.");
+      return element("small", { role: "status" }, advice);
     }
     return users.map((user) => personButton(client, user, pick));
   }

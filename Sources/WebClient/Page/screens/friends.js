@@ -4,13 +4,14 @@ import { element, fillIfChanged, listen } from "../page/elements.js";
 import { actionButton, section } from "../page/forms.js";
 import { REACH_REFUSALS } from "../page/refusals.js";
 import { goTo } from "../page/routes.js";
+import { t } from "../page/texts.js";
 import { peoplePicker } from "./finder.js";
 
 const RELATION_TITLES = {
-  incoming: "Requests for you",
-  friend: "Your friends",
-  outgoing: "Your requests",
-  blocked: "Blocked",
+  incoming: t("Requests for you"),
+  friend: t("Your friends"),
+  outgoing: t("Your requests"),
+  blocked: t("Blocked"),
 };
 
 /** The buttons that change the user's relation to another user. */
@@ -19,21 +20,21 @@ export function relationButtons({ contacts }, user) {
   const befriend = (label) => actionButton(label, ask, "plain", REACH_REFUSALS);
   switch (contacts.relation(user)) {
     case "incoming":
-      return [befriend("Accept"), actionButton("Decline", () => contacts.decline(user))];
+      return [befriend(t("Accept")), actionButton(t("Decline"), () => contacts.decline(user))];
     case "friend":
-      return [actionButton("Unfriend", () => contacts.remove(user))];
+      return [actionButton(t("Unfriend"), () => contacts.remove(user))];
     case "outgoing":
-      return [actionButton("Withdraw request", () => contacts.remove(user))];
+      return [actionButton(t("Withdraw request"), () => contacts.remove(user))];
     case "blocked":
-      return [actionButton("Unblock", () => contacts.unblock(user))];
+      return [actionButton(t("Unblock"), () => contacts.unblock(user))];
     default:
-      return [befriend("Add as friend")];
+      return [befriend(t("Add as friend"))];
   }
 }
 
 export function messageButton(client, user) {
   const open = async () => goTo(await client.chats.openDirect(user));
-  return actionButton("Message", open, "plain", REACH_REFUSALS);
+  return actionButton(t("Message"), open, "plain", REACH_REFUSALS);
 }
 
 export function openFriends(client) {
@@ -58,8 +59,8 @@ export function openFriends(client) {
   }
 
   const choose = (user) => contacts.befriend(user);
-  const picker = peoplePicker(client, { label: "Add a friend", choose, excluded: related });
+  const picker = peoplePicker(client, { label: t("Add a friend"), choose, excluded: related });
   const stop = listen(client, ["contacts", "people", "presence"], draw);
   draw();
-  openDialog("Friends", lists, picker).addEventListener("close", stop);
+  openDialog(t("Friends"), lists, picker).addEventListener("close", stop);
 }

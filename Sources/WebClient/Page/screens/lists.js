@@ -1,6 +1,7 @@
 // Lists from which the user removes things.
 import { element } from "../page/elements.js";
 import { actionButton, button } from "../page/forms.js";
+import { t } from "../page/texts.js";
 
 const LIST_ROWS_STEP = 100;
 
@@ -19,7 +20,7 @@ const LIST_ROWS_STEP = 100;
  */
 export function removalList(items, { label, empty }) {
   const node = element("div", { tabindex: -1 });
-  const more = button("Show more", showMore);
+  const more = button(t("Show more"), showMore);
   const waiting = [...items];
 
   /** @param {Removal} item */

@@ -4,6 +4,7 @@ import { element, fillIfChanged } from "../page/elements.js";
 import { actionButton, button, choiceField, form, problem, section } from "../page/forms.js";
 import { fullName } from "../page/names.js";
 import { explain } from "../page/refusals.js";
+import { t } from "../page/texts.js";
 import { dateAndTime, duration } from "../page/times.js";
 import { peoplePicker } from "./finder.js";
 import { messageButton } from "./friends.js";
@@ -37,11 +38,11 @@ export class Members {
     const silences = shown.map((member) => this.#roster.isSilenced(member));
     fillIfChanged(this.node, [shown, looks, silences, this.#ownRole, error], () =>
       section(
-        "Members",
+        t("Members"),
         error && problem(explain(error)),
         element("div", shown.map((member) => this.#row(member))),
-        shown.length < list.length && button("Show more", showMore),
-        isAdmin && element("div.buttons", button("Add people", () => this.#openAddition())),
+        shown.length < list.length && button(t("Show more"), showMore),
+        isAdmin && element("div.buttons", button(t("Add people"), () => this.#openAddition())),
       ),
     );
   }
@@ -51,8 +52,8 @@ export class Members {
   }
 
   #row(member) {
-    const role = member.role !== "member" && member.role;
-    const remarks = [role, this.#roster.isSilenced(member) && "silenced"].filter(Boolean);
+    const role = { owner: t("owner"), admin: t("admin") }[member.role];
+    const remarks = [role, this.#roster.isSilenced(member) && t("silenced")].filter(Boolean);
     const content = userCard(this.#client, member.user, remarks.join(" · "));
     if (member.user === this.#client.user) return element("div.row", content);
     return button(content, () => this.#openMember(member), "row");
@@ -60,8 +61,8 @@ export class Members {
 
   #openAddition() {
     const choose = (user) => this.#client.chats.setMember(this.#chat, user).then(closeDialogs);
-    const options = { label: "Name", choose, excluded: () => this.#roster.others };
-    openDialog("Add people", peoplePicker(this.#client, options));
+    const options = { label: t("Name"), choose, excluded: () => this.#roster.others };
+    openDialog(t("Add people"), peoplePicker(this.#client, options));
   }
 
   #openMember(member) {
@@ -77,18 +78,21 @@ export class Members {
     const mayModerate = mayRemove && this.#client.supports("groups");
     const maySilence = role === "member" && !isSilenced;
     const otherRole = role === "admin" ? "member" : "admin";
+    const roleChange = role === "admin" ? t("Make member") : t("Make admin");
     const buttons = element(
       "div.buttons",
       messageButton(this.#client, user),
-      isOwner && actionButton(`Make ${otherRole}`, assign(otherRole)),
-      isOwner && dangerButton("Make owner", "You become an admin.", assign("owner")),
-      mayModerate && maySilence && button("Silence", () => this.#openSilence(user)),
-      mayModerate && isSilenced && actionButton("End silence", endSilence),
-      mayRemove && actionButton("Remove from group", remove, "plain.danger"),
-      mayModerate && dangerButton("Ban", "This person leaves, and no link lets them back.", ban),
+      isOwner && actionButton(roleChange, assign(otherRole)),
+      isOwner && dangerButton(t("Make owner"), t("You become an admin."), assign("owner")),
+      mayModerate && maySilence && button(t("Silence"), () => this.#openSilence(user)),
+      mayModerate && isSilenced && actionButton(t("End silence"), endSilence),
+      mayRemove && actionButton(t("Remove from group"), remove, "plain.danger"),
+      mayModerate &&
+        dangerButton(t("Ban"), t("This person leaves, and no link lets them back."), ban),
       reportButton(this.#client, user),
     );
-    const silence = isSilenced && `Silenced until ${dateAndTime(member.silenced_until)}.`;
+    const time = isSilenced && dateAndTime(member.silenced_until);
+    const silence = isSilenced && t("Silenced until {time}.", { time });
     openDialog(fullName(this.#client, user), silence && element("p", silence), buttons);
   }
 
@@ -99,9 +103,9 @@ export class Members {
     const choices = SILENCE_SECONDS.map((seconds) => [seconds, duration(seconds)]);
     const content = form(
       { submit },
-      choiceField("Cannot write for", { name: "seconds", autofocus: true }, choices, 3600),
-      element("div.buttons", element("button.primary", "Silence")),
+      choiceField(t("Cannot write for"), { name: "seconds", autofocus: true }, choices, 3600),
+      element("div.buttons", element("button.primary", t("Silence"))),
     );
-    openDialog(`Silence ${fullName(client, user)}`, content);
+    openDialog(t("Silence {name}", { name: fullName(client, user) }), content);
   }
 }

@@ -5,6 +5,7 @@ import { COMMON_EMOJI } from "../page/emoji.js";
 import { button } from "../page/forms.js";
 import { icon } from "../page/icons.js";
 import { hasReacted, toggleReaction } from "../page/reactions.js";
+import { t } from "../page/texts.js";
 
 /** @typedef {{key: string, icon: string, label: string, run: () => void}} MessageAction */
 
@@ -31,7 +32,7 @@ export function openMessageMenu(actions) {
   const items = actions.map(item);
   /** @param {KeyboardEvent} event */
   const onkeydown = (event) => walkByKey(event, items);
-  const dialog = openDialog("Message", element("div.menu", { onkeydown }, items));
+  const dialog = openDialog(t("Message"), element("div.menu", { onkeydown }, items));
 }
 
 /**
@@ -61,5 +62,5 @@ export function openReactionChoice(client, message) {
   }
 
   const choices = [...new Set([...FIRST_REACTIONS, ...COMMON_EMOJI])].map(choice);
-  const dialog = openDialog("React", element("div.choices", { onkeydown }, choices));
+  const dialog = openDialog(t("React"), element("div.choices", { onkeydown }, choices));
 }

@@ -4,6 +4,7 @@ import { openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { loading } from "../page/forms.js";
 import { fullName } from "../page/names.js";
+import { t } from "../page/texts.js";
 import { calendarDate } from "../page/times.js";
 import { removalList } from "./lists.js";
 
@@ -18,9 +19,10 @@ export function openBans(client, chat) {
     name: fullName(client, user),
     remove: () => client.groups.liftBan(chat, user),
   });
-  const texts = { label: "Lift ban", empty: "Nobody is banned." };
+  const texts = { label: t("Lift ban"), empty: t("Nobody is banned.") };
   const list = async () => [removalList((await client.groups.bans(chat)).map(item), texts)];
-  openDialog("Bans", element("small", "No link lets these people into the group."), loading(list));
+  const effect = element("small", t("No link lets these people into the group."));
+  openDialog(t("Bans"), effect, loading(list));
 }
 
 /**
@@ -31,12 +33,12 @@ export function openReactionRemoval(client, message) {
   const items = message.reactions.flatMap(({ emoji, users }) =>
     users.map((user) => ({
       content: [userCard(client, user), element("bdi.line", emoji)],
-      name: `${emoji} of ${fullName(client, user)}`,
+      name: t("{emoji} of {name}", { emoji, name: fullName(client, user) }),
       remove: () => client.messages.removeReaction(message, emoji, user),
     })),
   );
   const isPartial = message.reactions.some(({ count, users }) => count > users.length);
-  const hint = isPartial && element("small", "The list has ten people for each emoji at most.");
-  const list = removalList(items, { label: "Remove", empty: "None is left here." });
-  openDialog("Reactions", hint, list);
+  const hint = isPartial && element("small", t("The list has ten people for each emoji at most."));
+  const list = removalList(items, { label: t("Remove"), empty: t("None is left here.") });
+  openDialog(t("Reactions"), hint, list);
 }

@@ -3,12 +3,13 @@ import { element } from "../page/elements.js";
 import { button, problem, toggle } from "../page/forms.js";
 import { canNotify, removeNotifications } from "../page/notifications.js";
 import { preference, setPreference } from "../page/preferences.js";
+import { t } from "../page/texts.js";
 import { introduceReader } from "./alerts.js";
 import { chime, wantsSound } from "./sound.js";
 import { updateSubscription, wantsNotifications } from "./subscription.js";
 
 const NOTIFICATIONS_BLOCKED =
-  "This browser has not allowed notifications. Allow them in its settings for this site.";
+  t("This browser has not allowed notifications. Allow them in its settings for this site.");
 
 /**
  * Adds the offer to `place` once the user has a chat with a message. It stays until she answers.
@@ -33,15 +34,15 @@ export function offerNotifications(client, place) {
 
 /** @param {import("../client.js").RookeryClient} client */
 function notificationOffer(client) {
-  const question = element("p", "Do you want to be notified of new messages?");
-  const decline = button("No, thanks", () => chooseNotifications(client, false));
-  const buttons = element("div.buttons", button("Notify me", accept, "primary"), decline);
-  const label = { role: "group", "aria-label": "Notifications" };
+  const question = element("p", t("Do you want to be notified of new messages?"));
+  const decline = button(t("No, thanks"), () => chooseNotifications(client, false));
+  const buttons = element("div.buttons", button(t("Notify me"), accept, "primary"), decline);
+  const label = { role: "group", "aria-label": t("Notifications") };
   const offer = element("div.offer", label, question, buttons);
 
   async function accept() {
     if (await chooseNotifications(client, true)) return void updateSubscription(client);
-    const close = element("div.buttons", button("Close", () => offer.remove()));
+    const close = element("div.buttons", button(t("Close"), () => offer.remove()));
     offer.replaceChildren(problem(NOTIFICATIONS_BLOCKED), close);
   }
 
@@ -67,7 +68,7 @@ async function chooseNotifications(client, isOn) {
 
 /** @param {import("../client.js").RookeryClient} client */
 export function alertControls(client) {
-  const sound = toggle("Play a sound", wantsSound(), (/** @type {boolean} */ isOn) => {
+  const sound = toggle(t("Play a sound"), wantsSound(), (/** @type {boolean} */ isOn) => {
     setPreference("sound", isOn ? "on" : "off");
     chime();
     return introduceReader(client);
@@ -78,7 +79,7 @@ export function alertControls(client) {
 /** @param {import("../client.js").RookeryClient} client */
 function notificationControls(client) {
   const note = element("small", { "aria-live": "polite" });
-  const control = toggle("Notify me of new messages", wantsNotifications(), change);
+  const control = toggle(t("Notify me of new messages"), wantsNotifications(), change);
 
   /** @param {boolean} isOn */
   async function change(isOn) {
@@ -99,10 +100,10 @@ function notificationControls(client) {
 }
 
 function whyNotNotified() {
-  if (!isSecureContext) return "Notifications need an address that begins with https.";
+  if (!isSecureContext) return t("Notifications need an address that begins with https.");
   // Only Safari has this property.
   if ("standalone" in navigator && !navigator.standalone) {
-    return "For notifications, add this page to the Home Screen and open it from there.";
+    return t("For notifications, add this page to the Home Screen and open it from there.");
   }
-  return "This browser cannot show notifications here.";
+  return t("This browser cannot show notifications here.");
 }

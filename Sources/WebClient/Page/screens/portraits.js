@@ -1,6 +1,7 @@
 import { avatar } from "../page/avatars.js";
 import { element, fill } from "../page/elements.js";
 import { actionButton, attempt, button } from "../page/forms.js";
+import { t } from "../page/texts.js";
 import { fileInput, uploadRefusals } from "../page/uploads.js";
 
 const AVATAR_PIXELS = 256;
@@ -8,10 +9,10 @@ const AVATAR_PIXELS = 256;
 /** Changes the picture of a user or a group. `save(id)` stores it, and `look()` follows. */
 export function pictureChoice(client, look, save) {
   const preview = element("span");
-  const choose = button("Choose picture", () => input.click());
-  const remove = actionButton("Remove picture", () => set("").then(() => choose.focus()));
+  const choose = button(t("Choose picture"), () => input.click());
+  const remove = actionButton(t("Remove picture"), () => set("").then(() => choose.focus()));
   const input = fileInput({ accept: "image/*" }, ([file]) => {
-    const words = { ...uploadRefusals(client), unreadable: "This is not a picture." };
+    const words = { ...uploadRefusals(client), unreadable: t("This is not a picture.") };
     const upload = async () => client.attachments.upload(await squareOf(file));
     attempt(choose, async () => set((await upload()).id), words);
   });

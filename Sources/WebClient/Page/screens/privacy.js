@@ -4,16 +4,17 @@ import { element } from "../page/elements.js";
 import { actionButton, attempt, choiceField, field, form } from "../page/forms.js";
 import { loading, toggle } from "../page/forms.js";
 import { fileSize, isolated } from "../page/names.js";
+import { t } from "../page/texts.js";
 import { calendarDate } from "../page/times.js";
 
 const REACH_CHOICES = [
-  ["everybody", "Everybody, as a request"],
-  ["friends", "Only friends"],
+  ["everybody", t("Everybody, as a request")],
+  ["friends", t("Only friends")],
 ];
 const PRESENCE_CHOICES = [
-  ["contacts", "Friends and accepted direct chats"],
-  ["friends", "Only friends"],
-  ["nobody", "Nobody"],
+  ["contacts", t("Friends and accepted direct chats")],
+  ["friends", t("Only friends")],
+  ["nobody", t("Nobody")],
 ];
 
 /** @param {import("../client.js").RookeryClient} client */
@@ -45,11 +46,11 @@ export async function privacyControls(client) {
   }
 
   /** @param {boolean} directory */
-  const changeDirectory = (directory) => client.people.choose({ directory });
+  const setListed = (directory) => client.people.choose({ directory });
   return [
-    choice("Who may start a chat with me or add me", "reach", REACH_CHOICES),
-    choice("Who sees when I am online", "presence", PRESENCE_CHOICES),
-    toggle("List me in the directory, if this server has one", stored.directory, changeDirectory),
+    choice(t("Who may start a chat with me or add me"), "reach", REACH_CHOICES),
+    choice(t("Who sees when I am online"), "presence", PRESENCE_CHOICES),
+    toggle(t("List me in the directory, if this server has one"), stored.directory, setListed),
   ];
 }
 
@@ -68,7 +69,8 @@ export function openUploads(client) {
 
   /** @param {{bytes: number}} page Its `bytes` count small files as larger than they are. */
   function drawTotal({ bytes }) {
-    total.textContent = bytes > 0 ? `Your files take ${fileSize(bytes)}.` : "You have no files.";
+    const use = t("Your files take {size}.", { size: fileSize(bytes) });
+    total.textContent = bytes > 0 ? use : t("You have no files.");
   }
 
   /** @param {Upload} upload */
@@ -81,9 +83,10 @@ export function openUploads(client) {
       setTimeout(() => total.focus());
     }
     const shown = isolated(name);
-    const facts = [fileSize(size), calendarDate(time), offset !== undefined && "unfinished"];
-    const control = dangerButton("Delete", `Nobody can open ${shown} any more.`, erase);
-    control.ariaLabel = `Delete ${shown}`;
+    const facts = [fileSize(size), calendarDate(time), offset !== undefined && t("unfinished")];
+    const consequence = t("Nobody can open {name} any more.", { name: shown });
+    const control = dangerButton(t("Delete"), consequence, erase);
+    control.ariaLabel = t("Delete {name}", { name: shown });
     const detail = element("small.line", facts.filter(Boolean).join(" · "));
     const lines = element("span.lines", element("b.line", shown), detail);
     const line = element("div.row", lines, control);
@@ -97,28 +100,28 @@ export function openUploads(client) {
   async function rows(cursor) {
     const page = await client.attachments.list(cursor);
     drawTotal(page);
-    const more = actionButton("Show more", async () => {
+    const more = actionButton(t("Show more"), async () => {
       more.replaceWith(...(await rows(page.cursor)));
       total.focus({ preventScroll: true });
     });
     return [...page.attachments.map(row), ...(page.done ? [] : [more])];
   }
 
-  openDialog("Your uploads", total, loading(() => rows()));
+  openDialog(t("Your uploads"), total, loading(() => rows()));
 }
 
 /** @param {import("../client.js").RookeryClient} client */
 export function openAccountDeletion(client) {
   /** @param {{password: string}} values */
   const submit = ({ password }) => client.deleteAccount(password);
-  const wrong = "This is not your password.";
+  const wrong = t("This is not your password.");
   const words = { wrong_credentials: wrong, invalid_field: wrong };
   const secret = { name: "password", type: "password", autocomplete: "current-password" };
   const content = form(
     { submit, words, fieldOf: { wrong_credentials: "password" } },
-    element("p", "You leave all groups and cannot log in again. Your messages remain."),
-    field("Password", { ...secret, required: true, autofocus: true }),
-    element("div.buttons", element("button.plain.danger", "Delete account")),
+    element("p", t("You leave all groups and cannot log in again. Your messages remain.")),
+    field(t("Password"), { ...secret, required: true, autofocus: true }),
+    element("div.buttons", element("button.plain.danger", t("Delete account"))),
   );
-  openDialog("Delete account?", content);
+  openDialog(t("Delete account?"), content);
 }

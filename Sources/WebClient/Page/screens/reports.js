@@ -2,12 +2,13 @@ import { openDialog, showToast } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { button, choiceField, field, form } from "../page/forms.js";
 import { fullName } from "../page/names.js";
+import { t } from "../page/texts.js";
 
 const REPORT_REASONS = [
-  ["spam", "Spam"],
-  ["harassment", "Harassment"],
-  ["illegal", "Illegal content"],
-  ["other", "Something else"],
+  ["spam", t("Spam")],
+  ["harassment", t("Harassment")],
+  ["illegal", t("Illegal content")],
+  ["other", t("Something else")],
 ];
 
 /** `subject` is `{chat, seq}` or `{user}`, and `name` says it in words. */
@@ -15,20 +16,22 @@ export function openReport(client, name, subject) {
   async function submit({ reason, text }) {
     await client.report({ ...subject, reason, text: text.trim() || undefined });
     dialog.close();
-    showToast("Reported");
+    showToast(t("Reported"));
   }
-  const receiver = "The report goes to the operator of this server";
+  const receiver = subject.seq
+    ? t("The report goes to the operator of this server, with a copy of the message.")
+    : t("The report goes to the operator of this server.");
   const content = form(
-    { submit, words: { limit_reached: "You have sent many reports. Try again tomorrow." } },
-    element("small", subject.seq ? `${receiver}, with a copy of the message.` : `${receiver}.`),
-    choiceField("Reason", { name: "reason", autofocus: true }, REPORT_REASONS),
-    field("Details", { name: "text", autocomplete: "off", hint: "Optional." }),
-    element("div.buttons", element("button.primary", "Send report")),
+    { submit, words: { limit_reached: t("You have sent many reports. Try again tomorrow.") } },
+    element("small", receiver),
+    choiceField(t("Reason"), { name: "reason", autofocus: true }, REPORT_REASONS),
+    field(t("Details"), { name: "text", autocomplete: "off", hint: t("Optional.") }),
+    element("div.buttons", element("button.primary", t("Send report"))),
   );
-  const dialog = openDialog(`Report ${name}`, content);
+  const dialog = openDialog(t("Report {name}", { name }), content);
 }
 
 export function reportButton(client, user) {
   const open = () => openReport(client, fullName(client, user), { user });
-  return client.supports("reports") && button("Report", open, "plain.danger");
+  return client.supports("reports") && button(t("Report"), open, "plain.danger");
 }

@@ -2,92 +2,110 @@ import { userLook } from "../page/avatars.js";
 import { confirmAction, openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton, button, field, form, loading, section, toggle } from "../page/forms.js";
-import { counted } from "../page/names.js";
+import { emailField } from "../page/login.js";
+import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
 import { PASSWORD_RULE } from "../page/refusals.js";
+import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
 import { deviceList } from "./devices.js";
 import { alertControls } from "./offer.js";
 import { pictureChoice } from "./portraits.js";
 import { openAccountDeletion, openUploads, privacyControls } from "./privacy.js";
+import { announceProfile } from "./profiles.js";
 import { openShortcuts } from "./shortcuts.js";
 
 export function openSettings(client) {
   const accountButtons = element(
     "div.buttons",
-    actionButton("Log out", () => logOut(client)),
-    button("Change password", () => openPasswordChange(client)),
-    client.supports("uploads") && button("Your uploads", () => openUploads(client)),
-    button("Delete account", () => openAccountDeletion(client), "plain.danger"),
+    actionButton(t("Log out"), () => logOut(client)),
+    button(t("Change password"), () => openPasswordChange(client)),
+    client.supports("uploads") && button(t("Your uploads"), () => openUploads(client)),
+    button(t("Delete account"), () => openAccountDeletion(client), "plain.danger"),
   );
-  const shortcuts = element("div.buttons", button("Keyboard shortcuts", openShortcuts));
+  const shortcuts = element("div.buttons", button(t("Keyboard shortcuts"), openShortcuts));
   openDialog(
-    "Settings",
-    section("Profile", loading(() => profileControls(client))),
-    section("Privacy", loading(() => privacyControls(client))),
-    section("This browser", appearanceChoice(), alertControls(client), shortcuts),
-    section("Devices", deviceList(client)),
-    section("Account", accountButtons),
+    t("Settings"),
+    section(t("Profile"), loading(() => profileControls(client))),
+    section(t("Privacy"), loading(() => privacyControls(client))),
+    section(t("This browser"), lookControls(), alertControls(client), shortcuts),
+    section(t("Devices"), deviceList(client)),
+    section(t("Account"), accountButtons),
   );
 }
 
 async function profileControls(client) {
   const own = await client.call("GET", "/v1/users/me");
+  const change = (changes) => client.people.changeOwn(changes).then(() => announceProfile(client));
   async function submit({ status, ...changes }) {
     const newStatus = status ? { ...own.status, text: status } : {};
-    await client.people.changeOwn({ ...changes, status: newStatus });
-    return "Saved.";
+    await change({ ...changes, status: newStatus });
+    return t("Saved.");
   }
-  const hint = `People find you as @${own.name}.`;
+  const name = handleOf(client, client.user);
+  const hint = name && t("People find you as {name}.", { name });
   const changeReceipts = (receipts) => client.people.changeOwn({ receipts });
   const look = () => ({ ...userLook(client, client.user), isOnline: false });
   return [
-    pictureChoice(client, look, (id) => client.people.changeOwn({ avatar: id })),
+    pictureChoice(client, look, (id) => change({ avatar: id })),
     form(
       { submit },
-      field("Display name", { name: "display_name", value: own.display_name, hint }),
-      field("Status", { name: "status", value: own.status?.text }),
-      field("About you", { name: "about", value: own.about }),
-      element("div.buttons", element("button.primary", "Save")),
+      field(t("Display name"), { name: "display_name", value: own.display_name, hint }),
+      field(t("Status"), { name: "status", value: own.status?.text }),
+      field(t("About you"), { name: "about", value: own.about }),
+      emailField(own.email),
+      element("div.buttons", element("button.primary", t("Save"))),
     ),
-    toggle("Send and see read receipts", own.receipts !== false, changeReceipts),
+    toggle(t("Send and see read receipts"), own.receipts !== false, changeReceipts),
   ];
 }
 
-function appearanceChoice() {
-  const option = (name) => element("option", { value: name.toLowerCase() }, name);
-  const select = element("select", ["System", "Light", "Dark"].map(option));
-  select.value = preference("appearance") ?? "system";
+/** A list for a preference of this browser. `choices` has the text for each value. */
+function preferenceChoice(label, name, choices, apply) {
+  const option = ([value, text]) => element("option", { value }, text);
+  const select = element("select", Object.entries({ system: t("System"), ...choices }).map(option));
+  select.value = preference(name) ?? "system";
   select.onchange = () => {
-    setPreference("appearance", select.value);
-    applyAppearance();
+    setPreference(name, select.value);
+    apply();
   };
-  return element("label.row", element("span.lines", "Appearance"), select);
+  return element("label.row", element("span.lines", label), select);
+}
+
+function lookControls() {
+  const schemes = { light: t("Light"), dark: t("Dark") };
+  return [
+    preferenceChoice(t("Appearance"), "appearance", schemes, applyAppearance),
+    preferenceChoice(t("Language"), "language", LANGUAGES, () => location.reload()),
+    pageLanguage !== "en" && element("small", t("A language model has translated these texts.")),
+  ];
 }
 
 function openPasswordChange(client) {
   async function submit(passwords, pressed) {
     await client.call("PUT", "/v1/users/me/password", passwords);
     pressed.form.reset();
-    return "Changed. Your other devices are logged out.";
+    return t("Changed. Your other devices are logged out.");
   }
   const secret = (name, autocomplete) => ({ name, autocomplete, type: "password", required: true });
-  const words = { wrong_credentials: "This is not your current password." };
+  const words = { wrong_credentials: t("This is not your current password.") };
   const content = form(
     { submit, words, fieldOf: { wrong_credentials: "old" } },
-    field("Current password", { ...secret("old", "current-password"), autofocus: true }),
-    field("New password", { ...secret("new", "new-password"), hint: PASSWORD_RULE }),
-    element("div.buttons", element("button.primary", "Change password")),
+    field(t("Current password"), { ...secret("old", "current-password"), autofocus: true }),
+    field(t("New password"), { ...secret("new", "new-password"), hint: PASSWORD_RULE }),
+    element("div.buttons", element("button.primary", t("Change password"))),
   );
-  openDialog("Password", content);
+  openDialog(t("Password"), content);
 }
 
 function logOut(client) {
-  const unsent = client.outbox.list().length;
+  const count = client.outbox.list().length;
   const locally = !client.isOnline;
   const warnings = [
-    unsent > 0 && `This deletes ${counted(unsent, "unsent message")}.`,
-    locally && "Without a connection, this device keeps its access until you remove it elsewhere.",
+    count > 0 &&
+      t("This deletes {count} unsent message.|This deletes {count} unsent messages.", { count }),
+    locally &&
+      t("Without a connection, this device keeps its access until you remove it elsewhere."),
   ].filter(Boolean);
   if (warnings.length === 0) return client.logOut();
-  return confirmAction("Log out", warnings.join(" "), () => client.logOut({ locally }));
+  return confirmAction(t("Log out"), warnings.join(" "), () => client.logOut({ locally }));
 }

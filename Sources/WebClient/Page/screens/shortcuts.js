@@ -1,31 +1,32 @@
 import { openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
+import { t } from "../page/texts.js";
 
 const SHORTCUTS = [
-  ["Ctrl K", "Search"],
-  ["Alt ↑ ↓", "Previous or next chat"],
-  ["Alt Shift ↑ ↓", "Previous or next unread chat"],
-  ["Enter", "Send"],
-  ["Shift Enter", "New line"],
-  ["↑", "In the empty field: edit your last message"],
-  ["Shift Tab", "From the field to the messages"],
-  ["↑ ↓", "Walk through messages, chats and results"],
-  ["R", "Reply to the message"],
-  ["E", "Edit the message"],
-  ["+", "React to the message"],
-  ["-", "As an admin: remove reactions to the message"],
-  ["P", "Pin or unpin the message"],
-  ["Delete", "Delete the message for everybody"],
-  ["!", "Report the message"],
-  ["M", "All actions of the message"],
-  ["C", "Copy the text of the message"],
-  ["L", "Copy the link to the message"],
-  ["Esc", "Close"],
-  ["?", "This list"],
+  [t("Ctrl K"), t("Search")],
+  ["Alt ↑ ↓", t("Previous or next chat")],
+  ["Alt Shift ↑ ↓", t("Previous or next unread chat")],
+  ["Enter", t("Send")],
+  ["Shift Enter", t("New line")],
+  ["↑", t("In the empty field: edit your last message")],
+  ["Shift Tab", t("From the field to the messages")],
+  ["↑ ↓", t("Walk through messages, chats and results")],
+  ["R", t("Reply to the message")],
+  ["E", t("Edit the message")],
+  ["+", t("React to the message")],
+  ["-", t("As an admin: remove reactions to the message")],
+  ["P", t("Pin or unpin the message")],
+  ["Delete", t("Delete the message for everybody")],
+  ["!", t("Report the message")],
+  ["M", t("All actions of the message")],
+  ["C", t("Copy the text of the message")],
+  ["L", t("Copy the link to the message")],
+  ["Esc", t("Close")],
+  ["?", t("This list")],
 ];
 
 export function openShortcuts() {
   /** @param {string[]} shortcut */
   const row = ([keys, effect]) => [element("dt", element("kbd", keys)), element("dd", effect)];
-  openDialog("Keyboard shortcuts", element("dl.shortcuts", SHORTCUTS.map(row)));
+  openDialog(t("Keyboard shortcuts"), element("dl.shortcuts", SHORTCUTS.map(row)));
 }

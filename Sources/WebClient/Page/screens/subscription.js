@@ -1,14 +1,17 @@
 // Keeps the browser's Web Push subscription and the device's push token equal.
 import { canNotify } from "../page/notifications.js";
 import { preference, setPreference } from "../page/preferences.js";
+import { t } from "../page/texts.js";
 
-const ONLY_WHILE_OPEN = "Notifications come only while this page is open, because";
+/** @param {string} reason */
+const onlyWhileOpen = (reason) =>
+  t("Notifications come only while this page is open, because {reason}", { reason });
 const REACH_WORDS = {
-  subscribed: "Notifications also come while this page is closed.",
-  offline: "Notifications for a closed page are checked when a server answers.",
-  withoutServer: `${ONLY_WHILE_OPEN} this server does not send them.`,
-  withoutBrowser: `${ONLY_WHILE_OPEN} this browser has no push service or cannot reach it.`,
-  refused: `${ONLY_WHILE_OPEN} this server does not accept this browser's push service.`,
+  subscribed: t("Notifications also come while this page is closed."),
+  offline: t("Notifications for a closed page are checked when a server answers."),
+  withoutServer: onlyWhileOpen(t("this server does not send them.")),
+  withoutBrowser: onlyWhileOpen(t("this browser has no push service or cannot reach it.")),
+  refused: onlyWhileOpen(t("this server does not accept this browser's push service.")),
 };
 
 export function wantsNotifications() {

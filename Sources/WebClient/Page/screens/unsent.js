@@ -2,6 +2,7 @@ import { openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton } from "../page/forms.js";
 import { describeMissingText } from "../page/names.js";
+import { t } from "../page/texts.js";
 
 /**
  * Shows refused messages whose chat the user has left.
@@ -16,9 +17,9 @@ export function openUnsent({ outbox }, messages) {
   }
   const texts = messages.map(({ content }) => describeMissingText(content) ?? content.text);
   const dialog = openDialog(
-    "Not sent",
-    element("small", "You are no longer in the chat. Copy what you want to keep."),
+    t("Not sent"),
+    element("small", t("You are no longer in the chat. Copy what you want to keep.")),
     texts.map((text) => element("p.text", { dir: "auto" }, text)),
-    element("div.buttons", actionButton("Delete", discard, "plain.danger")),
+    element("div.buttons", actionButton(t("Delete"), discard, "plain.danger")),
   );
 }

@@ -9,6 +9,13 @@
  */
 
 const LOCK_WAIT_MILLISECONDS = 3000;
+/** The page replaces them with those of its language. */
+const noticeWords = {
+  unknown: "Open the app to see what is new.",
+  message: "New message",
+  file: "File",
+  files: "# files",
+};
 
 /**
  * Always shows something, because browsers end a subscription whose pushes show nothing.
@@ -22,8 +29,7 @@ export async function showPush(worker, data) {
   } catch (error) {
     console.warn("The notification cannot show its content.", error);
   }
-  const body = "Open the app to see what is new.";
-  const options = { body, tag: "other", icon: "icon.svg", silent: true };
+  const options = { body: noticeWords.unknown, tag: "other", icon: "icon.svg", silent: true };
   const show = () => worker.showNotification("Rookery", options);
   await withLock(show).catch(show);
 }
@@ -48,6 +54,7 @@ export function showNotice(worker, notice) {
   return withLock(async () => {
     const cacheName = `notices ${worker.scope}`;
     const reader = await (await caches.match("reader", { cacheName }))?.json();
+    Object.assign(noticeWords, reader?.words);
     if (!reader || reader.user !== notice.user) return false;
     const options = { icon: "icon.svg", renotify: true, silent: reader.isSilent || null };
     if (notice.kind === "message") {
@@ -87,8 +94,9 @@ async function showMessage(worker, notice, ringing, rung) {
 function wordsOf({ name = "", title = "", text, body, attachments = 0 }) {
   if (body) return { title, body };
   const [sender, group] = [name, title].map((words) => words.replace(/\p{Bidi_C}/gu, "").trim());
-  const files = attachments > 1 ? `${attachments} files` : "File";
-  const content = text || (attachments ? files : "New message");
+  const several = noticeWords.files.replace("#", `${attachments}`);
+  const files = attachments > 1 ? several : noticeWords.file;
+  const content = text || (attachments ? files : noticeWords.message);
   const prefix = group && sender && `${sender}: `;
   return { title: group || sender || "Rookery", body: prefix + content };
 }
