@@ -18,6 +18,7 @@ public enum WebFiles {
             "/screens.js": scripts.addition,
             "/client.js": PageJoiner.withoutComments(joined("client.js", with: "client")),
             "/worker.js": PageJoiner.withoutComments(joined("worker.js", with: "worker")),
+            "/emoji.json": Bytes(page["emoji.json"]),
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
             "/docs/manual.css": joined("manual.css", with: "styles"),

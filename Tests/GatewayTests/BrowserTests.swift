@@ -90,6 +90,12 @@ struct BrowserTests {
         #expect(try download(type: type).headers["Content-Type"] == type)
     }
 
+    @Test(arguments: [("http://127.0.0.1:8081", true), ("http://other.example", false)])
+    mutating func `the pages of the cluster may read files`(origin: String, may: Bool) throws {
+        let response = try download([("Origin", origin)])
+        #expect(response.headers["Access-Control-Allow-Origin"] == (may ? origin : nil))
+    }
+
     @Test mutating func `a file that the client has is not sent again`() throws {
         for tags in [Self.tag, #""b", W/\#(Self.tag)"#, "*"] {
             let response = try download([("If-None-Match", tags), ("Range", "bytes=9-")])

@@ -20,12 +20,14 @@ extension GatewayInstance {
     mutating func checkOrigin(
         of request: HTTPRequest, on connection: ConnectionID
     ) -> OriginCheck {
-        guard !settings.originsAllowed.isEmpty, let origin = request.headers["Origin"] else {
-            return .passes
+        guard let origin = request.headers["Origin"] else { return .passes }
+        if !settings.originsAllowed.contains(where: { $0 == origin }) {
+            guard isOwn(origin, host: request.headers["Host"]) else {
+                return settings.originsAllowed.isEmpty ? .passes : .refused
+            }
+            // A page whose node is down takes its files from another one.
+            guard request.path.hasPrefix("/v1/attachments/") else { return .passes }
         }
-        let isListed = settings.originsAllowed.contains { $0 == origin }
-        guard isListed || isOwn(origin, host: request.headers["Host"]) else { return .refused }
-        guard isListed else { return .passes }
         exchanges[connection]?.origin = origin
         guard request.method == .options else { return .passes }
         var headers: HTTPHeaders = [

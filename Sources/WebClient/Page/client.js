@@ -72,6 +72,7 @@ import { Typing } from "./client/typing.js";
 export { RookeryError };
 
 const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
+const MESSAGE_FILES_MAXIMUM = 16;
 
 /**
  * Logs in, or continues the stored log-in if there are no credentials. That needs no network.
@@ -143,7 +144,7 @@ class Client {
     this.groups = new Groups(context, this.chats, this.people);
     this.messages = new Messages(context);
     this.attachments = new Attachments(context, account);
-    this.outbox = new Outbox(context);
+    this.outbox = new Outbox(context, this.attachments);
     this.drafts = new Drafts(context);
     this.presence = new Presence(context, this.chats, this.contacts);
     this.typing = new Typing(context);
@@ -196,6 +197,21 @@ class Client {
   send(chat, text, fields = {}) {
     this.typing.stop(chat);
     return this.outbox.add(chat, { ...fields, text });
+  }
+
+  /**
+   * Like `send`, with files. The outbox keeps, prepares and uploads them.
+   *
+   * @param {object[]} files Each is a `File`, a result of `attachments.prepare`, or an upload.
+   */
+  async sendFiles(chat, text, files, fields = {}) {
+    const isFile = (file) => (file?.blob ?? file) instanceof Blob || file?.id;
+    if (!Array.isArray(files) || files.length > MESSAGE_FILES_MAXIMUM || !files.every(isFile)) {
+      const message = `files must be an array of up to ${MESSAGE_FILES_MAXIMUM} files`;
+      throw new RookeryError({ code: "invalid_field", field: "files", retry: "no", message });
+    }
+    this.typing.stop(chat);
+    return this.outbox.add(chat, { ...fields, text }, undefined, files);
   }
 
   /**

@@ -59,8 +59,11 @@ export interface UnsentMessage {
   time: number;
   content: P.SendFields & { text: string };
   client_id?: string;
-  error?: Refusal;
+  /** `file` is the index of the file that was refused. */
+  error?: Refusal & { file?: number };
   heldUntil?: number;
+  /** How far the files of `sendFiles` are uploaded, from 0 to 1. */
+  progress?: number;
 }
 
 export interface EventValues {
@@ -123,6 +126,10 @@ export interface Client {
   ): () => void;
   /** Resolves once the message is queued. */
   send(chat: P.ChatID, text: string, fields?: P.SendFields): Promise<UnsentMessage>;
+  /** Like `send`, with up to 16 files. The outbox prepares each `Blob`, and uploads the files. */
+  sendFiles(
+    chat: P.ChatID, text: string, files: (Blob | PreparedFile | Upload)[], fields?: P.SendFields,
+  ): Promise<UnsentMessage>;
   /** Resolves once the cluster has stored the message, and throws its refusal. */
   sendConfirmed(chat: P.ChatID, text: string, fields?: P.SendFields): Promise<P.EntryReference>;
   /** Like `sendConfirmed`, but a repeat for this message and `part` (0 to 4095) adds nothing. */
@@ -196,15 +203,41 @@ export interface Upload {
   size: number;
 }
 
+/** The bytes to upload, and their description for `data.files`. */
+export interface PreparedFile {
+  blob: Blob;
+  name: string;
+  type: string;
+  width?: number;
+  height?: number;
+  /** Where the picture ends in `blob`, and its thumbnail begins. */
+  thumbnail_offset?: number;
+  /** Marks a voice note. */
+  duration_ms?: number;
+}
+
 export interface Attachments {
   isStored(id: string): boolean;
+  /** Removes a picture's metadata. In a browser, it also scales it and adds a thumbnail. */
+  prepare(file: Blob): Promise<PreparedFile>;
+  /** Reads a picture's size from its header, without decoding it. */
+  measure(blob: Blob): Promise<{ width: number; height: number } | undefined>;
   upload(
     file: Blob,
-    options?: { name?: string; signal?: AbortSignal; onProgress?: (bytes: number) => void },
+    options?: {
+      name?: string;
+      /** Continues the upload whose id `onBegin` has reported. */
+      id?: string;
+      signal?: AbortSignal;
+      onBegin?: (id: string) => unknown;
+      onProgress?: (bytes: number) => void;
+    },
   ): Promise<Upload>;
   /** The fields for `send` that attach these uploads. */
   fields<Described extends Upload>(uploads: Described[]): P.EditableFields;
-  download(id: string, options?: { signal?: AbortSignal; bytesMaximum?: number }): Promise<Blob>;
+  download(
+    id: string, options?: { signal?: AbortSignal; bytesMaximum?: number; offset?: number },
+  ): Promise<Blob>;
   list(
     cursor?: string,
   ): Promise<{ attachments: P.StoredFile[]; bytes: number; cursor?: string; done?: boolean }>;
@@ -289,6 +322,7 @@ export interface Messages {
 
 export interface Outbox {
   list(chat?: P.ChatID): UnsentMessage[];
+  file(message: UnsentMessage, index: number): Promise<PreparedFile>;
   retry(message: UnsentMessage): Promise<void>;
   discard(message: UnsentMessage): Promise<void>;
 }

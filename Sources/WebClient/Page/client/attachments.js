@@ -1,5 +1,7 @@
 import { ChunkSize } from "./chunks.js";
 import { RookeryError } from "./errors.js";
+import { measurePicture } from "./formats.js";
+import { prepareFile, refuseUnreadable } from "./pictures.js";
 import { pause } from "./timing.js";
 
 const TRANSFER_MILLISECONDS = 180_000;
@@ -21,14 +23,30 @@ export class Attachments {
     return /^a-[0-9a-f]{16}$/.test(id);
   }
 
-  /** Resolves to `{id, name, type, size}`. `onProgress` gets the number of stored bytes. */
-  async upload(file, { name = file.name, signal, onProgress } = {}) {
+  /** Scales a picture, removes its metadata and adds a thumbnail. Other files stay as they are. */
+  prepare(file) {
+    return prepareFile(file);
+  }
+
+  /** Resolves to the `{width, height}` that a picture's header states, or to `undefined`. */
+  measure(blob) {
+    return measurePicture(blob);
+  }
+
+  /**
+   * Resolves to `{id, name, type, size}`. `onProgress` gets the number of stored bytes. `onBegin`
+   * gets the id, with which a later call can continue the upload.
+   */
+  async upload(file, { name = file.name, id, signal, onBegin, onProgress } = {}) {
     const { type, size } = file;
     name = name?.replace(/\p{Cc}/gu, " ") || "file";
     while (new Blob([name]).size > 255) name = name.replace(/./su, "");
     const { server } = this.#context;
     signal?.throwIfAborted();
-    const { attachment: id } = await server.call("POST", "/v1/attachments", { name, type, size });
+    const isBegun = Boolean(id);
+    if (isBegun && !this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
+    id ||= (await server.call("POST", "/v1/attachments", { name, type, size })).attachment;
+    await onBegin?.(id);
     const chunkSize = new ChunkSize();
     let offset = 0;
     const put = async (body) => {
@@ -37,7 +55,7 @@ export class Attachments {
       onProgress?.(offset);
     };
     await this.#repeat(signal, () => offset, async (isRepeat) => {
-      if (isRepeat) await put();
+      if (isRepeat || isBegun) await put();
       while (offset < size) {
         const chunk = await readChunk(file, offset, chunkSize.bytes);
         const start = performance.now();
@@ -58,16 +76,21 @@ export class Attachments {
     return { attachments: uploads.map(({ id }) => id), data: { files } };
   }
 
-  /** Resolves to a `Blob` with the type that the server gives it. */
-  async download(id, { signal, bytesMaximum } = {}) {
+  /**
+   * Resolves to a `Blob` with the type that the server gives it, from `offset` to the end.
+   *
+   * @param {string} id
+   * @param {{signal?: AbortSignal, bytesMaximum?: number, offset?: number}} [options]
+   */
+  async download(id, { signal, bytesMaximum, offset = 0 } = {}) {
     if (!this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
     const parts = [];
-    let [size, type] = [0, ""];
+    let [size, type, start] = [0, "", offset];
     await this.#repeat(signal, () => size, async () => {
-      const headers = size > 0 ? { Range: `bytes=${size}-` } : {};
+      const headers = start + size > 0 ? { Range: `bytes=${start + size}-` } : {};
       const response = await this.#fetch(id, { headers, signal });
       const reader = response.body.getReader();
-      if (response.status !== 206) size = parts.length = 0;
+      if (response.status !== 206) start = size = parts.length = 0;
       if (size + Number(response.headers.get("Content-Length")) > bytesMaximum) {
         await reader.cancel();
         throw new RookeryError({ code: "too_large", retry: "no" });
@@ -75,7 +98,7 @@ export class Attachments {
       type = response.headers.get("Content-Type");
       for (let part; (part = (await reader.read()).value); size += part.length) parts.push(part);
     });
-    return new Blob(parts, { type });
+    return new Blob(parts).slice(offset - start, size, type ?? "");
   }
 
   /** Resolves to a page of the user's uploads: `{attachments, bytes, cursor, done}`. */
@@ -98,7 +121,7 @@ export class Attachments {
     const { link } = this.#context;
     const { endpoints } = this.#account;
     for (let failures = 0, isRepeat = false; ; isRepeat = true) {
-      const [before, url] = [position(), endpoints.urls[0]];
+      const [before, url] = [position(), endpoints.all[0]];
       try {
         signal?.throwIfAborted();
         return await transfer(isRepeat);
@@ -116,7 +139,7 @@ export class Attachments {
   async #fetch(path, options, mayRefresh = true) {
     const { endpoints, token } = this.#account;
     const ends = [options.signal, this.#context.link.signal].filter(Boolean);
-    const response = await fetch(`${endpoints.urls[0]}/v1/attachments/${path}`, {
+    const response = await fetch(`${endpoints.all[0]}/v1/attachments/${path}`, {
       ...options,
       headers: { ...options.headers, Authorization: `Bearer ${token}` },
       signal: AbortSignal.any([...ends, AbortSignal.timeout(TRANSFER_MILLISECONDS)]),
@@ -124,6 +147,7 @@ export class Attachments {
     if (response.ok) return response;
     // Older nodes advise against repeating a request that was too slow.
     if (response.status === 408) throw RookeryError.offline("the request took too long");
+    if (response.status === 416) throw new RookeryError({ code: "not_found", retry: "no" });
     // The error pages of proxies are not JSON, and count as a lost connection.
     const error = new RookeryError(await response.json());
     if (response.status !== 401 || !mayRefresh) throw error;
@@ -134,7 +158,5 @@ export class Attachments {
 
 /** `fetch` would report a file that has changed as a lost connection. */
 function readChunk(file, offset, bytes) {
-  return file.slice(offset, offset + bytes).arrayBuffer().catch(({ message }) => {
-    throw new RookeryError({ code: "unreadable", retry: "no", message });
-  });
+  return file.slice(offset, offset + bytes).arrayBuffer().catch(refuseUnreadable);
 }

@@ -27,7 +27,7 @@ export async function confirmation(context, outbox, message) {
 }
 
 /**
- * Waits for queued messages until the cluster has confirmed none for `milliseconds`. Throws if some
+ * Waits for queued messages until the cluster has stored nothing for `milliseconds`. Throws if some
  * are left, unless a database keeps them for the next client.
  *
  * @param {import("./waiting.js").Context} context
@@ -36,11 +36,12 @@ export async function confirmation(context, outbox, message) {
  */
 export async function flushMessages(context, messages, milliseconds) {
   let end = performance.now() + milliseconds;
-  const stop = context.events.on("sent", () => (end = performance.now() + milliseconds));
+  const extend = () => (end = performance.now() + milliseconds);
+  const subscriptions = ["sent", "progress"].map((name) => context.events.on(name, extend));
   while (messages.some(isOnItsWay) && !context.link.isStopped && performance.now() < end) {
     await nextEvent(context, "outbox", { milliseconds: end - performance.now() });
   }
-  stop();
+  for (const stop of subscriptions) stop();
   const unsent = messages.filter((message) => !message.isGone);
   if (unsent.length === 0 || context.store.name) return;
   const reason = unsent[0].error?.message ?? "no answer in time";

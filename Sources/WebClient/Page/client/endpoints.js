@@ -18,14 +18,19 @@ export class Endpoints {
 
   get urls() {
     // Browsers show HTTP answers of other nodes only to listed origins, so the app must name them.
-    const urls = new Set([...this.#given, ...(globalThis.location ? [] : this.#known())]);
+    return this.all.filter((url) => !globalThis.location || this.#given.includes(url));
+  }
+
+  /** For files, which every node also gives to the pages of the other nodes. */
+  get all() {
+    const urls = new Set([...this.#given, ...this.#known()]);
     const rank = (/** @type {string} */ url) => this.#failed.indexOf(url);
     return [...urls].sort((left, right) => rank(left) - rank(right));
   }
 
   /** @param {string} url Is tried last from now on. */
   avoid(url) {
-    const others = this.urls.filter((other) => other !== url && this.#failed.includes(other));
+    const others = this.all.filter((other) => other !== url && this.#failed.includes(other));
     this.#failed = [...others, url];
   }
 

@@ -1,6 +1,7 @@
 import { RookeryError } from "./errors.js";
 import { createClientID, randomHex, timeOfClientID } from "./identifiers.js";
 import { afterPaint, pause } from "./timing.js";
+import { UnsentFiles } from "./unsent-files.js";
 
 /** Messages of one chat that are sent without waiting for answers. */
 const BATCH_MESSAGES = 10;
@@ -19,15 +20,18 @@ const HOLD_MILLISECONDS_MINIMUM = 1000;
  * A message is `{key, chat, time, content, client_id, error}`. `content` has the fields of the
  * `send` frame. `client_id` is stored before the first attempt, so a repeat adds nothing. A
  * message with an `error` was refused, and waits for `retry` or `discard`. One with `heldUntil`
- * is sent again at that time, as slow mode or another rate limit asks.
+ * is sent again at that time, as slow mode or another rate limit asks. One with `uploads`
+ * waits until these are done, and has a `progress` from 0 to 1.
  */
 export class Outbox {
   #context;
+  #files;
   #messages = new Map();
   #busyChats = new Set();
   #isClosed = false;
 
-  constructor(context) {
+  constructor(context, attachments) {
+    this.#files = new UnsentFiles(context, attachments);
     const { events } = (this.#context = context);
     events.onSession(() => events.background(this.restore()));
     events.on("closing", () => (this.#isClosed = true));
@@ -54,22 +58,31 @@ export class Outbox {
   }
 
   /** See `client.send`. Throws if the store cannot keep the message. */
-  async add(chat, content, client_id) {
+  async add(chat, content, client_id, files = []) {
     if (this.#isClosed) throw RookeryError.offline("the client is closed");
     // Times order the messages, so they rise even if the clock goes back.
     const time = Math.max(Date.now(), (this.list().at(-1)?.time ?? 0) + 1);
     const message = { key: `outbox/${randomHex(16)}`, chat, time, content };
     if (client_id) Object.assign(message, { client_id, isAnswer: true });
+    if (files.length > 0) Object.assign(message, this.#files.describe(content, files));
     const stored = this.#context.store.put(message.key, message);
+    const filesStored = this.#files.keep(message, files);
     this.#take(message);
     try {
       await stored;
+      await filesStored;
     } catch (error) {
+      this.#files.delete(message);
       this.#take({ ...message, isGone: true });
       throw error;
     }
     this.#context.link.broadcast("outbox changed", message);
     return message;
+  }
+
+  /** Resolves to a file of `sendFiles`, in the form that `attachments.prepare` gives it. */
+  file(message, index) {
+    return this.#files.read(message.uploads?.[index] ?? {});
   }
 
   /** Sends a refused message again. */
@@ -79,6 +92,7 @@ export class Outbox {
 
   /** Deletes an unsent message. One that is already on its way may still arrive. */
   async discard(message) {
+    this.#files.delete(message);
     await this.#context.store.delete(message.key);
     this.#publish({ ...message, isGone: true });
   }
@@ -99,6 +113,7 @@ export class Outbox {
     const message = Object.assign(this.#messages.get(update.key) ?? update, update);
     if (message.isGone) this.#messages.delete(message.key);
     else this.#messages.set(message.key, message);
+    if (message.isGone) this.#files.forget(message);
     if (message.seq) this.#context.events.emit("sent", message);
     this.#changed(message.chat);
   }
@@ -116,7 +131,10 @@ export class Outbox {
       while (link.isHolder && link.isOnline) {
         const waiting = this.list(chat).filter((message) => !message.error);
         if (waiting.length === 0) return;
-        await this.#sendBatch(waiting.slice(0, BATCH_MESSAGES), link.session);
+        const batch = waiting.slice(0, BATCH_MESSAGES);
+        const end = batch.findIndex(({ uploads }) => uploads?.some(({ isDone }) => !isDone));
+        if (end === 0) await this.#upload(batch[0]);
+        else await this.#sendBatch(end < 0 ? batch : batch.slice(0, end), link.session);
       }
     } catch (error) {
       // The store failed, and the messages still wait.
@@ -124,6 +142,25 @@ export class Outbox {
       throw error;
     } finally {
       this.#busyChats.delete(chat);
+    }
+  }
+
+  /** Ends with the session, since the next one may be on another node or in another tab. */
+  async #upload(message) {
+    const { events } = this.#context;
+    const lifetime = new AbortController();
+    const subscriptions = [
+      events.on("status", () => lifetime.abort()),
+      events.on("outbox", () => message.isGone && lifetime.abort()),
+    ];
+    const { signal } = lifetime;
+    const save = async (changes) => signal.aborted || this.#update(message, () => changes);
+    try {
+      await this.#files.uploadNext(message, signal, save);
+    } catch (error) {
+      await this.#handleRefusal(message, error);
+    } finally {
+      for (const stop of subscriptions) stop();
     }
   }
 

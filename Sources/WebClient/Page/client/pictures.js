@@ -1,0 +1,96 @@
+// Makes a picture fit for sending: scaled, without metadata, and with a thumbnail.
+import { RookeryError } from "./errors.js";
+import { readPicture } from "./formats.js";
+
+/**
+ * The bytes to upload, and their description for `data.files`.
+ *
+ * @typedef {{blob: Blob, name: string, type: string, width?: number, height?: number,
+ *     thumbnail_offset?: number, duration_ms?: number}} PreparedFile
+ * @typedef {{blob: Blob, width: number, height: number}} EncodedPicture
+ */
+
+const SOURCE_LIMITS = { pixels: 65e6, bytes: 128 << 20 };
+const PICTURE_LIMITS = { pixels: 4e6, bytes: 2e6, quality: 0.85 };
+const THUMBNAIL_LIMITS = { pixels: 640 * 480, bytes: 80_000, quality: 0.7 };
+
+/** @type {WeakMap<Blob, Promise<PreparedFile>>} */
+const preparedFiles = new WeakMap();
+/** @type {Promise<unknown>} A decoded photo is large, so only one is in memory at a time. */
+let lastPreparation = Promise.resolve();
+
+/** @param {Blob & {name?: string}} blob */
+export function prepareFile(blob) {
+  const file = { blob, name: blob.name ?? "file", type: blob.type };
+  if (!/^image\/(?!svg)/.test(blob.type)) return Promise.resolve(file);
+  const prepared = preparedFiles.get(blob) ?? lastPreparation.then(() => preparePicture(file));
+  preparedFiles.set(blob, prepared);
+  lastPreparation = Promise.allSettled([lastPreparation, prepared]).then(Boolean);
+  return prepared;
+}
+
+/** @type {(failure: {message: string}) => never} */
+export function refuseUnreadable({ message }) {
+  throw new RookeryError({ code: "unreadable", retry: "no", message });
+}
+
+/** @type {(file: PreparedFile) => Promise<PreparedFile>} */
+async function preparePicture({ blob, name, type }) {
+  const asFile = { blob, name, type: "application/octet-stream" };
+  if (blob.size > SOURCE_LIMITS.bytes) return asFile;
+  const found = await readPicture(blob).catch(refuseUnreadable);
+  if (!found?.width) return asFile;
+  const { width, height, isAnimated, clean } = found;
+  const cleaned = () => (clean ? blobOfBytes(clean, type) : blob);
+  if (isAnimated || width * height > SOURCE_LIMITS.pixels || !globalThis.OffscreenCanvas) {
+    return clean ? { blob: cleaned(), name, type, width, height } : asFile;
+  }
+  let bitmap;
+  try {
+    bitmap = await createImageBitmap(blob);
+    const fits = width * height <= PICTURE_LIMITS.pixels && blob.size <= PICTURE_LIMITS.bytes;
+    const picture = fits && clean?.length === blob.size
+      ? { blob: cleaned(), width, height }
+      : await encodePicture(bitmap, type, PICTURE_LIMITS);
+    const { size, type: newType } = picture.blob;
+    if (newType !== type) name = `${name.replace(/\.\w+$/, "")}.${newType.slice(6)}`;
+    if (size <= THUMBNAIL_LIMITS.bytes) return { ...picture, name, type: newType };
+    // Decoders stop at the end of the picture, so one attachment can hold both.
+    const thumbnail = await encodePicture(bitmap, newType, THUMBNAIL_LIMITS);
+    const both = new Blob([picture.blob, thumbnail.blob], { type: newType });
+    return { ...picture, blob: both, name, type: newType, thumbnail_offset: size };
+  } catch (error) {
+    console.info("The picture cannot be decoded, so it is sent as a file.", error);
+    return { ...asFile, blob: cleaned() };
+  } finally {
+    bitmap?.close();
+  }
+}
+
+/** @type {(characters: string, type: string) => Blob} */
+function blobOfBytes(characters, type) {
+  const bytes = new Uint8Array(characters.length).map((_, at) => characters.charCodeAt(at));
+  return new Blob([bytes], { type });
+}
+
+/**
+ * A PNG stays one if it fits. All else becomes a JPEG, which shrinks until it fits.
+ *
+ * @param {ImageBitmap} bitmap
+ * @param {string} type
+ * @param {typeof PICTURE_LIMITS} limits
+ * @returns {Promise<EncodedPicture>}
+ */
+async function encodePicture(bitmap, type, { pixels, bytes, quality }) {
+  const scale = Math.min(1, Math.sqrt(pixels / bitmap.width / bitmap.height));
+  const [width, height] = [bitmap.width, bitmap.height].map((side) => Math.ceil(side * scale));
+  const canvas = new OffscreenCanvas(width, height);
+  const pen = /** @type {OffscreenCanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  const isPNG = type === "image/png";
+  Object.assign(pen, { fillStyle: "white", imageSmoothingQuality: "high" });
+  if (!isPNG) pen.fillRect(0, 0, width, height);
+  pen.drawImage(bitmap, 0, 0, width, height);
+  const blob = await canvas.convertToBlob({ type: isPNG ? type : "image/jpeg", quality });
+  if (blob.size <= bytes) return { blob, width, height };
+  return encodePicture(bitmap, "", { pixels: isPNG ? pixels : pixels / 2, bytes, quality });
+}
