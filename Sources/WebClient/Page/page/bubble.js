@@ -1,20 +1,27 @@
 import { messageActions } from "./actions.js";
 import { avatar, nameLine, userLook } from "./avatars.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
-import { fileView } from "./files.js";
+import { fileViews, shapeFrame } from "./files.js";
 import { actionButton } from "./forms.js";
 import { deliveryIcon, icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
+import { isPicture, isolated } from "./names.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
+import { t } from "./texts.js";
 import { clockTime, exactTime } from "./times.js";
-import { formatText } from "./words.js";
+import { uploadRefusals } from "./uploads.js";
+import { formatText, plainText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
-const SEND_REFUSALS = { not_allowed: "You cannot write in this chat." };
+const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };
 const MENU_KEY = "M";
+
+function isUploading(unsent) {
+  return Boolean(unsent?.uploads && !unsent.client_id);
+}
 
 /** The sender and the start of a message, above a reply to it. */
 export function quotation(client, entry) {
@@ -36,7 +43,9 @@ export class Bubble {
   #sender = element("div");
   #files;
   #fileIDs;
-  #text = element("span.text");
+  #album = {};
+  #forwarded = null;
+  #text = element("div.text");
   #stamp = element("span.stamp", { dir: "ltr" });
   #refusal = element("div.refusal");
 
@@ -59,17 +68,20 @@ export class Bubble {
   /** `quoted` is the message that this one replies to, if it is known. */
   draw(item, { isFirst, isLast, quoted }) {
     const { isOwn, unsent, deleted, edited, reactions } = (this.#item = item);
-    const name = isOwn ? "You" : fullName(this.#context.client, item.from);
+    const name = isOwn ? t("You") : fullName(this.#context.client, item.from);
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
     setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: unsent?.error });
     fillIfChanged(this.#text, [edited, deleted], () => this.#textNodes());
     if (item.attachments || this.#files) this.#drawFiles(item);
-    this.#drawStamp(isBot ? `${name} (bot)` : name);
+    if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();
+    this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
     if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
     if (reactions || this.#reactions) this.#drawReactions();
-    const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq];
+    const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq, isUploading(unsent)];
     if (isOwn) fillIfChanged(this.#refusal, delay, () => unsent && this.#unsentControls(unsent));
+    const bar = unsent?.progress && this.#refusal.querySelector("progress");
+    if (bar) bar.value = unsent.progress;
     if (isOwn || !this.#isInGroup) return;
     const look = { ...userLook(this.#context.client, item.from), isOnline: false };
     const sender = () => isFirst && nameLine(`b.sender.${look.tone}`, look);
@@ -95,7 +107,7 @@ export class Bubble {
   get #actions() {
     const actions = messageActions(this.#context, this.#item);
     const run = () => withScreens((screens) => screens.openMessageMenu(actions));
-    const menu = { key: MENU_KEY, icon: "more", label: "More actions", run, isTool: true };
+    const menu = { key: MENU_KEY, icon: "more", label: t("More actions"), run, isTool: true };
     return actions.length > 0 ? [...actions, menu] : [];
   }
 
@@ -131,10 +143,11 @@ export class Bubble {
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
     const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
     fillIfChanged(this.#stamp, [name, time, delivery, deleted, edited, isPinned], () => {
-      const moment = `${edited && !deleted ? "edited " : ""}${clockTime(time)}`;
-      const words = describeMissingText(this.#item) ?? text.slice(0, 500);
+      const clock = clockTime(time);
+      const moment = edited && !deleted ? t("edited {time}", { time: clock }) : clock;
+      const words = describeMissingText(this.#item) ?? plainText(text.slice(0, 500));
       this.node.ariaLabel = `${name}, ${moment}: ${words}`;
-      const pin = isPinned && icon("pinned", "pinned");
+      const pin = isPinned && icon("pinned", t("pinned"));
       return [pin, element("time", moment), delivery && deliveryIcon(delivery)];
     });
   }
@@ -147,10 +160,22 @@ export class Bubble {
     if (message.more && ids === this.#fileIDs) return;
     this.#fileIDs = ids;
     const files = filesOf(message);
-    fillIfChanged(this.#files, files, () => {
+    const { unsent, edited } = message;
+    // The views stay while the files of an own message get their ids.
+    const isKept = (unsent || this.#album.isKept) && !edited && files.length > 0;
+    const state = isKept ? files.map(isPicture) : files;
+    const album = { client: this.#context.client, files, unsent, isKept };
+    fillIfChanged(this.#files, state, () => {
       this.#isTabStop = null;
-      return files.map((file) => fileView(this.#context.client, file));
+      return fileViews((this.#album = album));
     });
+    Object.assign(this.#album, album);
+    shapeFrame(this.#files);
+  }
+
+  #drawForwarded() {
+    if (!this.#forwarded) this.#sender.after((this.#forwarded = element("small", t("Forwarded"))));
+    this.#forwarded.hidden = Boolean(this.#item.deleted);
   }
 
   #drawReactions() {
@@ -177,7 +202,7 @@ export class Bubble {
       if (this.#files) this.#drawFiles(whole);
       this.node.focus({ preventScroll: true });
     };
-    const rest = isFolded && ["… ", actionButton("Show all", unfold, "link")];
+    const rest = isFolded && ["… ", actionButton(t("Show all"), unfold, "link")];
     return [formatText(text.slice(0, FOLDED_LENGTH)), rest];
   }
 
@@ -187,7 +212,7 @@ export class Bubble {
     const state = quoted && [fullName(client, quoted.from), quoted.edited, quoted.deleted];
     fillIfChanged(this.#quote, state, () => {
       if (quoted) return quotation(client, quoted);
-      return [element("b.line", "Reply"), element("span.line", "to an earlier message")];
+      return [element("b.line", t("Reply")), element("span.line", t("to an earlier message"))];
     });
   }
 
@@ -203,22 +228,39 @@ export class Bubble {
     await outbox.retry(unsent);
   }
 
-  #unsentControls(unsent) {
+  async #rewrite(unsent) {
     const { outbox } = this.#context.client;
+    const { content } = unsent;
+    // Discarding the message deletes the uploads of an unfinished one.
+    const take = (file, index) =>
+      isUploading(unsent) && unsent.uploads[index].key ? outbox.file(unsent, index) : file;
+    const files = await Promise.allSettled(filesOf(content).map(take));
+    this.#context.rewrite(content.text, files.flatMap(({ value }) => value ?? []));
+    await outbox.discard(unsent);
+  }
+
+  #explainRefusal({ error, content }) {
+    const file = filesOf(content)[error.file];
+    if (!file) return explain(error, SEND_REFUSALS);
+    return `${isolated(file.name)}: ${explain(error, uploadRefusals(this.#context.client))}`;
+  }
+
+  #unsentControls(unsent) {
     const { error, heldUntil, seq } = unsent;
+    const discard = () => this.#context.client.outbox.discard(unsent);
+    if (isUploading(unsent) && !error) {
+      const bar = element("progress", { value: 0, "aria-label": t("Uploading") });
+      return element("div.marked", bar, actionButton(t("Cancel"), discard, "link"));
+    }
     if (seq || !(error || heldUntil)) return [];
-    const rewrite = () => {
-      this.#context.rewrite(unsent.content.text, filesOf(unsent.content));
-      return outbox.discard(unsent);
-    };
     const reason = error
-      ? `Not sent. ${explain(error, SEND_REFUSALS)}`
-      : `Will be sent at ${exactTime(heldUntil)}.`;
+      ? `${t("Not sent.")} ${this.#explainRefusal(unsent)}`
+      : t("Will be sent at {time}.", { time: exactTime(heldUntil) });
     return [
       element("p", { role: "alert" }, reason),
-      error && actionButton("Try again", () => this.#retry(unsent), "link"),
-      actionButton("Change", rewrite, "link"),
-      actionButton("Delete", () => outbox.discard(unsent), "link"),
+      error && actionButton(t("Try again"), () => this.#retry(unsent), "link"),
+      actionButton(t("Change"), () => this.#rewrite(unsent), "link"),
+      actionButton(t("Delete"), discard, "link"),
     ];
   }
 }

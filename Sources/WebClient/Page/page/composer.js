@@ -1,13 +1,19 @@
 import { quotation } from "./bubble.js";
 import { showFailure, showToast } from "./dialogs.js";
 import { element, fill, fillIfChanged, isTouchScreen, setAttributes } from "./elements.js";
-import { emojiPicker } from "./emoji.js";
 import { button, problem } from "./forms.js";
 import { iconButton } from "./icons.js";
+import { withScreens } from "./loader.js";
 import { Mentions } from "./mentions.js";
 import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
-import { chosenFiles, fileInput } from "./uploads.js";
+import { t } from "./texts.js";
+import { fileInput } from "./uploads.js";
+
+/** The browser would take the field's direction from the name in a mention. */
+const RIGHT_TO_LEFT_AFTER_MENTIONS = /^(@\S+\s+)+\P{L}*[\u0590-\u08ff]/u;
+/** Chosen files stay while another chat is open. */
+const traysOfChats = new Map();
 
 /** The field for a new message, with its draft and the message that it replies to, or an edit. */
 export class Composer {
@@ -21,9 +27,7 @@ export class Composer {
   #editedEntry = null;
   #isBlocked = false;
   #buttons;
-  #files;
-  /** Whether the message goes out when its uploads finish. Any change ends the wait. */
-  #isWaiting = false;
+  #files = element("div");
   #limit = element("p.limit", { id: "limit", "aria-live": "polite" });
   #reply = element("div.reply");
   #problem = element("div");
@@ -44,30 +48,33 @@ export class Composer {
     this.#chat = chat;
     this.#log = log;
     this.#mentions = new Mentions(client, members, this.#input, (text) => this.insert(text));
-    const send = iconButton("send", "Send", {
+    const send = iconButton("send", t("Send"), {
       class: "icon send",
       onclick: () => this.#send(),
       // The field keeps the focus, so a phone's keyboard stays open.
       onmousedown: (event) => event.preventDefault(),
     });
-    const emoji = emojiPicker((text) => this.insert(text));
+    const emoji = iconButton("emoji", t("Emoji"), {
+      onclick: () => withScreens((screens) => screens.openEmoji((text) => this.insert(text))),
+    });
+    const voice = iconButton("microphone", t("Record a voice note"), {
+      class: "icon voice",
+      hidden: !navigator.mediaDevices,
+      onclick: () => withScreens((screens) => screens.openRecorder((note) => this.#send([note]))),
+    });
     const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
-    const attach = iconButton("clip", "Attach files", { onclick: () => chooser.click() });
-    this.#files = chosenFiles(client, chat);
-    this.#files.onChange = (change) => {
-      if (change === "removed") this.attach([]);
-      else if (this.#isWaiting) this.#send();
-    };
-    const controls = element("div.controls", this.#input, attach, chooser, emoji, send);
-    const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files.node];
-    this.#buttons = [attach, emoji[0], send];
+    const attach = iconButton("clip", t("Attach files"), { onclick: () => chooser.click() });
+    fill(this.#files, traysOfChats.get(chat)?.node);
+    const controls = element("div.controls", this.#input, attach, chooser, emoji, voice, send);
+    const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files];
+    this.#buttons = [attach, emoji, voice, send];
     this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
   }
 
   setTitle(title) {
-    const label = `Message ${title}`;
+    const label = t("Message {name}", { name: title });
     setAttributes(this.#input, { placeholder: label, "aria-label": label });
   }
 
@@ -92,14 +99,13 @@ export class Composer {
 
   attach(files) {
     this.focus();
-    const refusal = !this.#input.readOnly && this.#files.add(files);
-    this.#showProblem(refusal);
+    if (!this.#input.readOnly) this.#addFiles(files);
   }
 
   /** Takes back the content of a message that was not sent. */
-  restore(text, uploads) {
+  restore(text, files) {
     this.insert(text);
-    this.#showProblem(this.#files.add(uploads));
+    if (files.length > 0) this.#addFiles(files);
   }
 
   /** Makes the next message a reply to `entry`, or with `null` an ordinary one. */
@@ -108,7 +114,7 @@ export class Composer {
     this.focus();
     this.#showProblem();
     this.#repliedEntry = entry;
-    const cancel = iconButton("close", "Cancel the reply", { onclick: () => this.replyTo(null) });
+    const cancel = iconButton("close", t("Cancel the reply"), { onclick: () => this.replyTo(null) });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
   }
 
@@ -120,17 +126,15 @@ export class Composer {
 
   close() {
     this.#stopListening();
-    this.#files.onChange = null;
-    if (this.#isWaiting) showToast("Not sent yet. The files wait in their chat.", 6000);
     this.#client.typing.stop(this.#chat);
   }
 
   #beginEdit(entry, text) {
     this.replyTo(null);
     this.#editedEntry = entry;
-    const cancel = iconButton("close", "Cancel the edit", { onclick: () => this.#endEdit() });
+    const cancel = iconButton("close", t("Cancel the edit"), { onclick: () => this.#endEdit() });
     const words = element("span.line", { dir: "auto" }, messageExcerpt(entry));
-    fill(this.#reply, element("div.quote", element("b.line", "Edit message"), words), cancel);
+    fill(this.#reply, element("div.quote", element("b.line", t("Edit message")), words), cancel);
     fill(this.#refusedEdit);
     this.#input.value = text;
     this.#showDraft();
@@ -157,9 +161,9 @@ export class Composer {
         return edit();
       });
     } catch (error) {
-      const reason = `Not edited. ${explain(error)} `;
+      const reason = `${t("Not edited.")} ${explain(error)} `;
       if (!this.node.isConnected) return showToast(reason, 6000);
-      const again = button("Edit again", () => this.#beginEdit(entry, text), "link");
+      const again = button(t("Edit again"), () => this.#beginEdit(entry, text), "link");
       fill(this.#refusedEdit, problem([reason, again]));
     }
   }
@@ -174,6 +178,8 @@ export class Composer {
   #showDraft() {
     const draft = this.#editedEntry ? this.#input.value : this.#client.drafts.get(this.#chat);
     if (this.#input.value !== draft) this.#input.value = draft;
+    const dir = RIGHT_TO_LEFT_AFTER_MENTIONS.test(draft.slice(0, 200)) ? "rtl" : "auto";
+    setAttributes(this.#input, { dir });
     if (CSS.supports("field-sizing", "content")) return;
     this.#input.style.height = "";
     if (draft) this.#input.style.height = `${this.#input.scrollHeight + 2}px`;
@@ -190,7 +196,6 @@ export class Composer {
   }
 
   #showProblem(text) {
-    this.#isWaiting = false;
     fill(this.#problem, text && problem(text));
   }
 
@@ -202,12 +207,13 @@ export class Composer {
     this.attach([...files]);
   }
 
-  #waitForUploads() {
-    if (this.#files.items.some((item) => item.hasFailed)) {
-      return this.#showProblem("Remove the files that were not uploaded.");
-    }
-    this.#isWaiting = true;
-    fill(this.#problem, element("p.limit", { role: "status" }, "Will be sent after the upload."));
+  #addFiles(files) {
+    withScreens(({ FileTray }) => {
+      const tray = traysOfChats.get(this.#chat) ?? new FileTray(this.#client);
+      traysOfChats.set(this.#chat, tray);
+      fill(this.#files, tray.node);
+      this.#showProblem(tray.add(files));
+    });
   }
 
   #handleKey(event) {
@@ -221,21 +227,23 @@ export class Composer {
     event.preventDefault();
   }
 
-  async #send() {
+  async #send(recorded = []) {
     const text = this.#input.value.trim();
-    const files = this.#editedEntry ? this.#editedEntry.attachments : this.#files.items;
-    if (!(text || files?.length) || this.#input.readOnly) return;
+    const tray = traysOfChats.get(this.#chat);
+    const attached = this.#editedEntry ? this.#editedEntry.attachments : tray?.items;
+    if (recorded.length > 0 && (this.#editedEntry || this.#input.readOnly)) {
+      return this.#addFiles(recorded);
+    }
+    if (!(text || attached?.length || recorded.length) || this.#input.readOnly) return;
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
-    if (files.some((item) => !item.upload)) return this.#waitForUploads();
-    const uploads = this.#files.take();
+    const files = [...recorded, ...(tray?.take() ?? [])];
     const fields = {
-      ...this.#client.attachments.fields(uploads),
       ...this.#mentions.fieldsFor(text),
       reply_to: this.#repliedEntry?.seq,
       seen: this.#log.lastVisibleSeq || undefined,
     };
-    const queued = this.#client.send(this.#chat, text, fields);
+    const queued = this.#client.sendFiles(this.#chat, text, files, fields);
     this.#log.reveal();
     if (this.#repliedEntry) this.replyTo(null);
     this.focus();
@@ -247,7 +255,7 @@ export class Composer {
     try {
       await queued;
     } catch (error) {
-      this.restore(text, uploads);
+      this.restore(text, files);
       this.#showProblem(explain(error));
     }
     removeEventListener("beforeunload", warn);

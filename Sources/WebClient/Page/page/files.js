@@ -1,127 +1,43 @@
-// The files of a message. What its sender says about them only chooses the look.
-import { openDialog } from "./dialogs.js";
-import { element, setAttributes } from "./elements.js";
-import { button } from "./forms.js";
-import { icon } from "./icons.js";
-import { fileSize, isPicture, isolated } from "./names.js";
-import { explain } from "./refusals.js";
+// Reserves the space for a message's files. `screens/file-view.js` fills it.
+import { element } from "./elements.js";
+import { keepScreens } from "./loader.js";
+import { isPicture } from "./names.js";
 
-/** A larger picture is only loaded on a click. */
+/** Larger pictures are only loaded or decoded on a click. */
 export const PICTURE_BYTES_MAXIMUM = 10 << 20;
-const PICTURE_PIXELS = 320;
-const DOWNLOAD_REFUSALS = { not_found: "This file is gone.", too_large: "Too large to show" };
+const PICTURE_PIXELS_MAXIMUM = 4096 * 4096;
+const FRAME_PIXELS = 320;
 
-/** One file. It ends its download and releases its bytes when it leaves the page. */
-class FileView extends HTMLElement {
-  #client;
-  #file;
-  #detail = element("small", { "aria-live": "off" });
-  #button;
-  #action = "Save";
-  #address;
-  #type;
-  #lifetime = new AbortController();
-  #observer;
+/** The `{album, index}` of each view. */
+export const placesOfViews = new WeakMap();
 
-  show(client, file) {
-    this.#client = client;
-    this.#file = file;
-    const name = element("b.line", isolated(file.name));
-    const content = [icon("file"), element("span.lines", name, this.#detail)];
-    this.#button = this.appendChild(button(content, () => this.#open(), "row.file"));
-    if (!client.attachments.isStored(file.id)) {
-      this.#button.disabled = true;
-      this.#detail.textContent = "This app cannot open this file.";
-      return this;
-    }
-    if (/^(audio|video)\//.test(file.type)) this.#action = "Play";
-    if (isPicture(file) && !(file.size > PICTURE_BYTES_MAXIMUM)) this.#reserveSpace();
-    this.#describe();
-    return this;
-  }
-
-  disconnectedCallback() {
-    // A row that only moves is back by then.
-    queueMicrotask(() => {
-      if (this.isConnected) return;
-      this.#lifetime.abort();
-      this.#observer?.disconnect();
-      URL.revokeObjectURL(this.#address);
-    });
-  }
-
-  #describe(remark = this.#action) {
-    this.#detail.textContent = [fileSize(this.#file.size), remark].filter(Boolean).join(" · ");
-  }
-
-  #reserveSpace() {
-    const { width = PICTURE_PIXELS, height = 240 } = this.#file;
-    const ratio = Math.min(Math.max(width / height || 1, 0.5), 2.5);
-    const pixels = Math.max(Math.min(width, PICTURE_PIXELS, PICTURE_PIXELS * ratio), 160);
-    Object.assign(this.#button.style, { width: `${pixels}px`, aspectRatio: ratio });
-    this.#button.classList.add("framed");
-    this.#action = "Open";
-    const onChange = async (changes) => {
-      if (!changes.at(-1).isIntersecting) return;
-      this.#observer.disconnect();
-      if (await this.#load(PICTURE_BYTES_MAXIMUM)) this.#present();
-    };
-    this.#observer = new IntersectionObserver(onChange, { scrollMargin: "400px" });
-    this.#observer.observe(this);
-  }
-
-  /** Resolves to whether the bytes are there. */
-  async #load(bytesMaximum) {
-    if (this.#address || this.#button.ariaBusy) return Boolean(this.#address);
-    const { signal } = this.#lifetime;
-    this.#button.ariaBusy = "true";
-    this.#describe("Loading …");
-    try {
-      const blob = await this.#client.attachments.download(this.#file.id, { signal, bytesMaximum });
-      signal.throwIfAborted();
-      this.#address = URL.createObjectURL(blob);
-      this.#file = { ...this.#file, size: blob.size };
-      [this.#type] = blob.type.split("/");
-      this.#describe();
-    } catch (error) {
-      if (!signal.aborted) this.#detail.textContent = explain(error, DOWNLOAD_REFUSALS);
-    }
-    this.#button.ariaBusy = null;
-    return Boolean(this.#address);
-  }
-
-  #present() {
-    const src = this.#address;
-    const offerSaving = () => this.#describe((this.#action = "Save"));
-    const onerror = ({ target }) => {
-      target.remove();
-      offerSaving();
-    };
-    if (this.#action === "Open" && this.#type === "image") {
-      return this.#button.append(element("img", { src, alt: "", onerror }));
-    }
-    if (this.#action === "Play" && ["audio", "video"].includes(this.#type)) {
-      const player = element(this.#type, { src, controls: true, autoplay: true, onerror });
-      setAttributes(player, { "aria-label": this.#file.name, playsinline: true });
-      this.append(player);
-    }
-    offerSaving();
-  }
-
-  async #open() {
-    const isShown = this.querySelector("img");
-    if (!(await this.#load())) return;
-    const { name } = this.#file;
-    const save = () => element("a", { href: this.#address, download: name }).click();
-    if (this.#action === "Save") return save();
-    if (!isShown) return this.#present();
-    const picture = element("img.enlarged", { src: this.#address, alt: name });
-    openDialog(isolated(name), picture, element("div.buttons", button("Save", save, "primary")));
-  }
+/** Resolves to a URL if the picture is cheap to decode. Only its own header can tell. */
+export async function modestPictureAddress(client, blob) {
+  const { width, height } = (await client.attachments.measure(blob)) ?? {};
+  return width * height <= PICTURE_PIXELS_MAXIMUM ? URL.createObjectURL(blob) : undefined;
 }
 
-customElements.define("file-view", FileView);
+/** `album` is `{client, files, unsent}`, and follows the message while it is sent. */
+export function fileViews(album) {
+  if (!customElements.get("file-view")) keepScreens();
+  const [pictures, others] = [[], []];
+  for (const [index, file] of album.files.entries()) {
+    const isFramed = isPicture(file) && album.client.attachments.isStored(file.id);
+    const view = element(isFramed ? "file-view.framed" : "file-view");
+    placesOfViews.set(view, { album, index });
+    (isFramed ? pictures : others).push(view);
+  }
+  if (pictures.length > 1) return [element("div.album", pictures), others];
+  return [pictures, others];
+}
 
-export function fileView(client, file) {
-  return new FileView().show(client, file);
+/** Gives a single picture its shape, which an unsent one learns late. */
+export function shapeFrame(container) {
+  const view = container.querySelector(":scope > .framed");
+  if (!view) return;
+  const { album, index } = placesOfViews.get(view);
+  const { width = FRAME_PIXELS, height = 240 } = album.files[index];
+  const ratio = Math.min(Math.max(width / height || 1, 0.5), 2.5);
+  const pixels = Math.max(Math.min(width, FRAME_PIXELS, FRAME_PIXELS * ratio), 160);
+  Object.assign(view.style, { width: `${pixels}px`, aspectRatio: ratio });
 }

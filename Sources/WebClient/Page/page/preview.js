@@ -3,6 +3,7 @@ import { avatar, chatLook, nameLine } from "./avatars.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
+import { t } from "./texts.js";
 import { briefTime } from "./times.js";
 
 export function drawPreview(node, client, row, { isOpen }) {
@@ -20,27 +21,28 @@ export function drawPreview(node, client, row, { isOpen }) {
     element(`span.preview.line.${style}`, text),
     element(
       "span.marks",
-      muted && icon("muted", "muted"),
-      pinned && icon("pinned", "pinned"),
+      muted && icon("muted", t("muted")),
+      pinned && icon("pinned", t("pinned")),
       delivery && deliveryIcon(delivery),
-      mentions > 0 && element("span.count.mentions", badge("mentions you"), "@"),
-      unread > 0 && element("span.count.messages", badge(`${unread} unread`), `${unread}`),
+      mentions > 0 && element("span.count.mentions", badge(t("mentions you")), "@"),
+      unread > 0 &&
+        element("span.count.messages", badge(t("{count} unread", { count: unread })), `${unread}`),
     ),
   ]);
 }
 
 function latestActivity(client, row, { isOpen }) {
   if (row.request && row.kind === "group") {
-    return { text: `${fullName(client, row.requested_by)} added you` };
+    return { text: t("{name} added you", { name: fullName(client, row.requested_by) }) };
   }
   const typing = describeTyping(client, row);
   if (typing) return { text: typing, style: "typing" };
   const draft = !isOpen && client.drafts.get(row.chat).slice(0, 200).trim();
-  if (draft) return { text: `Draft: ${draft}`, style: "danger" };
+  if (draft) return { text: t("Draft: {text}", { text: draft }), style: "danger" };
   const unsent = client.outbox.list(row.chat).at(-1);
   const unsentText = unsent && messageExcerpt(unsent.content);
-  if (unsent?.error) return { text: `Not sent: ${unsentText}`, style: "danger" };
-  if (unsent) return { text: `You: ${unsentText}`, delivery: "waiting" };
+  if (unsent?.error) return { text: t("Not sent: {text}", { text: unsentText }), style: "danger" };
+  if (unsent) return { text: `${t("You")}: ${unsentText}`, delivery: "waiting" };
   const last = client.chats.newestMessage(row.chat) ?? row.last;
   // This may be the edit of a message that the user has cleared, or cannot read.
   const isHidden = last?.target <= row.hidden_through || (last?.kind === "edit" && !last.text);

@@ -1,41 +1,45 @@
+// Draws and reads the result of the parser.
 import { element } from "./elements.js";
+import { parseText } from "./markup.js";
 
-const MARKUP = new RegExp(
-  [
-    /```\n?(?<block>[^`]+)```/,
-    /`(?<code>[^`\n]+)`/,
-    /(?<link>https?:\/\/[^\s<>"\p{Cf}]{1,2000})/u,
-    /(?<!\S)\*(?<bold>[^\s*][^*\n]*)(?<!\s)\*(?!\w)/,
-    /(?<![\w@])@(?<mention>[\w.-]{0,63}\w)/,
-  ].map((pattern) => pattern.source).join("|"),
-  "gu",
-);
+const ATTRIBUTES_OF_TAGS = {
+  a: { target: "_blank", rel: "noreferrer", dir: "ltr" },
+  code: { dir: "ltr" },
+  "code.block": { dir: "ltr" },
+};
 
 /** The account names that follow an `@`, in lower case. Links and code mention nobody. */
 export function mentionedNames(text) {
-  return [...text.matchAll(MARKUP)].flatMap(({ groups: { bold, mention } }) =>
-    bold ? mentionedNames(bold) : (mention?.toLowerCase() ?? []),
-  );
+  const names = ({ tag, parts = [] }) =>
+    tag === "bdi.mention" ? parts[0].slice(1).toLowerCase() : parts.flatMap(names);
+  return parseText(text).flatMap(names);
 }
 
-/** Turns a text into nodes, with links, mentions, `*bold*` and code. */
+/** Turns a text into nodes. Mentions, links and code have no say in its direction. */
 export function formatText(text) {
-  const nodes = [];
-  let position = 0;
-  for (const match of text.matchAll(MARKUP)) {
-    nodes.push(text.slice(position, match.index), formatMatch(match.groups));
-    position = match.index + match[0].length;
-  }
-  return [...nodes, text.slice(position)];
+  return withParts(new DocumentFragment(), parseText(text));
 }
 
-function formatMatch({ block, code, link, bold, mention }) {
-  if (block) return element("code.block", block);
-  if (code) return element("code", code);
-  if (bold) return element("strong", bold);
-  if (mention) return element("span.mention", `@${mention}`);
-  // Punctuation at the end belongs to the sentence.
-  const href = link.replace(link.includes("(") ? /[.,;:!?']{1,9}$/ : /[.,;:!?')]{1,9}$/, "");
-  const attributes = { href, target: "_blank", rel: "noreferrer", dir: "ltr" };
-  return [element("a", attributes, href.replace("https://", "")), link.slice(href.length)];
+function withParts(node, children) {
+  let words = "";
+  for (const child of children) {
+    if (!child.tag) {
+      words += child;
+      continue;
+    }
+    const { tag, parts, ...own } = child;
+    node.append(words, withParts(element(tag, { ...ATTRIBUTES_OF_TAGS[tag], ...own }), parts));
+    words = "";
+  }
+  node.append(words);
+  return node;
+}
+
+/** A text without its marks, for one line. */
+export function plainText(text) {
+  const plain = (part) => {
+    const words = part.parts?.map(plain).join("") ?? part;
+    return /^li|block/.test(part.tag) ? ` ${part.value ? `${part.value}. ` : ""}${words} ` : words;
+  };
+  return parseText(text).map(plain).join("").trim();
 }

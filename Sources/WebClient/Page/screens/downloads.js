@@ -1,0 +1,45 @@
+// Loads the files of a message.
+import { element } from "../page/elements.js";
+import { explain } from "../page/refusals.js";
+import { t } from "../page/texts.js";
+
+/**
+ * @typedef {{id: string, name: string, type: string, size?: number, thumbnail_offset?: number,
+ *     duration_ms?: number}} DescribedFile
+ * @typedef {{client: import("../client.js").RookeryClient, files: DescribedFile[],
+ *     unsent?: {uploads?: {isDone?: boolean}[]}}} Album
+ * @typedef {{album: Album, index: number}} FilePlace
+ */
+
+/**
+ * Takes the file from the outbox until it is uploaded.
+ *
+ * @param {FilePlace} place
+ * @param {{signal: AbortSignal, wantsThumbnail?: boolean, bytesMaximum?: number}} options
+ * @returns {Promise<Blob>}
+ */
+export async function loadFile({ album, index }, { wantsThumbnail, ...options }) {
+  const { client, files, unsent } = album;
+  if (unsent?.uploads && !unsent.uploads[index].isDone) {
+    const { blob, thumbnail_offset: offset } = await client.outbox.file(unsent, index);
+    // No server has checked this type, and a browser would run the scripts of some.
+    const isMedia = /^(image|audio|video)\/\w+$/.test(blob.type);
+    const type = isMedia ? blob.type : "application/octet-stream";
+    return wantsThumbnail ? blob.slice(offset, blob.size, type) : blob.slice(0, offset, type);
+  }
+  const { id, thumbnail_offset: offset } = files[index];
+  if (wantsThumbnail) return client.attachments.download(id, { ...options, offset });
+  const blob = await client.attachments.download(id, options);
+  return blob.slice(0, offset || blob.size, blob.type);
+}
+
+/** @param {unknown} error */
+export function explainDownload(error) {
+  const words = { not_found: t("This file is gone."), unreadable: t("This file cannot be read.") };
+  return explain(error, words);
+}
+
+/** @type {(address: string, name: string) => void} */
+export function saveFile(address, name) {
+  element("a", { href: address, download: name }).click();
+}

@@ -1,0 +1,123 @@
+// The dialog with all emoji.
+import { openDialog } from "../page/dialogs.js";
+import { element, fill, isTouchScreen } from "../page/elements.js";
+import { loading } from "../page/forms.js";
+import { preference, setPreference } from "../page/preferences.js";
+import { t } from "../page/texts.js";
+
+/** @typedef {{symbol: string, name?: string, topic?: string, toned?: string}} Emoji */
+
+export const COMMON_EMOJI =
+  "😀 😂 😊 😉 😍 😎 🤔 😅 😮 😢 😴 🙈 👍 👎 👋 👏 🙏 💪 ❤️ 🎉 🔥 ✅ 👀 ☕".split(" ");
+const EMOJI_COLUMNS = 7;
+const SKIN_TONES = ["", "\u{1f3fb}", "\u{1f3fc}", "\u{1f3fd}", "\u{1f3fe}", "\u{1f3ff}"];
+/** In the order of `emoji.json`. */
+const EMOJI_GROUPS = [
+  t("Smileys"), t("People"), t("Nature"), t("Food"), t("Places"), t("Activities"), t("Objects"),
+  t("Symbols"), t("Flags"),
+];
+
+/** @type {Emoji[][]} */
+let emojiOfGroups = [];
+
+async function loadEmoji() {
+  /** @type {{groups: Record<string, string[]>[]}} */
+  const { groups } = await fetch("emoji.json")
+    .then((response) => response.json())
+    .catch(({ message }) => Promise.reject(Object.assign(new Error(message), { code: "offline" })));
+  emojiOfGroups = groups.map((topics) =>
+    Object.entries(topics).flatMap(([topic, lines]) =>
+      lines.map((line) => {
+        const [symbol, name, toned] = line.split("|");
+        return { symbol, name, toned, topic };
+      }),
+    ),
+  );
+}
+
+/** @returns {string[]} Filled up with common ones. */
+function recentEmoji() {
+  const used = preference("emoji")?.split(" ") ?? [];
+  return [...new Set([...used, ...COMMON_EMOJI])].slice(0, 3 * EMOJI_COLUMNS);
+}
+
+/** @param {string} query Matches in the name come first, and of those the shortest names. */
+function findEmoji(query) {
+  const matches = (text = "") =>
+    query.split(/[\s:_]+/).every((word) => ` ${text.toLowerCase()}`.includes(` ${word}`));
+  const rank = ({ name = "" }) => (matches(name) ? name.length : 1000);
+  return emojiOfGroups
+    .flat()
+    .filter(({ name, topic }) => matches(`${name} ${topic}`))
+    .sort((left, right) => rank(left) - rank(right));
+}
+
+/** @param {Emoji[]} emoji Only the first is a tab stop. */
+function emojiGrid(emoji) {
+  const tone = preference("skin tone");
+  const choices = emoji.map(({ symbol, name, toned }, index) => {
+    const shown = tone && toned ? toned.replaceAll(SKIN_TONES[1], tone) : symbol;
+    return element("button", { type: "button", title: name, tabindex: index ? -1 : 0 }, shown);
+  });
+  const grid = element("div.symbols", choices);
+  grid.style.height = `${44 * Math.ceil(emoji.length / EMOJI_COLUMNS)}px`;
+  return grid;
+}
+
+/** @param {string} query */
+function emojiSections(query) {
+  if (query) {
+    const found = findEmoji(query);
+    return found.length > 0 ? emojiGrid(found) : element("p.quiet", t("Nothing found"));
+  }
+  const titles = [t("Recent"), ...EMOJI_GROUPS];
+  const groups = [recentEmoji().map((symbol) => ({ symbol })), ...emojiOfGroups];
+  return groups.map((emoji, index) => [element("h3", titles[index]), emojiGrid(emoji)]);
+}
+
+/** @param {() => void} changed */
+function skinToneChoice(changed) {
+  const options = SKIN_TONES.map((value) => element("option", { value }, `✋${value}`));
+  const choice = element("select", { "aria-label": t("Skin tone") }, options);
+  choice.value = preference("skin tone") ?? "";
+  choice.onchange = () => {
+    setPreference("skin tone", choice.value);
+    changed();
+  };
+  return choice;
+}
+
+/** @type {(event: KeyboardEvent, search: HTMLElement, choices: HTMLElement[]) => void} */
+function walkEmoji(event, search, choices) {
+  const [right, down] = [document.dir === "rtl" ? -1 : 1, EMOJI_COLUMNS];
+  const step = { ArrowLeft: -right, ArrowRight: right, ArrowUp: -down, ArrowDown: down }[event.key];
+  const index = choices.findIndex((choice) => choice === event.target);
+  if (event.target === search && event.key === "Enter") choices[0]?.click();
+  else if (event.target === search && step === down) choices[0]?.focus();
+  else if (index >= 0 && step) (index + step < 0 ? search : choices[index + step])?.focus();
+  else return;
+  event.preventDefault();
+}
+
+/** @param {(emoji: string) => void} choose */
+export function openEmoji(choose) {
+  const list = element("div.palette");
+  const draw = () => fill(list, emojiSections(search.value.trim().toLowerCase())).scrollTo(0, 0);
+  const search = element("input", { oninput: draw, autofocus: !isTouchScreen() });
+  search.ariaLabel = search.placeholder = t("Search by English name");
+  const state = emojiOfGroups.length === 0 && loading(() => loadEmoji().then(draw).then(() => []));
+  /** @type {HTMLDialogElement} */
+  const dialog = openDialog(
+    t("Emoji"), element("div.field", search, skinToneChoice(draw)), list, state);
+  dialog.classList.add("emoji");
+  dialog.onkeydown = (event) => walkEmoji(event, search, [...list.querySelectorAll("button")]);
+  dialog.onclick = ({ target }) => {
+    // Safari does not close a dialog on a click beside it.
+    if (target === dialog) dialog.close();
+    if (!(target instanceof HTMLButtonElement) || !list.contains(target)) return;
+    dialog.close();
+    setPreference("emoji", [target.textContent, ...recentEmoji()].join(" "));
+    choose(target.textContent);
+  };
+  draw();
+}
