@@ -14,6 +14,8 @@ import { fileInput } from "./uploads.js";
 const RIGHT_TO_LEFT_AFTER_MENTIONS = /^(@\S+\s+)+\P{L}*[\u0590-\u08ff]/u;
 /** Chosen files stay while another chat is open. */
 const traysOfChats = new Map();
+/** So does a reply or an edit that the user has begun: `{replied, edited, text}`. */
+const begunInChats = new Map();
 
 /** The field for a new message, with its draft and the message that it replies to, or an edit. */
 export class Composer {
@@ -71,6 +73,9 @@ export class Composer {
     this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
+    const { replied, edited, text } = begunInChats.get(chat) ?? {};
+    if (edited) this.#beginEdit(edited, text);
+    else if (replied) this.replyTo(replied);
   }
 
   setTitle(title) {
@@ -125,6 +130,9 @@ export class Composer {
   }
 
   close() {
+    const [replied, edited, text] = [this.#repliedEntry, this.#editedEntry, this.#input.value];
+    if (replied || edited) begunInChats.set(this.#chat, { replied, edited, text });
+    else begunInChats.delete(this.#chat);
     this.#stopListening();
     this.#client.typing.stop(this.#chat);
   }

@@ -95,11 +95,12 @@ class Door {
       return this.#enter({ name: name.trim(), password, register: Object.fromEntries(given) });
     };
     const words = { not_allowed: t("For an account, ask the operator of this server.") };
+    const nameHint = `${t("You log in with it.")} ${NAME_RULE}`;
     const hint = t("Others see it beside your messages.");
     const content = form(
       { submit, words, fieldOf: { name_taken: "name" } },
       field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
-      accountNameField({ value: this.#typedName, hint: `${t("You log in with it.")} ${NAME_RULE}` }),
+      accountNameField({ value: this.#typedName, hint: nameHint }),
       passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
       (await this.#ways).password_reset && emailField(),
       element("button.primary", t("Create account")),

@@ -23,7 +23,7 @@ const TOKENS = [
   /\[(?<label>[^[\]\n]{1,300})\](?=\((https?:\/\/|mailto:))/,
   /(?<![a-z\d])(?<web>https?:\/\/|(?<![./@-])www\.)(?=[\p{L}\d[])/u,
   /(?<![a-z\d.+@/-])(mailto:)?(?<mail>[a-z\d][\w.+-]{0,63}@([a-z\d-]{1,63}\.){1,8}[a-z]{2,24})/,
-  /(?<![a-z\d@])@(?<name>[\w.-]{0,63}\w)/,
+  /(?<![a-z\d@])@(?<name>[\w\p{sc=Latn}.-]{0,63}[\w\p{sc=Latn}]|\p{L}[\p{L}\p{M}\w]{0,63})/u,
 ];
 const NEXT_TOKEN = new RegExp(TOKENS.map(({ source }) => source).join("|"), "giu");
 

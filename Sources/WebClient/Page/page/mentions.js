@@ -7,6 +7,28 @@ import { mentionedNames } from "./words.js";
 const SUGGESTIONS_MAXIMUM = 5;
 const EVERYBODY = { name: "all" };
 
+/**
+ * Gives the accounts of an app, whose names are like `~6`, names for mentions: the first of "Eva",
+ * "Eva_Novak" and "Eva_6" that fits only one member.
+ */
+function withReadableNames(profiles) {
+  function choicesOf({ user, name = "", display_name: shown = "" }) {
+    if (!name.startsWith("~")) return [name];
+    const words = shown.normalize().match(/[\p{L}\p{M}\d]+/gu) ?? ["user"];
+    const choices = new Set([words[0], words.join("_"), `${words[0]}_${user}`, `user_${user}`]);
+    return [...choices].filter((word) => mentionedNames(`@${word}`)[0] === word.toLowerCase());
+  }
+  const choices = profiles.map(choicesOf);
+  const counts = new Map([[EVERYBODY.name, 1]]);
+  for (const name of choices.flat().map((choice) => choice.toLowerCase())) {
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  const isUnique = (name) => counts.get(name.toLowerCase()) === 1;
+  return profiles.map((profile, index) => {
+    return { ...profile, name: choices[index].find(isUnique) ?? choices[index].at(-1) };
+  });
+}
+
 /** Suggests members after an `@`, and finds the mentions in a finished text. */
 export class Mentions {
   node = element("div.suggestions", {
@@ -33,7 +55,9 @@ export class Mentions {
   /** The fields `mentions` and `mention_all` of a message with this text. */
   fieldsFor(text) {
     const names = mentionedNames(text);
-    const named = this.#client.people.list().filter(({ name }) => names.includes(name));
+    const known = names.length > 0 ? [...this.#profiles, ...this.#client.people.list()] : [];
+    const personOf = (name) => known.find((profile) => profile.name?.toLowerCase() === name);
+    const named = [...new Set(names)].sort().map(personOf).filter(Boolean);
     return {
       mentions: named.length > 0 ? named.map(({ user }) => user) : undefined,
       mention_all: (this.#members.isAdmin && names.includes(EVERYBODY.name)) || undefined,
@@ -51,7 +75,7 @@ export class Mentions {
   suggest() {
     const typed = this.#typedName;
     if (typed === undefined) return this.#show([]);
-    const profiles = this.#members.others.map((user) => this.#client.people.get(user) ?? {});
+    const profiles = this.#profiles;
     if (this.#members.isAdmin) profiles.push(EVERYBODY);
     const matches = (profile) => includesText([profile.name, profile.display_name], typed);
     this.#show(profiles.filter(matches).slice(0, SUGGESTIONS_MAXIMUM));
@@ -67,6 +91,11 @@ export class Mentions {
     else if (key === "Escape") this.#show([]);
     else return false;
     return true;
+  }
+
+  get #profiles() {
+    const profiles = this.#members.others.map((user) => this.#client.people.get(user));
+    return withReadableNames(profiles.filter(Boolean));
   }
 
   /** What stands between an `@` and the caret. */

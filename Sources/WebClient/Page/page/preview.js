@@ -3,6 +3,7 @@ import { avatar, chatLook, nameLine } from "./avatars.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
+import { isMarkedUnread } from "./reminders.js";
 import { t } from "./texts.js";
 import { briefTime } from "./times.js";
 
@@ -13,8 +14,10 @@ export function drawPreview(node, client, row, { isOpen }) {
   const muted = client.chats.isMuted(row.chat);
   const { text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
   const badge = (label) => ({ role: "img", "aria-label": label, title: label });
-  setClasses(node, { unread, muted });
-  fillIfChanged(node, [look, time, text, style, delivery, unread, mentions, pinned, muted], () => [
+  const isMarked = unread === 0 && isMarkedUnread(row.chat);
+  setClasses(node, { unread: unread || isMarked, muted });
+  const marks = [delivery, unread, isMarked, mentions, pinned, muted];
+  fillIfChanged(node, [look, time, text, style, marks], () => [
     avatar(look),
     nameLine("b.name", look),
     element("time", time),
@@ -24,6 +27,7 @@ export function drawPreview(node, client, row, { isOpen }) {
       muted && icon("muted", t("muted")),
       pinned && icon("pinned", t("pinned")),
       delivery && deliveryIcon(delivery),
+      isMarked && element("span.count.reminder", badge(t("marked as unread"))),
       mentions > 0 && element("span.count.mentions", badge(t("mentions you")), "@"),
       unread > 0 &&
         element("span.count.messages", badge(t("{count} unread", { count: unread })), `${unread}`),
