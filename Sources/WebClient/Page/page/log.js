@@ -225,7 +225,7 @@ export class MessageLog {
   #invitation() {
     const share = (screens) => screens.shareInvite(this.#client, this.#timeline.chat);
     const invite = button(t("Invite people"), () => withScreens(share));
-    return element("div.empty", element("p", t("Only you can read this chat.")), invite);
+    return element("div.empty", element("p", t("Nobody else is in this chat.")), invite);
   }
 
   #failure(offline, retry) {
