@@ -325,3 +325,22 @@ check("the types declare exactly the members that a client has", async () => {
     assert.deepEqual(declared.sort(), members.filter((one) => !internal.includes(one)).sort());
   }
 });
+
+check("the outbox uploads files in order, and removes a picture's metadata", async () => {
+  const { anna, ben, chat } = await pair();
+  // The structure of a JPEG of 3 by 2 pixels, with a comment and with data after its end.
+  const [start, comment, rest] = ["ffd8", "fffe00044142", "ffc000070800020003ffda000201ff00ffd9"];
+  const bytes = Buffer.from(`${start}${comment}${rest}43`, "hex");
+  const photo = new Blob([bytes], { type: "image/jpeg" });
+  await assert.rejects(anna.sendFiles(chat, "", ["a.jpg"]), { field: "files" });
+  await anna.sendFiles(chat, "Files", [photo, new File(["Pier 4"], "a.txt")], { data: { own: 1 } });
+  await anna.sendConfirmed(chat, "Later");
+  const messages = await ben.messages.list(chat);
+  assert.deepEqual(texts(messages), ["Files", "Later"]);
+  const [{ attachments, data }] = messages;
+  const described = { name: "file", type: "image/jpeg", size: 20, width: 3, height: 2 };
+  assert.deepEqual(data, { own: 1, files: [described, { name: "a.txt", type: "", size: 6 }] });
+  const stored = await ben.attachments.download(attachments[0]);
+  assert.equal(Buffer.from(await stored.arrayBuffer()).toString("hex"), start + rest);
+  assert.equal(await (await ben.attachments.download(attachments[1], { offset: 5 })).text(), "4");
+});

@@ -123,6 +123,7 @@ class Attachments(Check):
         self.choose(anna, file("tides.bin", "application/octet-stream", content))
         anna.press("Enter")
         expect(anna.messages).to_have_count(1)
+        anna.expect_all_sent()
         # The client asks where to go on, and sends a quarter of the chunk that has failed.
         offsets, sizes = zip(*requests[1:6])
         self.assertEqual((set(offsets), sizes[1:4]), ({requests[0][1]}, (0, 0, 0)))
@@ -189,17 +190,19 @@ class Attachments(Check):
         sizes = {"large": 100_001, "first": 90_000, "second": 90_000}
         texts = [file(name, "text/plain", bytes(size)) for name, size in sizes.items()]
         self.choose(tab, *texts, picture(8, 8))
-        reasons = [
-            "This file is too large. The limit is 100 kB.",
-            "Your space for files is full.",
-            "This server does not take files of this type.",
-        ]
-        expect(tab.alert).to_have_text(reasons)
-        tab.press("Enter")
-        tab.expect_text("Remove the files that were not uploaded.")
+        reasons = {
+            "large": "This file is too large. The limit is 100 kB.",
+            "second": "Your space for files is full.",
+            "map.png": "This server does not take files of this type.",
+        }
+        expect(tab.alert).to_have_text(reasons["large"])
         self.examine(tab, "uploads-refused")
-        for name in ("large", "second", "map.png"):
+        for name, reason in reasons.items():
+            tab.press("Enter")
+            expect(tab.alert).to_have_text(f"Not sent. {name}: {reason}")
+            tab.button("Change").click()
             tab.button(f"Remove {name}").click()
+            wait_for(lambda: anna.call("GET", "/v1/attachments").get("bytes", 0), 0)
         mara.call("PUT", f"/v1/blocks/{anna.id}")
         tab.press("Enter")
         tab.button("Change").click()
@@ -207,6 +210,11 @@ class Attachments(Check):
         tab.press("Enter")
         wait_for(lambda: [len(message["attachments"]) for message in mara.messages(chat)], [1])
         expect(tab.page.locator(".file b")).to_have_text(["first"])
+
+    def test_a_limit_in_mebibytes_is_a_round_number(self):
+        tab = self.log_in(self.anna, self.chat)
+        tab.field.evaluate(TRANSFER.replace('"Pier 4"', "new Uint8Array(4e7)"), ["paste", "a.txt"])
+        expect(tab.alert).to_have_text("This file is too large. The limit is 32 MB.")
 
     def test_people_and_groups_have_pictures(self):
         chat = self.anna.group("Choir", self.mara)

@@ -57,7 +57,7 @@ class Input(Check):
 
     def test_links_mentions_bold_and_code(self):
         tab = self.log_in(self.anna, self.chat)
-        tab.write("*Look* (https://map.example/a?b=1), @mara: `*x*` 2*3*4 me@mail.example")
+        tab.write("*Look* (https://map.example/a?b=1), @mara: `*x*` 2*3*4 me@home")
         text = tab.messages.last.locator(".text")
         expect(text.locator("*")).to_have_text(["Look", "map.example/a?b=1", "@mara", "*x*"])
         expect(text.locator("a")).to_have_attribute("href", "https://map.example/a?b=1")

@@ -14,7 +14,8 @@ from .waiting import wait_for
 
 DESKTOP = {"viewport": {"width": 1280, "height": 800}, "locale": "en-GB"}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
-LAUNCH = {"executable_path": CHROMIUM, "args": ["--disable-gpu", "--disable-lcd-text"]}
+FLAGS = ["--disable-gpu", "--disable-lcd-text", "--use-fake-device-for-media-stream"]
+LAUNCH = {"executable_path": CHROMIUM, "args": FLAGS}
 LOW_CONTRAST = (ROOT / "Tests/Web/contrast.js").read_text()
 SUBSCRIPTIONS = ROOT / "Tests/Web/harness/subscriptions.js"
 NAMED_ROLES = {"button", "link", "textbox", "searchbox", "switch", "combobox", "dialog", "image"}

@@ -11,7 +11,7 @@ import { UNSPACED_SCRIPT, endOfLink, linkPart } from "./links.js";
 const NESTING_MAXIMUM = 6;
 const QUOTE_START = /^>( |$|(?=>+ ))/;
 const ITEM_START = /^ ?(?:[-*]|(\d{1,3})[.)]) (?=\S)/;
-const FENCE_START = /^([^`]*)(`{3,})([^`]*)$/;
+const FENCE_START = /^([^`]*)(`{3,20})([^`]*)$/;
 /** @type {Record<string, string | undefined>} */
 const TAGS_OF_MARKS = {
   "*": "strong", "**": "strong", "***": "strong.slanted",
@@ -63,10 +63,15 @@ function parseBlocks(lines, depth) {
   /** @type {(fence: string, first: string) => MarkedText} */
   function codeBlock(fence, first) {
     const isLanguage = /^[\w+#.-]{0,20}$/.test(first.trim());
-    const code = takeLines((line) => !line.trimEnd().endsWith(fence));
-    const last = lines[next++]?.trimEnd().slice(0, -fence.length) ?? "";
+    const closing = new RegExp(`(?<!\`)${fence}+(?=\\s|$)`);
+    const code = takeLines((line) => !closing.test(line));
+    const line = lines[next] ?? "";
+    const last = line.slice(0, line.search(closing));
+    // Text may follow the fence.
+    lines[next] = line.slice(last.length).replace(/^`+/, "");
+    if (!lines[next].trim()) next++;
     if (!isLanguage) code.unshift(first);
-    if (/[^\s`]/.test(last)) code.push(last);
+    if (last.trim()) code.push(last);
     return { tag: "code.block", title: isLanguage ? first.trim() : "", parts: [code.join("\n")] };
   }
 

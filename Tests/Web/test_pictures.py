@@ -1,0 +1,213 @@
+"""Photos, and files that wait in the outbox."""
+
+import io
+import random
+import re
+import subprocess
+import tarfile
+
+from harness.check import PHONE, Check
+from harness.photos import download, facts_of, photo
+from harness.proxy import PREFIX
+from harness.settings import ROOT
+from harness.waiting import wait_for
+from PIL import ExifTags, Image
+from playwright.sync_api import expect
+
+SWIPE = """(target) => {
+    for (const [name, clientX] of [["touchstart", 300], ["touchend", 100]]) {
+        const touches = [new Touch({ identifier: 1, target, clientX })];
+        target.dispatchEvent(new TouchEvent(name, { touches, changedTouches: touches }));
+    }
+}"""
+SMALL = (400, 300)
+TIDES = {"name": "tides.bin", "mimeType": "x/y", "buffer": random.Random(1).randbytes(600_000)}
+
+
+class FileCheck(Check):
+    def attach(self, tab, *files):
+        tab.page.locator(".composer [type=file]").set_input_files(files)
+
+    def received(self, count):
+        """Waits for so many messages, and returns all their files."""
+        wait_for(lambda: len(self.mara.messages(self.chat)), count)
+        lists = [message.get("attachments", []) for message in self.mara.messages(self.chat)]
+        return [download(self.mara, attachment) for ids in lists for attachment in ids]
+
+
+class Pictures(FileCheck):
+    def test_a_photo_loses_its_position_unless_it_goes_as_a_file(self):
+        tab = self.log_in(self.anna, self.chat)
+        photos = [photo(SMALL, orientation=6), photo(SMALL, "png"), photo(SMALL, "webp")]
+        self.assertEqual([facts_of(one["buffer"]) for one in photos], [(SMALL, True)] * 3)
+        self.attach(tab, *photos)
+        tab.press("Enter")
+        expected = [((300, 400), False), (SMALL, False), (SMALL, False)]
+        self.assertEqual([facts_of(content) for content in self.received(1)], expected)
+        self.attach(tab, photos[0])
+        tab.page.get_by_label("Send as files").check()
+        tab.button("Send").click()
+        self.assertEqual(self.received(2)[-1], photos[0]["buffer"])
+        # Node.js has no canvas. The pixels then stay as they are, and so must the orientation.
+        tab.page.evaluate("delete window.OffscreenCanvas")
+        self.attach(tab, *photos)
+        tab.press("Enter")
+        cleaned = self.received(3)[-3:]
+        self.assertEqual([facts_of(content) for content in cleaned], [(SMALL, False)] * 3)
+        exif = Image.open(io.BytesIO(cleaned[0])).getexif()
+        self.assertEqual(dict(exif), {ExifTags.Base.Orientation: 6})
+
+    def test_five_photos_cost_a_phone_500_kb_at_most_until_one_is_opened(self):
+        anna = self.log_in(self.anna, self.chat)
+        self.attach(anna, *[{**photo(), "name": f"pier-{number}.jpg"} for number in range(5)])
+        expect(anna.page.locator(".uploads img")).to_have_count(5)
+        anna.picture("screens/photos-chosen")
+        anna.write("From the pier")
+        self.received(1)
+        anna.page.close()
+        mara = self.log_in(self.mara, device=self.new_device(**PHONE))
+        self.cluster.set_network(bytes_served=0)
+        mara.open(self.chat)
+        expect(mara.page.locator(".album img")).to_have_count(5)
+        cost = sum(proxy.bytes_served for proxy in self.cluster.proxies)
+        print(f"{cost} of {5 * len(photo()['buffer'])} bytes", end=" ", flush=True)
+        self.assertLessEqual(cost, 500_000)
+        self.examine(mara, "phone-album")
+        mara.page.locator(".file").first.tap()
+        expect(mara.dialog.locator("img")).to_have_js_property("naturalWidth", 2310)
+        self.assertEqual(mara.dialog.bounding_box(), {"x": 0, "y": 0, **PHONE["viewport"]})
+        mara.button("Next picture").tap()
+        mara.press("ArrowRight")
+        mara.dialog.evaluate(SWIPE)
+        expect(mara.dialog.get_by_alt_text("pier-3.jpg")).to_be_visible()
+        self.examine(mara, "phone-viewer")
+        mara.page.go_back()
+        expect(mara.dialog).to_be_hidden()
+        expect(mara.field).to_be_visible()
+
+    def test_huge_and_broken_pictures_are_not_decoded(self):
+        huge = io.BytesIO()
+        Image.new("1", (12_000, 12_000)).save(huge, "png")
+        tab = self.log_in(self.anna, self.chat)
+        broken = photo(SMALL, "png")["buffer"][:33]
+        for name, content in (("huge.png", huge.getvalue()), ("broken.png", broken)):
+            self.attach(tab, {"name": name, "mimeType": "image/png", "buffer": content})
+        tab.press("Enter")
+        self.assertEqual(self.received(1), [huge.getvalue(), broken])
+        expect(tab.button("broken.png 33 bytes · Save")).to_be_visible()
+        ids = self.mara.messages(self.chat)[0]["attachments"][:1]
+        forged = {"name": "small.png", "type": "image/png", "width": 9, "height": 9}
+        self.mara.send(self.chat, "", attachments=ids, data={"files": [forged]})
+        tab.button("small.png Open").click()
+        expect(tab.button("Show it")).to_be_visible()
+        expect(tab.page.locator("img")).to_have_count(0)
+
+    def test_files_move_to_another_node_and_pictures_load_again(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.cluster.nodes[0].kill()
+        self.attach(tab, photo(SMALL))
+        tab.press("Enter")
+        self.received(1)
+        tab.expect_all_sent()
+        tab.go("")
+        expect(tab.messages).to_have_count(0)
+        self.set_offline(tab, True)
+        tab.devtools("Network.clearBrowserCache")
+        with tab.page.expect_event("requestfailed", lambda request: "attachments" in request.url):
+            tab.open(self.chat)
+        self.set_offline(tab, False)
+        expect(tab.messages.locator("img")).to_have_js_property("naturalWidth", 400)
+
+
+class Uploads(FileCheck):
+    def stalled_tab(self):
+        """Has sent the first chunk of a file."""
+        tab = self.log_in(self.anna, self.chat, self.new_device(service_workers="block"))
+        self.is_stalled = True
+        later = re.compile(r"\?offset=[1-9]")
+        tab.page.route(later, lambda route: route.abort() if self.is_stalled else route.continue_())
+        self.attach(tab, TIDES, photo(SMALL))
+        tab.write("Tides")
+        expect(tab.field).to_have_value("")
+        tab.wait_until("document.querySelector('article progress')?.value > 0")
+        return tab
+
+    def expect_no_stored_files(self, tab):
+        wait_for(lambda: tab.stored("Object.keys(store).filter((key) => /^file/.test(key))"), [])
+
+    def test_an_upload_survives_typing_another_chat_and_a_reload(self):
+        group = self.anna.group("Choir", self.mara)
+        tab = self.stalled_tab()
+        tab.write("Later")
+        tab.open(group)
+        tab.write("Elsewhere")
+        wait_for(lambda: self.mara.texts(group), ["Elsewhere"])
+        tab.open(self.chat)
+        tab.reload()
+        expect(tab.messages.locator("img")).to_be_visible()
+        self.examine(tab, "uploading")
+        self.is_stalled = False
+        self.expect_history(tab, ["Tides", "Later"])
+        self.assertEqual(self.received(2)[0], TIDES["buffer"])
+        self.assertEqual(len(self.anna.call("GET", "/v1/attachments")["attachments"]), 2)
+        self.expect_no_stored_files(tab)
+
+    def test_another_tab_cancels_an_upload_and_sends_its_own(self):
+        first = self.stalled_tab()
+        tab = self.new_tab(first.page.context, first.page.url)
+        tab.button("Cancel").click()
+        wait_for(lambda: self.anna.call("GET", "/v1/attachments").get("attachments", []), [])
+        self.attach(tab, photo(SMALL))
+        expect(tab.page.locator(".uploads img")).to_be_visible()
+        tab.write("Pier")
+        self.expect_history(tab, ["Pier"])
+        self.expect_no_stored_files(tab)
+
+    def test_what_the_page_of_the_last_release_left_unsent_is_sent(self):
+        command = ["git", "-C", ROOT, "archive", "f2280241:Sources/chatnode/Page"]
+        archive = subprocess.run(command, capture_output=True)
+        if archive.returncode:
+            self.skipTest("needs the commit f2280241")
+        pages = self.cluster.proxies[0].pages
+        with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
+            for name in [name for name in files.getnames() if name.endswith(".js")]:
+                pages[f"{PREFIX}/{name}"] = files.extractfile(name).read().decode()
+        tab = self.new_tab(self.new_device(service_workers="block"))
+        tab.submit_login(self.anna.name)
+        tab.open(self.chat)
+        self.attach(tab, TIDES)
+        expect(tab.page.locator(".uploads small")).to_have_text("600 kB")
+        self.set_offline(tab, True)
+        expect(tab.connection_line).to_be_visible()
+        for text in ("Tides", "Later"):
+            tab.write(text)
+        wait_for(lambda: tab.stored("Object.keys(store).filter((k) => /^outb/.test(k)).length"), 2)
+        tab.page.goto("about:blank")
+        self.assertEqual(self.mara.texts(self.chat), [])
+        pages.clear()
+        self.set_offline(tab, False)
+        tab.page.goto(f"{self.cluster.url}/#/{self.chat}")
+        expect(tab.button("Record a voice note")).to_be_visible()
+        self.expect_history(tab, ["Tides", "Later"])
+        self.assertEqual(self.received(2), [TIDES["buffer"]])
+
+    def test_a_voice_note_is_recorded_forwarded_and_played(self):
+        group = self.anna.group("Choir", self.mara)
+        tab = self.log_in(self.anna, group, self.new_device(**PHONE, permissions=["microphone"]))
+        for end in ("Cancel", "Send"):
+            tab.button("Record a voice note").tap()
+            expect(tab.page.get_by_role("timer")).not_to_have_text("0:00")
+            tab.picture("screens/phone-recorder")
+            tab.button(end).tap()
+        wait_for(lambda: len(self.mara.messages(group)), 1)
+        expect(tab.row(group)).to_contain_text("You: Voice note")
+        tab.expect_all_sent()
+        tab.messages.last.press("f")
+        tab.input("Find a chat").fill("oyel")
+        self.examine(tab, "phone-forwarding")
+        tab.dialog.locator(".row").tap()
+        self.received(1)
+        tab.open(self.chat)
+        expect(tab.messages).to_contain_text("Forwarded")
+        tab.page.locator(".file").tap()
+        tab.wait_until("document.querySelector('audio')?.currentTime > 0")
