@@ -3,7 +3,8 @@
 from playwright.sync_api import expect
 
 from harness.check import PHONE, Check
-from harness.users import PASSWORD, User, unused_name
+from harness.cluster import Cluster
+from harness.users import PASSWORD, Bot, User, unused_name
 from harness.waiting import wait_for
 
 
@@ -95,3 +96,26 @@ class Door(Check):
         self.anna.call("PUT", f"/v1/chats/{notes}/members/{self.mara.id}", role="member")
         self.assertEqual(self.mara.texts(notes), [])
         self.assertNotEqual(open_notes(), notes)
+
+    def test_the_accounts_of_an_app_are_mentioned_by_their_display_names(self):
+        app = Bot("shop", "--may", "users")
+        users = [
+            app.call("POST", "/v1/users", external=unused_name("id"), display_name=name)["user"]
+            for name in ("Eva Novak", "José Ruiz", "José Vega", "Ольга")
+        ]
+        group = {"kind": "group", "members": users, "history": "all"}
+        chat = self.anna.call("POST", "/v1/chats", **group)["chat"]
+        tab = self.log_in(self.anna, chat)
+        expect(tab.page.locator(".heading small")).to_contain_text("Ольга")
+        tab.type("@Eva\n@Vega\n@Ол\nand not `@José_Ruiz`\n")
+        expect(tab.page.locator(".mention")).to_have_text(["@Eva", "@José_Vega", "@Ольга"])
+        tab.expect_all_sent()
+        self.assertCountEqual(self.anna.messages(chat)[0]["mentions"], [users[0], *users[2:]])
+
+    def test_closed_registration_has_no_form(self):
+        cluster = Cluster("closed", size=1, openRegistration=False)
+        self.addCleanup(cluster.kill)
+        tab = self.new_tab(url=f"{cluster.url}/#/join/kX3v?group=Choir")
+        tab.expect_text("For an account, ask the operator")
+        tab.expect_text("You are invited")
+        expect(tab.page.get_by_role("button")).to_have_text(["Log in"])

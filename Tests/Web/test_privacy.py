@@ -111,8 +111,11 @@ class Choices(Check):
         anna, _ = (User(name, cluster=self.cluster) for name in ("Anna", "Benedikt Ode"))
         tab = self.log_in(anna)
         tab.button("New chat").click()
-        tab.type("bene")
-        expect(tab.dialog.get_by_role("button", name="Benedikt Ode")).to_be_visible()
+        for words in ("bene", "Benedikt Ode", "ode"):
+            tab.dialog.get_by_role("textbox").fill("xy")
+            tab.expect_text("Try the start of a name")
+            tab.dialog.get_by_role("textbox").fill(words)
+            expect(tab.dialog.get_by_role("button", name="Benedikt Ode")).to_be_visible()
 
     def test_a_chat_with_a_deleted_account_says_why_one_cannot_write(self):
         tab = self.log_in(self.anna, self.chat)

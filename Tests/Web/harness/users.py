@@ -103,9 +103,10 @@ class User(Account):
 class Bot(User):
     """The account of a server key."""
 
-    def __init__(self, name):
+    def __init__(self, name, *options):
         self.cluster = shared_cluster()
-        self.token = self.cluster.control("key", "create", unused_name(name)).stdout.strip()
+        created = self.cluster.control("key", "create", unused_name(name), *options)
+        self.token = created.stdout.strip()
         self.id = self.call("GET", "/v1/users/me")["user"]
 
 

@@ -14,14 +14,18 @@ export interface Options {
   url?: string | URL | readonly (string | URL)[];
   /** Keeps the refresh token in a cookie. Only for pages with the origin of the first `url`. */
   cookie?: boolean;
+  /** Continues with that cookie if the database has no log-in. */
+  resume?: boolean;
   /** Names the browser's database, which holds one user. `null` keeps everything in memory. */
   storage?: string | null;
   /** Appears in the list of devices. */
   app?: P.App;
 }
 
+export type Registration = boolean | { display_name?: string; email?: string };
+
 export type Credentials =
-  | { name: string; password: string; register?: boolean; assertion?: never; key?: never }
+  | { name: string; password: string; register?: Registration; assertion?: never; key?: never }
   | { assertion: string | (() => string | Promise<string>); name?: never; key?: never }
   | { key: string; name?: never; assertion?: never };
 
@@ -29,6 +33,23 @@ export type Credentials =
 export function connect(options: Options & Credentials): Promise<Client>;
 /** Continues the stored log-in, or resolves to `null` if there is none. */
 export function connect(options?: Options): Promise<Client | null>;
+
+export interface LogInProvider {
+  name: string;
+  title: string;
+  client_id: string;
+  scope: string;
+  authorization_endpoint: string;
+  token_endpoint: string;
+}
+
+/** The calls for a user who is not logged in. */
+export class LogIns {
+  constructor(url: string);
+  ways(): Promise<{ registration: boolean; password_reset: boolean; providers: LogInProvider[] }>;
+  requestReset(name: string): Promise<void>;
+  reset(fields: { name: string; code: string; password: string }): Promise<void>;
+}
 
 export interface Refusal {
   /** A code of the protocol, or "offline", "unsent" or "unreadable". */
@@ -387,5 +408,7 @@ export interface Timeline {
   loadNewer(): Promise<void>;
   entry(seq: number): Promise<P.Entry | undefined>;
   peek(seq: number): P.Entry | undefined;
+  /** The `seq` of the first message after `after` that mentions the user. */
+  nextMention(after: number): Promise<number | undefined>;
   close(): void;
 }
