@@ -1,5 +1,6 @@
 // The web client. It knows the client library, and no frames.
 import { LogIns, connect } from "./client.js";
+import { guardComposition } from "./page/composition.js";
 import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
 import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
@@ -44,6 +45,7 @@ document.documentElement.lang = pageLanguage;
 document.dir = pageLanguage === "ar" ? "rtl" : "ltr";
 start();
 applyAppearance();
+guardComposition();
 if (navigator.serviceWorker?.controller?.scriptURL !== fullAddress("worker.js")) {
   navigator.serviceWorker?.register("worker.js").catch((error) => {
     console.warn("The page will need a network to open.", error);

@@ -3,18 +3,27 @@ import { installAlerts } from "./screens/alerts.js";
 import { requestControls } from "./screens/consent.js";
 import { openNewChat, openNewGroup } from "./screens/creation.js";
 import { ChatDetails } from "./screens/details.js";
+import { openEmoji } from "./screens/emoji.js";
+import { FileView } from "./screens/file-view.js";
+import { openForwarding } from "./screens/forwarding.js";
 import { openFriends } from "./screens/friends.js";
 import { openInvitation, shareInvite } from "./screens/invites.js";
 import { openMessageMenu, openReactionChoice } from "./screens/menus.js";
 import { openReactionRemoval } from "./screens/moderation.js";
 import { offerNotifications } from "./screens/offer.js";
 import { followProfiles } from "./screens/profiles.js";
+import { openRecorder } from "./screens/recorder.js";
 import { openReport } from "./screens/reports.js";
 import { openSettings } from "./screens/settings.js";
 import { openShortcuts } from "./screens/shortcuts.js";
+import { FileTray } from "./screens/tray.js";
 import { openUnsent } from "./screens/unsent.js";
 
 export { followProfiles, openNewGroup, shareInvite };
 export { ChatDetails, openFriends, openInvitation, openNewChat, openReactionRemoval };
 export { installAlerts, offerNotifications, openReport, openSettings, openShortcuts };
 export { openMessageMenu, openReactionChoice, openUnsent, requestControls };
+export { FileTray, openEmoji, openForwarding, openRecorder };
+
+// After a failure, this file can load under two addresses.
+if (!customElements.get("file-view")) customElements.define("file-view", FileView);

@@ -18,6 +18,7 @@ export function messageActions(context, message) {
   const moderate = () => withScreens((screens) => screens.openReactionRemoval(client, message));
   const report = () =>
     withScreens((screens) => screens.openReport(client, t("this message"), { chat, seq }));
+  const forward = () => withScreens((screens) => screens.openForwarding(context, message));
   const pin = () => client.messages.pin(message, !isPinned);
   const copy = async () => copyText(await wholeText(timeline, message));
   const consequence = t("The message disappears for everybody.");
@@ -32,6 +33,7 @@ export function messageActions(context, message) {
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
     mayPin && client.supports("pin") &&
       action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
+    action("F", "forward", t("Forward"), forward),
     action("C", "copy", t("Copy text"), copy),
     action("L", "link", t("Copy link"), () => copyText(fullAddress(addressOf(chat, seq)))),
     isAdmin && message.reactions?.length > 0 &&

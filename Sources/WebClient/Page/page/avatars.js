@@ -1,5 +1,5 @@
 import { element, setClasses } from "./elements.js";
-import { PICTURE_BYTES_MAXIMUM } from "./files.js";
+import { PICTURE_BYTES_MAXIMUM, modestPictureAddress } from "./files.js";
 import { chatTitle, fullName, handleOf, partnerOf } from "./names.js";
 import { t } from "./texts.js";
 
@@ -19,7 +19,8 @@ function avatarAddress(client, id) {
     if (error.isTemporary) avatarAddresses.delete(id);
     console.info("A picture did not load, so the initials stay.", error);
   };
-  const address = avatarAddresses.get(id) ?? download().then(URL.createObjectURL, keepInitials);
+  const show = (blob) => modestPictureAddress(client, blob);
+  const address = avatarAddresses.get(id) ?? download().then(show, keepInitials);
   avatarAddresses.delete(id);
   avatarAddresses.set(id, address);
   if (avatarAddresses.size > AVATARS_MAXIMUM) {

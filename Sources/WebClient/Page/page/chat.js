@@ -15,7 +15,7 @@ import { backToList } from "./steps.js";
 import { t } from "./texts.js";
 
 function hasFiles({ dataTransfer }) {
-  return dataTransfer.types.includes(t("Files"));
+  return dataTransfer.types.includes("Files");
 }
 
 /** One open chat: header, messages, composer, and the details beside them. */

@@ -1,6 +1,7 @@
 // Words for people, chats and entries.
 import { pageLanguage, t } from "./texts.js";
 import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
+import { plainText } from "./words.js";
 
 /** Keeps the direction of a name from reordering the sentence around it. */
 export function isolated(name) {
@@ -133,19 +134,23 @@ export function describeMissingText(message) {
   if (message.text) return undefined;
   const files = filesOf(message);
   if (files.length === 0) return t("A message that this app cannot show");
-  if (files.length > 1) return counted(files.length, files.every(isPicture) ? "picture" : "file");
+  const count = files.length;
+  if (count > 1 && files.every(isPicture)) return t("{count} picture|{count} pictures", { count });
+  if (count > 1) return t("{count} file|{count} files", { count });
+  if (files[0].duration_ms) return t("Voice note");
   return isPicture(files[0]) ? t("Picture") : isolated(files[0].name);
 }
 
-/** `[{id, name, type, size, width, height}]`. A sender can put anything into `data`. */
+/** The ids and descriptions of a message's files. A sender can put anything into `data`. */
 export function filesOf({ attachments = [], data }) {
   const text = (value) => (typeof value === "string" ? value.replace(/\p{Bidi_C}/gu, "") : "");
   const count = (value) => (Number.isSafeInteger(value) && value >= 0 ? value : undefined);
   return attachments.map((id, index) => {
     const file = data?.files?.[index] ?? {};
     const [size, width, height] = [file.size, file.width, file.height].map(count);
+    const [thumbnail_offset, duration_ms] = [file.thumbnail_offset, file.duration_ms].map(count);
     const name = text(file.name).slice(-255).trim() || t("File");
-    return { id, name, type: text(file.type), size, width, height };
+    return { id, name, type: text(file.type), size, width, height, thumbnail_offset, duration_ms };
   });
 }
 
@@ -155,12 +160,13 @@ export function isPicture({ type }) {
 
 export function fileSize(bytes) {
   if (bytes === undefined) return "";
-  if (bytes < 1000) return counted(bytes, "byte");
-  return bytes < 999_500 ? `${Math.round(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+  if (bytes < 1000) return t("{count} byte|{count} bytes", { count: bytes });
+  if (bytes < 999_500) return `${Math.round(bytes / 1000)} kB`;
+  return `${(Math.round(bytes / 1e5) / 10).toLocaleString(pageLocale)} MB`;
 }
 
 export function messageExcerpt(message) {
-  return describeMissingText(message) ?? message.text.slice(0, 200);
+  return describeMissingText(message) ?? plainText(message.text.slice(0, 200));
 }
 
 /** One line about an entry, for the chat list, search results and notifications. */

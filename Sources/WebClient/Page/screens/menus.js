@@ -1,11 +1,11 @@
 // The dialogs that offer the actions of a message, and the reactions to it.
 import { openDialog } from "../page/dialogs.js";
 import { element, setAttributes, walkByKey } from "../page/elements.js";
-import { COMMON_EMOJI } from "../page/emoji.js";
 import { button } from "../page/forms.js";
 import { icon } from "../page/icons.js";
 import { hasReacted, toggleReaction } from "../page/reactions.js";
 import { t } from "../page/texts.js";
+import { COMMON_EMOJI, openEmoji } from "./emoji.js";
 
 /** @typedef {{key: string, icon: string, label: string, run: () => void}} MessageAction */
 
@@ -62,5 +62,9 @@ export function openReactionChoice(client, message) {
   }
 
   const choices = [...new Set([...FIRST_REACTIONS, ...COMMON_EMOJI])].map(choice);
-  const dialog = openDialog(t("React"), element("div.choices", { onkeydown }, choices));
+  const all = button(t("All emoji"), () => {
+    dialog.close();
+    openEmoji(choose);
+  });
+  const dialog = openDialog(t("React"), element("div.choices", { onkeydown }, choices), all);
 }

@@ -19,6 +19,7 @@ const SHORTCUTS = [
   ["Delete", t("Delete the message for everybody")],
   ["!", t("Report the message")],
   ["M", t("All actions of the message")],
+  ["F", t("Forward")],
   ["C", t("Copy the text of the message")],
   ["L", t("Copy the link to the message")],
   ["Esc", t("Close")],
