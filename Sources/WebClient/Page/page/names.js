@@ -1,5 +1,5 @@
 // Words for people, chats and entries.
-import { pageLanguage, t } from "./texts.js";
+import { pageLanguage, pageLocale, t } from "./texts.js";
 import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
 import { plainText } from "./words.js";
 
@@ -8,10 +8,6 @@ export function isolated(name) {
   const plain = name.replace(/[\u202a-\u202e\u2066-\u2069]/g, "").replace(/\s+/g, " ");
   const mayRunLeftwards = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc]/.test(plain);
   return mayRunLeftwards ? `\u2068${plain}\u2069` : plain;
-}
-
-export function counted(count, noun) {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 export function fullName(client, user) {
