@@ -39,9 +39,10 @@ async function preparePicture({ blob, name, type }) {
   const asFile = { blob, name, type: "application/octet-stream" };
   if (blob.size > SOURCE_LIMITS.bytes) return asFile;
   const found = await readPicture(blob).catch(refuseUnreadable);
-  if (!found?.width) return asFile;
+  if (!found) return asFile;
   const { width, height, isAnimated, clean } = found;
   const cleaned = () => (clean ? blobOfBytes(clean, type) : blob);
+  if (!width) return { ...asFile, blob: cleaned() };
   if (isAnimated || width * height > SOURCE_LIMITS.pixels || !globalThis.OffscreenCanvas) {
     return clean ? { blob: cleaned(), name, type, width, height } : asFile;
   }

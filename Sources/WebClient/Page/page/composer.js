@@ -119,7 +119,8 @@ export class Composer {
     this.focus();
     this.#showProblem();
     this.#repliedEntry = entry;
-    const cancel = iconButton("close", t("Cancel the reply"), { onclick: () => this.replyTo(null) });
+    const onclick = () => this.replyTo(null);
+    const cancel = iconButton("close", t("Cancel the reply"), { onclick });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
   }
 
