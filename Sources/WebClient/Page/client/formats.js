@@ -106,13 +106,24 @@ function readWebP(file) {
   return { width: read(24, 3) + 1, height: read(27, 3) + 1, isAnimated: (flags & 2) > 0, clean };
 }
 
-/** @param {string} file Browsers enlarge a GIF to the size of its first frame. */
+/** @param {string} file A frame may be larger than the header states. */
 function readGIF(file) {
   const read = (at = 0, count = 2) => numberAt(file, at, count, true);
-  let at = 13 + (read(10) & 0x80 ? 6 << (read(10) & 7) : 0);
-  for (; file[at] === "!"; at++) for (at += 2; read(at, 1) > 0; ) at += read(at, 1) + 1;
-  const side = (axis = 0) => Math.max(read(6 + axis), read(at + 1 + axis) + read(at + 5 + axis));
-  return { width: side(0), height: side(2), isAnimated: true, clean: file };
+  const paletteBytes = (at = 0) => (read(at) & 0x80 ? 6 << (read(at) & 7) : 0);
+  let [width, height, end] = [read(6), read(8), 13 + paletteBytes(10)];
+  let clean = file.slice(0, end);
+  for (let at = end; file[at] === "!" || file[at] === ","; at = end) {
+    end = at + 2;
+    if (file[at] === ",") {
+      width = Math.max(width, read(at + 1) + read(at + 5));
+      height = Math.max(height, read(at + 3) + read(at + 7));
+      end = at + 11 + paletteBytes(at + 9);
+    }
+    while (read(end, 1) > 0) end += read(end, 1) + 1;
+    const block = file.slice(at, ++end);
+    if (/^(,|!\xf9|!\xff.NETSCAPE)/.test(block)) clean += block;
+  }
+  return { width, height, isAnimated: true, clean: `${clean};` };
 }
 
 /** @param {string} file Also states the sizes of its tiles and previews. */

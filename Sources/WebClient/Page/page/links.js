@@ -12,7 +12,7 @@ export const UNSPACED_SCRIPT = /[\u0e00-\u0e7f\u3040-\u9fff\uac00-\ud7af]/;
  * @param {string} openMarks These characters close a mark if they stand at the link's end.
  */
 export function endOfLink(text, start, openMarks) {
-  const closers = [];
+  const closers = /** @type {string[]} */ ([]);
   let [end, at, isInHost] = [start, start, true];
   for (const character of text.slice(start)) {
     const followsHost = isInHost && UNSPACED_SCRIPT.test(character) && /\w/.test(text[at - 1]);

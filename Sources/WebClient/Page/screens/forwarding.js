@@ -28,7 +28,7 @@ export function openForwarding({ client, timeline }, { seq }) {
   /** @param {string} words */
   function draw(words) {
     /** @type {{chat: string, request?: boolean}[]} */
-    const rows = client.chats.list();
+    const rows = client.chats.list() ?? [];
     const handle = (row = {}) => partnerOf(row) && handleOf(client, partnerOf(row));
     const choices = rows
       .filter((row) => !row.request && includesText([chatTitle(client, row), handle(row)], words))
