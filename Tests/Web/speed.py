@@ -96,11 +96,13 @@ class Speed(Check):
         self.report("all 800 chats, 80 ms round trip", complete, 1000)
 
     def test_opening_a_chat(self):
+        user, chat = busy_user()
+        user.call("PUT", f"/v1/chats/{chat}/marks", read=user.row(chat)["head"])
         tab = self.busy_tab()
         times = []
         for _ in range(10):
             rest(tab)
-            times.append(tab.page.evaluate(OPEN_CHAT, [busy_user()[1], "Message 3000"]))
+            times.append(tab.page.evaluate(OPEN_CHAT, [chat, "Message 3000"]))
             tab.go("")
             tab.expect_text("Choose a chat")
         self.report("a chat of 3,000 messages from the server", times[:1], 200)

@@ -1,5 +1,7 @@
 """How people get in: new accounts, invitations, the first group, and a log-in that lasts."""
 
+import json
+
 from playwright.sync_api import expect
 
 from harness.check import PHONE, Check
@@ -119,3 +121,33 @@ class Door(Check):
         tab.expect_text("For an account, ask the operator")
         tab.expect_text("You are invited")
         expect(tab.page.get_by_role("button")).to_have_text(["Log in"])
+
+    def test_a_forgotten_password_is_replaced_through_a_link_that_works_once(self):
+        cluster = Cluster("passwords", size=1, events=["password_reset"])
+        self.addCleanup(cluster.kill)
+        old, tab = (self.new_tab(url=f"{cluster.url}/") for _ in range(2))
+        old.button("Create account").click()
+        old.input("E-mail address").fill("ben@mail.example")
+        old.submit_login("ben", button="Create account")
+        old.expect_text("Nobody here yet")
+        tab.input("Name").fill("ben")
+        tab.button("Forgot your password?").click()
+        tab.button("Send me a link").click()
+        tab.expect_text("a link is on its way")
+        self.examine(tab, "forgotten")
+        wait_for(lambda: len(cluster.push.bodies), 1)
+        [event] = json.loads(cluster.push.bodies[0])["events"]
+        self.assertEqual(event["email"], "ben@mail.example")
+        for password, outcome in [
+            ("short", "too short"),
+            ("battery staple", "Nobody here yet"),
+            ("another staple", "no longer valid"),
+        ]:
+            tab.page.goto(event["link"])
+            tab.input("New password").fill(password)
+            tab.press("Enter")
+            tab.expect_text(outcome)
+        self.examine(tab, "new-password")
+        old.expect_text("This device was logged out")
+        old.submit_login("ben", "battery staple")
+        old.expect_text("Nobody here yet")

@@ -30,7 +30,7 @@ class Place(Check):
         self.examine(tab, "unread")
         tab.button("To the next mention").click()
         expect(tab.page.locator(".highlighted .text")).to_have_text("Your turn")
-        wait_for(lambda: self.anna.row(self.chat)["mentions"], 0)
+        wait_for(lambda: self.anna.row(self.chat).get("mentions", 0), 0)
         expect(tab.button("To the next mention")).to_be_hidden()
 
     def test_messages_that_came_while_the_page_was_closed_stay_unread(self):

@@ -39,7 +39,8 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, name, size, gateway=None, **accounts):
+    def __init__(self, name, size, gateway=None, events=None, **accounts):
+        """A hook posts the `events` to the push service."""
         folder = OUTPUT / "clusters" / name
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
@@ -53,6 +54,7 @@ class Cluster:
             gateway={"originsAllowed": [self.site.origin], **(gateway or {})},
             accounts={"passwordHashCost": 1, **accounts},
             push=self.push.settings,
+            hooks=[{"name": "app", "url": self.push.url, "events": events}] if events else [],
         )
         atexit.register(self.servers.close)
         self.nodes = [Node(self.servers, entry) for entry in self.servers.nodes]

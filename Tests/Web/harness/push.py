@@ -31,8 +31,8 @@ class PushService(http.server.ThreadingHTTPServer):
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), PushHandler)
-        self.paths, self.dead = [], set()
-        url = f"http://127.0.0.1:{self.server_port}"
+        self.paths, self.bodies, self.dead = [], [], set()
+        self.url = url = f"http://127.0.0.1:{self.server_port}"
         webpush = {"contact": "mailto:ops@example.org", "url": url}
         self.settings = {"webpush": webpush, "hostsAllowed": ["127.0.0.1"]}
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -40,7 +40,7 @@ class PushService(http.server.ThreadingHTTPServer):
 
 class PushHandler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
+        self.server.bodies.append(self.rfile.read(int(self.headers["Content-Length"])))
         self.server.paths.append(self.path)
         self.send_response(410 if self.path in self.server.dead else 201)
         self.send_header("Content-Length", "0")

@@ -6,6 +6,11 @@ from .settings import OUTPUT
 from .users import PASSWORD
 from .waiting import wait_for
 
+OPEN_TWICE = """(chat) => {
+    location.hash = `#/${chat}`;
+    dispatchEvent(new HashChangeEvent("hashchange"));
+}"""
+
 
 class Tab:
     def __init__(self, page):
@@ -41,9 +46,8 @@ class Tab:
 
     def open(self, chat):
         """Shows the newest messages of a chat, as a second click on its row does."""
-        self.go(chat)
+        self.page.evaluate(OPEN_TWICE, chat)
         expect(self.row(chat)).to_have_attribute("aria-current", "page")
-        self.row(chat).dispatch_event("click")
         expect(self.page.locator(".entry").last).to_be_visible()
 
     def write(self, text):

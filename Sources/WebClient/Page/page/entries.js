@@ -70,6 +70,9 @@ export class EntryRows {
     // Screen readers announce messages that arrive, and not pages that load.
     const isLive = this.#rows.includes(rows[0]) && this.#context.timeline.isFollowing;
     setAttributes(this.node, { "aria-live": isLive ? "polite" : "off" });
+    const now = this.#context.client.chats.get(this.#opened.chat);
+    // The count grows until the user begins to read.
+    if (this.#opened.unread > 0 && now?.read === this.#opened.read) this.#opened = now;
     const { read, unread } = this.#opened;
     const isNew = (item) => item.seq > read && item.kind === "message" && !item.isOwn;
     const firstNew = items[0]?.seq <= read + 1 && items.find(isNew);

@@ -84,7 +84,10 @@ export class MessageLog {
         this.#rows.invalidate();
         this.#redraw();
       }),
-      client.on("status", () => (this.#isWatched = false)),
+      client.on("status", () => {
+        this.#isWatched = false;
+        if (this.#timeline.hasNewer && !this.#wantedPlace) this.#drawnHead = 0;
+      }),
       client.on("message", (entry) => entry.chat === chat && (this.#isWatched = isInFront())),
     ];
     this.#drawEnd();
@@ -173,7 +176,8 @@ export class MessageLog {
     if (row) this.#scroller.placeRow(row.node, offset);
     else this.#scroller.scrollToEnd();
     const isPartial = (hasOlder && entries[0]?.seq > seq) || (hasNewer && this.#scroller.isAtEnd);
-    if (isLoaded && (!isPartial || error)) this.#wantedPlace = undefined;
+    const isStuck = error && !(error.code === "offline" && this.#client.isOnline);
+    if (isLoaded && (!isPartial || isStuck)) this.#wantedPlace = undefined;
   }
 
   #keepPlace() {
