@@ -20,15 +20,15 @@ export async function modestPictureAddress(client, blob) {
 /** `album` is `{client, files, unsent}`, and follows the message while it is sent. */
 export function fileViews(album) {
   if (!customElements.get("file-view")) keepScreens();
-  const [pictures, others] = [[], []];
-  for (const [index, file] of album.files.entries()) {
+  const views = album.files.map((file, index) => {
     const isFramed = isPicture(file) && album.client.attachments.isStored(file.id);
     const view = element(isFramed ? "file-view.framed" : "file-view");
     placesOfViews.set(view, { album, index });
-    (isFramed ? pictures : others).push(view);
-  }
-  if (pictures.length > 1) return [element("div.album", pictures), others];
-  return [pictures, others];
+    return view;
+  });
+  const pictures = views.filter((view) => view.matches(".framed"));
+  if (pictures.length < 2) return views;
+  return [element("div.album", pictures), views.filter((view) => !pictures.includes(view))];
 }
 
 /** Gives a single picture its shape, which an unsent one learns late. */
