@@ -80,7 +80,9 @@ export class Composer {
 
   setTitle(title) {
     const label = t("Message {name}", { name: title });
-    setAttributes(this.#input, { placeholder: label, "aria-label": label });
+    // A phone has no room for the title.
+    const placeholder = isTouchScreen() ? t("Message") : label;
+    setAttributes(this.#input, { placeholder, "aria-label": label });
   }
 
   /** Says what limits the user's writing. A blocked field keeps its draft. */

@@ -21,7 +21,7 @@ export function drawPreview(node, client, row, { isOpen }) {
     avatar(look),
     nameLine("b.name", look),
     element("time", time),
-    element(`span.preview.line.${style}`, text),
+    element(`span.preview.line.${style}`, { dir: document.dir === "rtl" && "auto" }, text),
     element(
       "span.marks",
       muted && icon("muted", t("muted")),

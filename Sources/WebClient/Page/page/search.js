@@ -126,7 +126,9 @@ export class Search {
   #messageHit(entry, words) {
     const row = this.#client.chats.get(entry.chat);
     if (!row || row.declined || entry.seq <= row.hidden_through) return [];
-    const start = entry.text.toLowerCase().indexOf(words.toLowerCase().split(" ")[0]) - 12;
+    const near = entry.text.toLowerCase().indexOf(words.toLowerCase().split(" ")[0]) - 12;
+    // The excerpt begins with a whole word, in scripts that have spaces.
+    const start = Math.max(entry.text.lastIndexOf(" ", near) + 1, near - 8);
     const text = start > 0 ? `…${entry.text.slice(start)}` : entry.text;
     const excerpt = describeEntry(this.#client, { ...entry, text });
     const content = card(chatLook(this.#client, row), excerpt);
