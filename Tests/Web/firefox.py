@@ -4,6 +4,7 @@ import pathlib
 import shutil
 import tempfile
 import unittest
+import warnings
 
 from harness.cluster import shared_cluster
 from harness.photos import download, facts_of, photo
@@ -30,6 +31,8 @@ class Firefox(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster, cls.anna = shared_cluster(), User("Anna Lindholm")
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        # The driver leaves a socket open for each look at the starting browser.
+        warnings.filterwarnings("ignore", category=ResourceWarning, module="marionette_driver")
         cls.browser = browser = Marionette(
             bin=shutil.which("firefox-esr"),
             port=next(free_ports()),
@@ -37,8 +40,9 @@ class Firefox(unittest.TestCase):
             prefs=PREFERENCES,
             gecko_log=str(OUTPUT / "firefox.log"),
         )
+        cls.addClassCleanup(delattr, cls, "browser")
         cls.addClassCleanup(browser.cleanup)
-        browser.start_session()
+        browser.start_session({"strictFileInteractability": False})
         browser.timeout.implicit = TIMEOUT_SECONDS
         browser.navigate(f"{cls.cluster.url}/")
         cls.find("[name=name]").send_keys(cls.anna.name)
@@ -137,7 +141,7 @@ class Firefox(unittest.TestCase):
         self.expect(".text a", "href", list(LINKS.values()))
         self.expect(".text:dir(rtl)", "textContent", ["@anna שלום"])
         for tag, text in MARKED.items():
-            self.expect(f".text {tag}", "textContent", [text])
+            self.expect(f".entry:last-child .text {tag}", "textContent", [text])
 
     def test_composed_text_an_emoji_and_a_voice_note(self):
         self.find("textarea").send_keys("にほん")
