@@ -54,6 +54,7 @@ class Layout(Check):
         tab = self.log_in(self.anna, device=self.new_device(**PHONE))
         tab.row(self.chat).tap()
         expect(tab.row(self.chat)).to_be_hidden()
+        tab.button("To the newest message").tap()
         tab.expect_newest("Message 30")
         # The keyboard opens, and Enter breaks the line.
         tab.page.set_viewport_size({"width": 390, "height": 480})

@@ -27,7 +27,6 @@ class Sessions(Check):
             tab.submit_login(*attempt)
             expect(tab.input(label).locator("+ [role=alert]")).to_contain_text(words)
         self.set_offline(tab, True)
-        tab.button("I have an account").click()
         tab.submit_login(name)
         expect(tab.alert).to_contain_text("No server answers")
         self.set_offline(tab, False)

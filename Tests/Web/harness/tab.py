@@ -35,8 +35,9 @@ class Tab:
 
     def submit_login(self, name, password=PASSWORD, button="Log in"):
         expect(self.input("Name")).to_be_visible()
-        if button == "Create account" and not self.input("Display name").count():
-            self.button(button).click()
+        registers = button == "Create account"
+        if registers != self.input("Display name").is_visible():
+            self.button(button if registers else "I have an account").click()
         self.input("Name").fill(name)
         self.input("Password").fill(password)
         self.button(button).click()
