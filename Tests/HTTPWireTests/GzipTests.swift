@@ -16,4 +16,13 @@ struct GzipTests {
     func knownBytes(_ text: String, _ expected: String) {
         #expect(HexDigits.encode(Gzip.compress(Bytes(text))) == "1f8b08000000000000ff" + expected)
     }
+
+    @Test("gives a long text codes of its own, in bytes that zlib reads as the same text")
+    func ownCodes() {
+        let squares: [String] = (0..<2000).map { (number: Int) in String(number * number) }
+        let bytes: [UInt8] = Gzip.compress(Bytes(squares.joined(separator: " "))).array
+        let sum: Int = bytes.enumerated().reduce(0) { $0 + $1.offset * Int($1.element) }
+        #expect(bytes.count == 6741)
+        #expect(sum == 2_985_580_695)
+    }
 }

@@ -75,11 +75,14 @@ export class Messenger {
     setPreference("chat", chat ?? "");
   }
 
-  /** The link leaves the history, so that Back does not open its dialog again. */
+  /** The link is the address only while its dialog is open, so Back does not open that again. */
   #followLink(screens, { name, invite }) {
+    const link = location.hash;
     replaceAddress(addressOf());
-    if (invite) screens.openInvitation(this.#client, invite);
-    else screens.openNewChat(this.#client, name);
+    const open = invite ? screens.openInvitation : screens.openNewChat;
+    const dialog = open(this.#client, invite ?? name);
+    replaceAddress(link);
+    dialog.addEventListener("close", () => location.hash === link && replaceAddress(addressOf()));
   }
 
   #update() {

@@ -56,7 +56,7 @@ export function openNewChat(client, name) {
   const buttons = element("div.buttons", start, ownLink);
   const content = form({ submit, words: CREATION_REFUSALS }, picker, chips, titleField, buttons);
   draw();
-  openDialog(t("New chat"), !name && chatsWithoutOthers(client), content);
+  return openDialog(t("New chat"), !name && chatsWithoutOthers(client), content);
 }
 
 function chatsWithoutOthers(client) {

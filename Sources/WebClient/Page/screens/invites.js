@@ -131,5 +131,5 @@ export function openInvitation(client, invite) {
     ];
   }
 
-  openDialog(t("Invitation"), loading(preview));
+  return openDialog(t("Invitation"), loading(preview));
 }
