@@ -82,6 +82,11 @@ class Firefox(unittest.TestCase):
         self.find(f"[href='#/{chat}'][aria-current]")
         self.find(".entry")
 
+    def reload(self):
+        """The driver's own reload passes by the service worker."""
+        for url in ("about:blank", self.browser.get_url()):
+            self.browser.navigate(url)
+
     def send_photo(self, content):
         path = self.folder / f"{self.chat}.jpg"
         path.write_bytes(content["buffer"])
@@ -115,7 +120,7 @@ class Firefox(unittest.TestCase):
     def test_a_photo_is_scaled_without_its_position_and_back_closes_it(self):
         self.send_photo(photo(orientation=6))
         self.assertEqual(facts_of(self.received_file()), ((1733, 2310), False))
-        self.browser.refresh()
+        self.reload()
         self.expect("article img", "naturalWidth", [480])
         self.find(".file").click()
         self.expect("dialog img", "naturalWidth", [1733])
@@ -129,7 +134,7 @@ class Firefox(unittest.TestCase):
         self.cluster.cut()
         self.send_photo(photo((400, 300)))
         self.find("article img")
-        self.browser.refresh()
+        self.reload()
         self.find("article progress")
         self.cluster.nodes[0].kill()
         self.cluster.set_network(is_down=False)
