@@ -6,6 +6,11 @@ from .settings import OUTPUT
 from .users import PASSWORD
 from .waiting import wait_for
 
+OPEN_TWICE = """(chat) => {
+    location.hash = `#/${chat}`;
+    dispatchEvent(new HashChangeEvent("hashchange"));
+}"""
+
 
 class Tab:
     def __init__(self, page):
@@ -29,6 +34,10 @@ class Tab:
         return self.page.locator(f".chats a[href='#/{chat}']")
 
     def submit_login(self, name, password=PASSWORD, button="Log in"):
+        expect(self.input("Name")).to_be_visible()
+        registers = button == "Create account"
+        if registers != self.input("Display name").is_visible():
+            self.button(button if registers else "I have an account").click()
         self.input("Name").fill(name)
         self.input("Password").fill(password)
         self.button(button).click()
@@ -37,7 +46,8 @@ class Tab:
         self.page.evaluate("(place) => { location.hash = `#/${place}` }", place)
 
     def open(self, chat):
-        self.go(chat)
+        """Shows the newest messages of a chat, as a second click on its row does."""
+        self.page.evaluate(OPEN_TWICE, chat)
         expect(self.row(chat)).to_have_attribute("aria-current", "page")
         expect(self.page.locator(".entry").last).to_be_visible()
 
