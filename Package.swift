@@ -82,10 +82,12 @@ let modules: [Module] = [
     Module(
         name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
         embedsFiles: true),
-    // Senders: mechanisms put together to reach the servers of others.
+    // Senders: mechanisms put together to reach the servers, or read the files, of others.
     Module(
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+    Module(
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"], isCold: true),
     // State machines: what replica groups agree on.
     Module(
         name: "Coordination", layer: .stateMachines, kind: .pure,
@@ -173,7 +175,7 @@ let modules: [Module] = [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings",
-            "Credentials",
+            "Credentials", "ChatExports",
         ], isCold: true),
     Module(
         name: "chatbench", layer: .programs, kind: .io,

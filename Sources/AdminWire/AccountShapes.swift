@@ -5,6 +5,9 @@ public struct UserImport: AdminShape {
     public var name: String
     public var displayName: String
     public var hash: String
+    public var email: String?
+    /// The account's id in the old system.
+    public var external: String?
 
     public init(name: String, displayName: String, hash: String) {
         self.name = name
@@ -17,6 +20,8 @@ public struct UserImport: AdminShape {
         json.member("name", name)
         json.member("display_name", displayName)
         json.member("hash", hash)
+        json.member("email", ifAny: email)
+        json.member("external", ifAny: external)
         json.endObject()
     }
 
@@ -25,6 +30,8 @@ public struct UserImport: AdminShape {
         name = try fields.text("name")
         displayName = try fields.textIfAny("display_name") ?? name
         hash = try fields.text("hash")
+        email = try fields.textIfAny("email")
+        external = try fields.textIfAny("external")
     }
 }
 

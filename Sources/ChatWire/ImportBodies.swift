@@ -9,6 +9,7 @@ public struct ImportRequest: Hashable, Sendable {
         public var text = Bytes()
         public var replyTo: SequenceNumber?
         public var mentions: [UserID] = []
+        public var attachments: [String] = []
         public var extras = MessageExtras()
     }
 
@@ -20,8 +21,13 @@ public struct ImportRequest: Hashable, Sendable {
 
     public static let entriesMaximum = 1_000
     public static let sourceBytesMaximum = 128
+    /// Of all entries of a call. The gateway checks one after the other.
+    public static let attachmentsMaximum = 64
+    public static let formerMembersMaximum = 100
 
     public var isDryRun: Bool
+    /// Authors who are not members of the group.
+    public var formerMembers: [UserID]
     public var items: [Item]
     /// As they came, so that a request is written as it was read.
     private var objects: JSONValue
@@ -30,12 +36,14 @@ public struct ImportRequest: Hashable, Sendable {
 extension ImportRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("dry_run", ifTrue: isDryRun)
+        json.members("former_members", formerMembers)
         json.key("entries")
         json.value(objects)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         isDryRun = try fields.optionalFlag("dry_run") ?? false
+        formerMembers = try fields.identifiers("former_members", maximum: Self.formerMembersMaximum)
         objects = fields.optional("entries") ?? .null
         guard objects.array?.count ?? 0 <= Self.entriesMaximum else {
             throw .invalidField("entries", "must have \(Self.entriesMaximum) elements at most")
@@ -71,6 +79,9 @@ extension ImportRequest.Entry {
             text = try fields.bytes("text")
             replyTo = try fields.optionalSequence("reply_to")
             mentions = try fields.identifiers("mentions", maximum: MessageDraft.mentionsMaximum)
+            attachments = try fields.texts(
+                "attachments", maximum: MessageDraft.attachmentsMaximum,
+                bytes: MessageDraft.attachmentBytesMaximum)
             extras.type = try MessageDraft.type(in: fields)
             extras.data = try MessageDraft.data(in: fields)
             return

@@ -38,11 +38,16 @@ extension ChatState {
         var mentioning: [SequenceNumber] = []
         // Only used for look-ups.
         var newestIDs: [UserID: WallTime] = [:]
+        var present: Set<UserID> = []
         for _ in 0..<entriesCount {
             let entry = try ChatEntry(contentFrom: &reader)
             try appendStored(entry, reader)
             if entry.body?.hasMentions == true { mentioning.append(head) }
-            if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
+            if entry.kind == .join { present.formUnion(entry.users) }
+            if entry.kind == .leave { present.subtract(entry.users) }
+            if kind == .group, entry.isImported, !present.contains(entry.from) {
+                noteFormerAuthor(entry.from)
+            } else if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
                 newestIDs[entry.from] = time
             }
             noteComingsAndGoings(in: entry)

@@ -53,7 +53,9 @@ extension MessageCommand: ByteCodable {
         case .change(let change): writer.write(tag: 1, change)
         case .mark(let marks): writer.write(tag: 2, marks)
         case .moveHook(let name, let spans): writer.write(tag: 4, name, spans)
-        case .importEntries(let batch): writer.write(tag: 8, batch)
+        case .importEntries(let batch):
+            guard !batch.formerMembers.isEmpty else { return writer.write(tag: 8, batch) }
+            writer.write(tag: 98, batch, batch.formerMembers)
         case .attachment(let command): writer.write(tag: 9, command)
         case .erase(let user): writer.write(tag: 10, user)
         case .purge: writer.write(tag: 11)
@@ -85,6 +87,11 @@ extension MessageCommand: ByteCodable {
         case 9: self = .attachment(try reader.read())
         case 10: self = .erase(try reader.read())
         case 11: self = .purge
+        case 98:
+            var batch: EntryImport = try reader.read()
+            batch.formerMembers = try reader.readList()
+            try reader.expect(!batch.formerMembers.isEmpty, "an import without former members")
+            self = .importEntries(batch)
         case let tag: throw reader.unknown("message command", tag: tag)
         }
     }

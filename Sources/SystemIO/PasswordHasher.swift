@@ -33,16 +33,29 @@ public struct PasswordHasher: Sendable {
 
     /// Whether `hash` is the hash of `password`.
     ///
-    /// Supports all methods of the system's `crypt`. The time of the comparison does not depend on
-    /// where the hashes differ.
+    /// Supports all methods of the system's `crypt`, PBKDF2, and bcrypt of a SHA-256. The time of
+    /// the comparison does not depend on where the hashes differ.
     ///
     /// - Throws: if the system lacks the memory or the method, or the hash is invalid.
     public static func verify(_ password: Bytes, against hash: String) throws(SystemCallFailure)
         -> Bool
     {
+        if let derived = PBKDF2Hash(hash) {
+            return areEqual(derived.key, try derived.key(of: password))
+        }
         guard let found = try crypt(password, setting: hash) else { return false }
-        let expected = Array(hash.utf8)
-        let actual = Array(found.utf8)
+        if areEqual(Array(hash.utf8), Array(found.utf8)) { return true }
+        // Rocket.Chat hashes the SHA-256 of a password, and its hashes do not say so.
+        guard hash.hasPrefix("$2") else { return false }
+        let digits = Array("0123456789abcdef".utf8)
+        let digest = SHA256.hash(password).array.flatMap {
+            [digits[Int($0 >> 4)], digits[Int($0 & 15)]]
+        }
+        let second = try crypt(Bytes(digest), setting: hash) ?? ""
+        return areEqual(Array(hash.utf8), Array(second.utf8))
+    }
+
+    private static func areEqual(_ expected: [UInt8], _ actual: [UInt8]) -> Bool {
         guard expected.count == actual.count else { return false }
         var difference: UInt8 = 0
         for position in expected.indices { difference |= expected[position] ^ actual[position] }

@@ -13,6 +13,16 @@ enum ControlFailure: Error, Hashable {
         }
     }
 
+    /// The same failure, with the place at which it happened.
+    func prefixed(_ place: String) -> ControlFailure {
+        let text = "\(Table.printable(place)): \(message)"
+        return switch self {
+        case .usage: .usage(text)
+        case .bad: .bad(text)
+        case .unreachable: .unreachable(text)
+        }
+    }
+
     var status: ControlStatus {
         switch self {
         case .usage: .usage

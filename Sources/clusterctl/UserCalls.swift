@@ -5,12 +5,25 @@ import SystemIO
 
 /// Calls the client API with a server key.
 struct UserCalls {
+    struct Answer {
+        let status: Int
+        let body: JSONValue
+        /// Why the cluster has refused the call.
+        let refusal: String?
+
+        func get() throws(ControlFailure) -> JSONValue {
+            if let refusal { throw .bad(refusal) }
+            return body
+        }
+    }
+
     private struct Call {
+        let method: HTTPMethod
         let target: String
         let body: Bytes
         let user: String?
 
-        var name: String { "POST \(target)" }
+        var name: String { "\(method.rawValue) \(target)" }
     }
 
     /// How long a call is repeated while nodes are down or say "later".
@@ -34,28 +47,39 @@ struct UserCalls {
     }
 
     /// Only for calls that may be repeated.
-    mutating func post(
-        _ target: String, _ body: Bytes, onBehalfOf user: String?
+    @discardableResult
+    mutating func call(
+        _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
     ) throws(ControlFailure) -> JSONValue {
-        let call = Call(target: target, body: body, user: user)
-        let answer = try self.body(of: call)
+        try attempt(method, target, body, as: user).get()
+    }
+
+    /// The same for a caller that can go on after a refusal.
+    mutating func attempt(
+        _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
+    ) throws(ControlFailure) -> Answer {
+        let call = Call(method: method, target: target, body: body, user: user)
+        let response = try response(to: call)
         do throws(JSONFailure) {
-            return try JSONValue.parse(answer)
+            let body = response.body.isEmpty ? .null : try JSONValue.parse(response.body)
+            let reason = Table.printable(body["message"]?.string ?? "status \(response.status)")
+            return Answer(
+                status: response.status, body: body, refusal: response.status < 300 ? nil : reason)
         } catch { throw .bad("\(call.name): the answer is no JSON: \(error)") }
     }
 
-    private mutating func body(of call: Call) throws(ControlFailure) -> Bytes {
+    private mutating func response(to call: Call) throws(ControlFailure) -> HTTPResponse {
         let name = call.name
         let deadline = SystemClock.instant() + Self.retryMaximum
         while true {
             let failure: ControlFailure
             switch try exchange(call, with: nodes[current]) {
-            case .success(let response) where [200, 201].contains(response.status):
-                return response.body
             case .success(let response):
+                let isPassing = [408, 429].contains(response.status) || response.status >= 500
+                guard isPassing || response.status == 401 else { return response }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
                 failure = .bad("\(name): status \(response.status): \(text)")
-                guard response.status == 429 || response.status >= 500 else { throw failure }
+                guard isPassing else { throw failure }
             case .failure(let reason): failure = reason.asControlFailure("\(name): ")
             }
             guard SystemClock.instant() < deadline else { throw failure }
@@ -75,7 +99,7 @@ struct UserCalls {
             ]
             if let user = call.user { headers.append("On-Behalf-Of", user) }
             let request = HTTPRequest(
-                method: .post, target: try HTTPTarget(call.target), host: "\(address)",
+                method: call.method, target: try HTTPTarget(call.target), host: "\(address)",
                 headers: headers, body: call.body)
             let tls = try client.trust.map { try TLSSession(to: node.host, trusting: $0) }
             exchange = try AdminExchange(node, at: address, request, tls: tls)

@@ -301,6 +301,10 @@ enum LargestSamples {
                 ($0.key, $0.reactor, $0.blockers) = (text(64), user, members.map(\.user))
             }),
         .importEntries(EntryImport(chat: chat, isDryRun: true, entries: [imported])),
+        .importEntries(
+            FormatValues.with(EntryImport(chat: chat, isDryRun: true, entries: [imported])) {
+                $0.formerMembers = [UserID](repeating: user, count: 100)
+            }),
         post(after: nil), post(after: entry.clientID),
         .change(change(.create(kind: .group, history: .all, title: title, members: members))),
         .mark(

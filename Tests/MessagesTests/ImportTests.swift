@@ -52,6 +52,23 @@ struct ImportTests {
         #expect(try group.head(of: 1)?.unread == 0 && group.head(of: 2)?.unread == 0)
     }
 
+    @Test func `takes entries of former members, who still cannot read`() throws {
+        var group = try group()
+        let entries = [
+            entry(0, from: 3), entry(1, from: 3, .react(emoji: "+", isOn: true)), entry(2, from: 4),
+        ]
+        var batch = EntryImport(chat: TestGroup.chat, isDryRun: false, entries: entries)
+        batch.formerMembers = [UserID(3)]
+        let command = MessageCommand.importEntries(batch)
+        #expect(command.fits(.third) && !command.fits(.rules))
+        let results = stored([2, 3]) + [.refused(.invalidField("from"))]
+        #expect(try group.apply(command) == .imported(results, head: SequenceNumber(3)))
+        group = try group.restored()
+        #expect(try group.apply(command) == .imported(results, head: SequenceNumber(3)))
+        #expect(try group.page(of: 1)?.map(\.from.rawValue) == [1, 3, 3])
+        #expect(try group.head(of: 3) == nil)
+    }
+
     @Test("adds nothing twice, wherever it begins again", arguments: Array<UInt64>(1...10))
     func repeats(seed: UInt64) throws {
         var (group, random, next) = (try group(), SeededRandom(seed: seed), Int64(0))

@@ -137,8 +137,7 @@ class Import(unittest.TestCase):
         for change in [{"time": 10**9}, {"from": "b"}, {"reply_to": "9"}, {"kind": "x"}, {"source": "1"}]:
             second = good | {"source": "2"} | change
             self.assertIn(f"line 4: {next(iter(change))}: ", error([good, second]))
-        self.assertIn("UTF-16", error([good], "utf-16"))
-        self.assertEqual(self.call("GET", "/v1/users?external=a")["users"], [])
+        self.assertIn("line 4: source: ", error([good, good], "utf-16"))
         future = good | {"source": "2", "time": 10**13}
         self.assertIn("line 4: time: must lie between", error([good, future]))
-        self.assertEqual([entry.get("text") for entry in self.chat_of("a")[2]], [None, "hi"])
+        self.assertEqual(self.call("GET", "/v1/users?external=a")["users"], [])

@@ -6,7 +6,7 @@ import SystemIO
 import Testing
 
 struct AccountCommandTests {
-    static let hash = "$y$j9T$abcdefghijklmnop$ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnop"
+    static let hash = "$y$j9T$abcdefghijklmnop$ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopq"
 
     private static func imported(_ user: UInt64) -> AdminResponder.Reply {
         .init(status: 201, body: UserImported(user: UserID(user)).encoded())

@@ -115,14 +115,27 @@ struct ImportUser: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let command = MembershipCommand.register(
-            name: input.name, displayName: input.displayName, email: "", hash: Bytes(input.hash))
-        return [.ask(.decide(command))]
+        let hash = Bytes(input.hash)
+        guard let external = input.external else {
+            let command = MembershipCommand.register(
+                name: input.name, displayName: input.displayName, email: input.email ?? "",
+                hash: hash)
+            return [.ask(.decide(command))]
+        }
+        var user = AppUser(external: Bytes(external))
+        user.profile = ProfileChange(displayName: input.displayName, email: input.email)
+        return [.ask(.decide(.app(.createUser(user, name: input.name, hash: hash))))]
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
-        guard case .membership(.registered(let user)) = response else { return nil }
-        return [.audit, respond(UserImported(user: user), status: 201)]
+        switch response {
+        case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
+            return [.audit, respond(UserImported(user: user), status: 201)]
+        case .membership(.app(.user(let user, isNew: false))):
+            let message = "the account \(user) has this external id, and stays as it is"
+            return [.refuse(409, AdminError(code: "name_taken", message: message))]
+        default: return nil
+        }
     }
 }
 

@@ -1,9 +1,11 @@
 import Base
 import ChatTypes
 import ChatWire
+import Membership
 import Messages
 
-/// Adds the history of a chat from another system, with one command.
+/// Adds the history of a chat from another system, with one command. Before that it checks that
+/// the former members exist, and holds the attachments in the names of their senders.
 struct ImportEntries: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import))
     /// Leaves room in a log entry for what the leader looks up.
@@ -11,8 +13,11 @@ struct ImportEntries: Operation {
 
     /// Up to the first one that ends the import.
     private let items: [ImportRequest.Item]
-    private let batch: EntryImport
+    private var batch: EntryImport
     private let limits: MachineLimits
+    private var needsFormerMembers: Bool
+    /// Those that are not held yet.
+    private var claims: [AttachmentClaims] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.require(.import)
@@ -28,21 +33,58 @@ struct ImportEntries: Operation {
                 ImportedEntry(
                     source: item.source, time: entry.time, from: entry.from,
                     body: MessageBody(
-                        text: entry.text, replyTo: entry.replyTo, mentions: entry.mentions),
+                        text: entry.text, replyTo: entry.replyTo, mentions: entry.mentions,
+                        attachments: entry.attachments),
                     extras: entry.extras))
         }
         self.items = items
         limits = request.limits
         batch = EntryImport(chat: try request.id(), isDryRun: body.isDryRun, entries: entries)
+        batch.formerMembers = Set(body.formerMembers).sorted()
+        needsFormerMembers = !body.formerMembers.isEmpty
+        guard request.format >= .third || !needsFormerMembers else {
+            throw .invalidField(
+                "former_members", "is not known until the cluster's upgrade is finished")
+        }
+        claims = try Self.claims(of: batch)
         guard batch.encoded().count <= Self.batchBytesMaximum else {
             let limit = ReachedLimit(of: .request, Self.batchBytesMaximum, "bytes of entries")
             throw ErrorReport(.tooLarge, "entries: \(limit); send fewer")
         }
     }
 
-    func start() -> Step { .ask(.command(.importEntries(batch), chat: batch.chat)) }
+    private static func claims(of batch: EntryImport) throws(ErrorReport) -> [AttachmentClaims] {
+        let maximum = ImportRequest.attachmentsMaximum
+        guard batch.entries.reduce(0, { $0 + $1.body.attachments.count }) <= maximum else {
+            throw .invalidField("entries", "must have \(maximum) attachments at most; send fewer")
+        }
+        guard !batch.isDryRun else { return [] }
+        let place = AttachmentPlace.messages(of: batch.chat)
+        return batch.entries.map { AttachmentClaims($0.body.attachments, for: place, by: $0.from) }
+            .filter { !$0.isDone }
+    }
 
-    func next(_ answer: ClusterResponse) -> Step? {
+    func start() -> Step {
+        if needsFormerMembers { return .ask(.lookUp(.profiles(batch.formerMembers))) }
+        return claims.last?.start() ?? .ask(.command(.importEntries(batch), chat: batch.chat))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if needsFormerMembers {
+            guard case .found(.profiles(let profiles)) = answer else { return nil }
+            guard profiles.count == batch.formerMembers.count else {
+                return .end(.refused(.invalidField("former_members", "must be ids of users")))
+            }
+            needsFormerMembers = false
+            return start()
+        }
+        guard let last = claims.indices.last else { return end(with: answer) }
+        if let step = claims[last].next(answer) { return step }
+        claims.removeLast()
+        return start()
+    }
+
+    private func end(with answer: ClusterResponse) -> Step? {
         guard case .message(.imported(let all, let head)) = answer else { return nil }
         var results = all[...]
         var answer = ImportAnswer(items: [], head: head)

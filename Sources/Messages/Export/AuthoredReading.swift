@@ -95,10 +95,11 @@ extension MessageMachine {
 }
 
 extension ChatState {
-    /// False only if the user has certainly never left this chat. Each departure is an entry that
-    /// is no message, so with few of those `formerMembers` has forgotten nobody.
+    /// False only if the user has certainly never left this chat. `formerMembers` forgets users
+    /// only when it is full, and each return from it is an entry that is no message.
     fileprivate func mayHaveHad(_ user: UserID) -> Bool {
-        head.rawValue - entries.ord > Self.formerMembersMaximum || formerMembers.contains(user)
+        head.rawValue - entries.ord > Self.formerMembersMaximum - formerMembers.count
+            || formerMembers.contains(user)
     }
 }
 

@@ -13,7 +13,9 @@ extension ChatState {
         for (place, entry) in batch.entries.enumerated() {
             let found = place < findings.imported.count ? findings.imported[place] : .init()
             results.append(
-                add(entry, at: position.time, under: rules, knowing: found, findings.amendments))
+                add(
+                    entry, admitting: batch.formerMembers, at: position.time, under: rules,
+                    knowing: found, findings.amendments))
             if case .refused = results[place], !batch.isDryRun { break }
         }
         if head > before {
@@ -26,8 +28,8 @@ extension ChatState {
     }
 
     private mutating func add(
-        _ imported: ImportedEntry, at now: WallTime, under rules: MessageRules,
-        knowing found: Findings.Imported, _ sealed: SealedAmendments?
+        _ imported: ImportedEntry, admitting former: [UserID], at now: WallTime,
+        under rules: MessageRules, knowing found: Findings.Imported, _ sealed: SealedAmendments?
     ) -> ImportResult {
         guard imported.time >= .zero else { return .refused(.invalidField("time")) }
         let key = imported.key
@@ -35,11 +37,16 @@ extension ChatState {
         guard imported.time >= entries.end.time, imported.time <= now else {
             return .refused(.invalidField("time"))
         }
-        guard let member = memberIndex(of: imported.from) else {
+        let member = memberIndex(of: imported.from)
+        guard member != nil || kind == .group && former.contains(imported.from) else {
             return .refused(.invalidField("from"))
         }
-        if let refusal = refusal(of: imported.body, by: member, under: rules) {
-            return .refused(refusal)
+        let lowest = member.map { lowestReadable(by: $0) } ?? SequenceNumber(1)
+        if imported.body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) {
+            return .refused(.tooLong)
+        }
+        if let replyTo = imported.body.replyTo, replyTo < lowest || replyTo > head {
+            return .refused(.invalidField("reply_to"))
         }
         var post = Post(chat: chat, sender: key.sender, clientID: key.id, body: imported.body)
         post.extras = imported.extras
@@ -51,7 +58,7 @@ extension ChatState {
             }
             // The other system has decided who may pin.
             var amending = Amending(
-                amendment: amendment, user: imported.from, lowest: lowestReadable(by: member),
+                amendment: amendment, user: imported.from, lowest: lowest,
                 isAdmin: true, isThirdFormat: isThirdFormat(under: rules),
                 sealed: (found.target, sealed))
             switch check(&amending, under: rules) {
@@ -63,7 +70,19 @@ extension ChatState {
             append(entry)
         }
         followGroupRules(in: entry)
-        members[member].newestID = max(members[member].newestID, imported.time)
+        if let member {
+            members[member].newestID = max(members[member].newestID, imported.time)
+        } else {
+            noteFormerAuthor(imported.from)
+        }
         return .stored(head)
+    }
+
+    /// An export of the user's data must find this chat, though no entry says that she has left.
+    mutating func noteFormerAuthor(_ user: UserID) {
+        guard formerMembers.count < Self.formerMembersMaximum, !formerMembers.contains(user) else {
+            return
+        }
+        formerMembers.append(user)
     }
 }

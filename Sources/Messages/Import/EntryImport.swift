@@ -8,6 +8,8 @@ public struct EntryImport: Hashable, Sendable {
     public var isDryRun: Bool
     /// The oldest first.
     public var entries: [ImportedEntry]
+    /// Authors who need not be members. Since format 3; `MessageCommand` encodes them.
+    public var formerMembers: [UserID] = []
 
     public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {
         self.chat = chat

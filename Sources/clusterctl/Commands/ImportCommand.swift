@@ -1,77 +1,100 @@
-import AdminWire
 import Base
-import ChatTypes
-import Credentials
+import ChatExports
+import Glibc
 import SystemIO
 
 /// `clusterctl import`
 struct ImportCommand: Command {
+    static let encodingOption = CommandDescription.Option(
+        "--encoding", "NAME", help: "of text that is not Unicode, such as windows-1252")
     static let description = CommandDescription(
-        path: ["import"], summary: "Imports users, chats and messages with their own times.",
-        operands: [.init("FILE", help: "JSON lines, as scripts/convert-export writes them")],
-        options: [.init("--dry-run", help: "check the file, without a cluster")],
+        path: ["import"], summary: "Imports people, chats and files from another messenger.",
+        operands: [.init("FILE", help: "a zip file, a folder, a file, or - for standard input")],
+        options: [
+            .init("--dry-run", help: "check and count, and change nothing"),
+            .init("--zone", "ZONE", help: "of an export with local times, such as Europe/Berlin"),
+            .init("--dates", "ORDER", help: "dmy, mdy or ymd, where WhatsApp's dates leave doubt"),
+            encodingOption,
+            .init(
+                "--from", "SERVICE", help: "slack, telegram, whatsapp, mattermost, discord, lines"),
+            .init("--skip-refused-files", help: "leave out files that exceed the cluster's limits"),
+            .init("--lines", help: "print the export as JSON lines, without a cluster"),
+        ],
         details: """
-            Checks the whole file first. Then it stops at the first line that the cluster refuses.
-            Nothing is imported twice, so run it again to continue. Nobody is notified. It works
-            with a server key of the bot rookery-import, which it revokes afterwards.
-            JSON: {users, chats, entries}.
+            Takes an export of Slack, Telegram, WhatsApp, Mattermost or Discord, or JSON lines. It
+            checks all of it first. Nothing is imported twice: run it again to continue, or with a
+            newer export. Nobody is notified. It works with a server key of the bot rookery-import,
+            which it revokes afterwards. People without a password get links to set one.
+            JSON: {users, chats, entries, service, counts, left_out, notes, links}.
             """)
 
-    private static let bot = "rookery-import"
+    private let arguments: CommandArguments
+    private var reading = ExportOptions(now: SystemClock.now().wall)
 
-    private let file: HistoryFile
-    private let isDryRun: Bool
-
-    init(_ arguments: CommandArguments) {
-        file = HistoryFile(path: arguments.operands[0])
-        isDryRun = arguments.options["--dry-run"] != nil
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        self.arguments = arguments
+        reading.zone = arguments.options["--zone"]
+        reading.dates = try choice("--dates")
+        reading.service = try choice("--from")
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        var (users, chats, entries) = (Int64(0), Int64(0), Int64(0))
-        try file.forEachLine { line, _ in
-            switch line {
-            case .user: users += 1
-            case .chat: chats += 1
-            case .entry: entries += 1
-            }
+        let progress = ImportProgress()
+        let history = try read(progress)
+        guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
+        let isDryRun = arguments.has("--dry-run")
+        var limits =
+            isDryRun ? ImportLimits(guessing: options, &console) : try ImportLimits(asking: options)
+        limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
+        var check = HistoryCheck(history, limits, progress)
+        var summary = ImportSummary(history, try check.run(), isDryRun: isDryRun)
+        if !isDryRun {
+            let upload = try HistoryUpload(history, options, check.refusedFiles, progress)
+            defer { upload.revokeKey(&console) }
+            summary.links = try upload.run(&console)
+            summary.tally = upload.tally
         }
-        guard users > 0 else { throw .bad("\(file.path) is empty, or is no regular file") }
-        if !isDryRun { try upload(options, &console) }
-        let counts: JSONValue = [
-            "users": .integer(users), "chats": .integer(chats), "entries": .integer(entries),
-        ]
-        let text = "\(users) users, \(chats) chats and \(entries) entries are "
-        console.write(
-            options.printsJSON
-                ? counts.encoded().line : text + (isDryRun ? "valid\n" : "imported\n"))
+        console.write(options.printsJSON ? summary.json : summary.text)
         return .good
     }
 
-    private func upload(
-        _ options: GlobalOptions, _ console: inout some Console
-    ) throws(ControlFailure) {
-        let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
-        let creation = KeyCreation(
-            name: Self.bot, hash: token.hash, rights: [.members, .users, .import])
-        _ = try UserOperand.ask(AdminRoutes.createKey(creation), options)
-        defer {
-            do throws(ControlFailure) {
-                let revocation = KeyRevocation(name: Self.bot, key: nil)
-                _ = try UserOperand.ask(
-                    AdminRoutes.revokeKeys(revocation), options)
-            } catch {
-                console.writeError("run \"clusterctl key revoke \(Self.bot)\": \(error.message)")
-            }
+    private func choice<Choice: CaseIterable & RawRepresentable<String>>(
+        _ option: String
+    ) throws(ControlFailure) -> Choice? {
+        guard let text = arguments.options[option] else { return nil }
+        guard let choice = Choice(rawValue: text) else {
+            let all = Choice.allCases.map(\.rawValue).joined(separator: ", ")
+            throw .usage("\(option) \(text): it must be one of \(all)")
         }
-        var upload = HistoryUpload(
-            calls: try UserCalls(
-                try options.endpoints(), token: token.text.text ?? "", timeout: options.timeout))
-        try file.forEachLine { line, number throws(ControlFailure) in
-            try upload.take(line, number: number)
-        }
-        try upload.flush()
+        return choice
     }
+
+    private func read(_ progress: ImportProgress) throws(ControlFailure) -> OldHistory {
+        let path = arguments.operands[0]
+        guard path == "-" || access(path, R_OK) == 0 else {
+            throw .usage("\(SystemCallFailure("open", code: errno, subject: path))")
+        }
+        var reading = reading
+        reading.progress = { progress.show("read \($0.groupedDigits) messages") }
+        do throws(ExportFailure) {
+            let files = try ExportFiles(path, encoding: arguments.options["--encoding"])
+            return try OldHistory(files, reading)
+        } catch { throw ControlFailure(error) }
+    }
+
+    private func writeLines(
+        of history: OldHistory, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        do throws(ExportFailure) {
+            let tally = try history.writeLines { console.write($0.line) }
+            for remark in tally.remarks { console.writeError(remark) }
+            return .good
+        } catch { throw ControlFailure(error) }
+    }
+}
+
+extension ControlFailure {
+    init(_ failure: ExportFailure) { self = .bad(Table.printable(failure.description)) }
 }

@@ -1,88 +1,78 @@
+import AdminWire
 import Base
-import ChatWire
+import ChatExports
+import ChatTypes
+import Credentials
+import SystemIO
 
-/// Turns the lines of a history file into calls of the client API. Each call may be repeated.
-struct HistoryUpload {
-    private static let batchBytesMaximum = 256 << 10
+/// One run of an import: its server key, and what its steps share.
+///
+/// It keeps nothing between runs. Each step asks the cluster what is there and adds the rest, so an
+/// interrupted import and a newer export are the same case.
+final class HistoryUpload {
+    private static let bot = "rookery-import"
 
+    let history: OldHistory
+    /// As in `HistoryCheck`.
+    let refusedFiles: [String: String]
+    let progress: ImportProgress
     var calls: UserCalls
-    /// By external id. Only used for look-ups.
-    private var users: [Bytes: JSONValue] = [:]
-    private var chat = ""
-    /// Of the chat's first entry in the file. The others follow it without gaps.
-    private var firstSeq: Int64?
-    private var batch: [(entry: Bytes, place: Int64, line: Int)] = []
-    private var batchBytes = 0
+    var accounts: NewAccounts
+    var tally: Tally
+    /// Rookery's ids, by external id.
+    var users: [String: String] = [:]
 
-    init(calls: UserCalls) { self.calls = calls }
-
-    mutating func take(_ line: HistoryLines.Line, number: Int) throws(ControlFailure) {
-        switch line {
-        case .user(let external, let object):
-            users[external] = try post("/v1/users", JSONValue.object(object).encoded(), number)[
-                "user"]
-        case .chat(let new):
-            try flush()
-            try create(new, line: number)
-        case .entry(var entry):
-            entry.object.set("from", to: users[entry.from] ?? .null)
-            if let reference = entry.reference, let firstSeq {
-                let field = entry.isMessage ? "reply_to" : "target"
-                entry.object.set(field, to: .integer(firstSeq + reference))
-            }
-            let bytes = JSONValue.object(entry.object).encoded()
-            if batchBytes + bytes.count > Self.batchBytesMaximum { try flush() }
-            batch.append((bytes, entry.place, number))
-            batchBytes += bytes.count
-            if firstSeq == nil || batch.count == ImportRequest.entriesMaximum { try flush() }
+    init(
+        _ history: OldHistory, _ options: GlobalOptions, _ refusedFiles: [String: String],
+        _ progress: ImportProgress
+    ) throws(ControlFailure) {
+        (self.history, self.refusedFiles, self.progress) = (history, refusedFiles, progress)
+        let endpoints = try options.endpoints()
+        let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
+        calls = try UserCalls(endpoints, token: token.text.text ?? "", timeout: options.timeout)
+        (accounts, tally) = (NewAccounts(endpoints), history.tally)
+        // An import that was killed has left its key behind, and a bot can have only a few.
+        if try accounts.ask(AdminRoutes.keys()).keys.contains(where: { $0.name == Self.bot }) {
+            try revokeKeys()
         }
+        let creation = KeyCreation(
+            name: Self.bot, hash: token.hash, rights: [.read, .write, .members, .users, .import])
+        _ = try accounts.ask(AdminRoutes.createKey(creation))
     }
 
-    private mutating func create(_ new: HistoryLines.Chat, line: Int) throws(ControlFailure) {
-        let members = new.members.compactMap { users[$0] }
-        let body: JSONValue = [
-            "kind": new.isDirect ? "direct" : "group", "external": .string(new.external),
-            "time": .integer(new.time), "title": new.title.map { .string($0) } ?? .null,
-            "user": members.last ?? .null, "members": .array(members),
-        ]
-        let answer = try post("/v1/chats", body.encoded(), line, as: members.first?.string)
-        (chat, firstSeq) = (answer["chat"]?.string ?? "", nil)
-    }
-
-    mutating func flush() throws(ControlFailure) {
-        guard let first = batch.first else { return }
-        var json = JSONWriter(reserving: batchBytes + batch.count + 16)
-        json.beginObject()
-        json.key("entries")
-        json.beginArray()
-        for waiting in batch { json.raw(waiting.entry) }
-        json.endArray()
-        json.endObject()
-        let answer = try post("/v1/chats/\(chat)/import", json.take(), first.line)
-        var results = (answer["entries"]?.array ?? [])[...]
-        for waiting in batch {
-            let result = results.popFirst()
-            guard let seq = result?["seq"]?.integer else {
-                let reason = result?["error"]?["message"]?.string ?? "no answer"
-                throw .bad("line \(waiting.line): \(Table.printable(reason))")
-            }
-            firstSeq = firstSeq ?? seq
-            guard seq - waiting.place == firstSeq else {
-                throw .bad("line \(waiting.line): chat \(chat) has entries that the file lacks")
+    func run(_ console: inout some Console) throws(ControlFailure) -> [ImportSummary.Link] {
+        var people = PeopleUpload(self)
+        try people.create(&console)
+        for chat in history.chats {
+            do throws(ControlFailure) {
+                try ChatUpload(chat: chat, upload: self).run()
+            } catch {
+                throw error.prefixed(
+                    "stopped in \(chat.title ?? chat.external); the next run goes on there")
             }
         }
-        (batch, batchBytes) = ([], 0)
+        return try people.finish()
     }
 
-    private mutating func post(
-        _ target: String, _ body: Bytes, _ line: Int, as user: String? = nil
-    ) throws(ControlFailure) -> JSONValue {
+    func revokeKey(_ console: inout some Console) {
         do throws(ControlFailure) {
-            return try calls.post(target, body, onBehalfOf: user)
+            try revokeKeys()
         } catch {
-            let message = "line \(line): \(error.message)"
-            if case .unreachable = error { throw .unreachable(message) }
-            throw .bad(message)
+            console.writeError("run \"clusterctl key revoke \(Self.bot)\": \(error.message)")
         }
+    }
+
+    func entry(_ number: Int, of chat: OldChat) throws(ControlFailure) -> OldEntry {
+        let messages = tally[.messages]
+        progress.show(
+            "imported \((messages.stored + messages.present).groupedDigits) of"
+                + " \(messages.read.groupedDigits) messages")
+        do throws(ExportFailure) {
+            return try history.entry(number, of: chat)
+        } catch { throw ControlFailure(error) }
+    }
+
+    private func revokeKeys() throws(ControlFailure) {
+        _ = try accounts.ask(AdminRoutes.revokeKeys(KeyRevocation(name: Self.bot, key: nil)))
     }
 }

@@ -1,0 +1,98 @@
+/// The columns of a list of accounts in CSV (RFC 4180), with any of the usual separators.
+struct AccountTable {
+    private enum Column { case login, name, display, first, last, email, hash, external }
+
+    /// By the letters of a heading, in lower case.
+    private static let headings: [String: Column] = [
+        "username": .login, "login": .login, "loginname": .login, "user": .login, "name": .name,
+        "displayname": .display, "fullname": .display, "realname": .display, "firstname": .first,
+        "lastname": .last, "email": .email, "mail": .email, "emailaddress": .email, "hash": .hash,
+        "passwordhash": .hash, "password": .hash, "external": .external, "externalid": .external,
+        "oldid": .external,
+    ]
+    private static let rowLinesMaximum = 100
+
+    private var separator: Unicode.Scalar = ","
+    private var heading: [String] = []
+    private var places: [Column: Int] = [:]
+
+    var otherColumns: [String] { heading.filter { !$0.isEmpty && Self.column($0) == nil } }
+
+    /// Nil unless the line names the column of names and one more.
+    init?(heading line: String, at origin: Origin) throws(ExportFailure) {
+        guard !line.trimmed.hasPrefix("# ") else { return nil }
+        for candidate in ",;\t|".unicodeScalars {
+            (separator, places) = (candidate, [:])
+            heading = cells(of: line) ?? []
+            for (place, title) in heading.enumerated() {
+                guard let column = Self.column(title),
+                    let other = places.updateValue(place, forKey: column)
+                else { continue }
+                throw origin.failure(
+                    "the columns \"\(heading[other])\" and \"\(title)\" mean the same: remove one")
+            }
+            if places.count > 1, places[.login] ?? places[.name] != nil { return }
+        }
+        return nil
+    }
+
+    /// A cell in quotes may go on in the next lines.
+    func cells(
+        of line: String, continuingIn text: inout TextStream
+    ) throws(ExportFailure) -> [String] {
+        var row = line
+        let origin = text.origin
+        for _ in 0..<Self.rowLinesMaximum {
+            if let cells = cells(of: row) { return cells }
+            guard let next = try text.nextText() else { break }
+            row += " " + next
+        }
+        throw origin.failure("a quote is opened here and never closed")
+    }
+
+    /// An empty row, or the heading once more.
+    func isBlank(_ cells: [String]) -> Bool { cells.allSatisfy(\.isEmpty) || cells == heading }
+
+    func account(in cells: [String]) throws(ExportFailure) -> AccountList.Account {
+        guard cells.dropFirst(heading.count).allSatisfy(\.isEmpty) else {
+            throw ExportFailure("more cells than headings: put quotes around a text with a comma")
+        }
+        func cell(_ column: Column) -> String? {
+            places[column].flatMap { cells.dropFirst($0).first?.nonEmpty }
+        }
+        guard places.keys.count(where: { cell($0) != nil }) > 1 else {
+            throw ExportFailure("this row has one value alone, so it may be a note or a total")
+        }
+        // Beside a column for logging in, "name" is what people see.
+        let hasLogin = places[.login] != nil
+        let whole = String(parts: [cell(.first), cell(.last)], separator: " ").nonEmpty
+        return AccountList.Account(
+            name: cell(hasLogin ? .login : .name) ?? "",
+            displayName: cell(.display) ?? (hasLogin ? cell(.name) : nil) ?? whole,
+            email: cell(.email), external: cell(.external), hash: cell(.hash))
+    }
+
+    private static func column(_ title: String) -> Column? {
+        headings[title.lowercased().filter { $0.isLetter || $0.isNumber }]
+    }
+
+    /// Nil while a quote is open.
+    private func cells(of row: String) -> [String]? {
+        var (cells, cell, isQuoted) = ([String](), "", false)
+        var rest = row.unicodeScalars[...]
+        while let next = rest.popFirst() {
+            if next == "\"", isQuoted, rest.first == "\"" {
+                cell += "\""
+                rest = rest.dropFirst()
+            } else if next == "\"", isQuoted || cell.allSatisfy(\.isWhitespace) {
+                isQuoted.toggle()
+            } else if next == separator, !isQuoted {
+                cells.append(cell.trimmed)
+                cell = ""
+            } else {
+                cell.unicodeScalars.append(next)
+            }
+        }
+        return isQuoted ? nil : cells + [cell.trimmed]
+    }
+}

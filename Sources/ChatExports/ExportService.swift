@@ -1,0 +1,150 @@
+import Base
+
+/// Where an export comes from.
+public enum ExportService: String, CaseIterable, Sendable {
+    case slack, telegram, whatsapp, mattermost, discord
+    /// Rookery's own JSON lines.
+    case lines
+
+    /// A file is recognized by so much of its beginning.
+    private static let startBytes = 256 << 10
+
+    /// Returns the service, and the files that have its chats.
+    static func recognize(
+        _ files: ExportFiles, expecting expected: ExportService?
+    ) throws(ExportFailure) -> (ExportService, [String]) {
+        var found: [(service: ExportService, path: String)] = []
+        var (folders, strangers) = (Set<String>(), [String]())
+        // The folders below a chat hold what people have sent, and that may look like anything.
+        for path in files.paths.sorted(by: { $0.folderPart.count < $1.folderPart.count })
+        where !liesBelow(folders, path) {
+            if let service = try service(of: path, in: files) {
+                found.append((service, path))
+                folders.insert(service == .discord ? path + "_Files/" : path.folderPart)
+            } else if path.fileEnding == "json" {
+                strangers.append(path)
+            }
+        }
+        let wanted = found.filter { $0.service == expected ?? $0.service }
+        guard let service = wanted.first?.service else {
+            guard let expected, let other = found.first?.service else {
+                if let expected, expected != .slack, try isOneText(files) {
+                    return (expected, files.paths)
+                }
+                throw try refusal(of: files)
+            }
+            throw ExportFailure("\(files.name) is an export of \(other), not of \(expected)")
+        }
+        if let other = wanted.first(where: { $0.service != service }) {
+            throw ExportFailure(
+                "\(files.name) has exports of \(service) and \(other.service): choose with --from")
+        }
+        // A damaged channel among the others must be refused, not passed over.
+        let places = Set(wanted.map(\.path.folderPart))
+        let damaged = strangers.filter { service == .discord && places.contains($0.folderPart) }
+        return (service, wanted.map(\.path) + damaged)
+    }
+
+    func read(_ paths: [String], into history: OldHistory) throws(ExportFailure) {
+        for path in paths {
+            switch self {
+            case .slack: return try SlackReader.read(into: history)
+            case .telegram: try TelegramReader.read(path, into: history)
+            case .whatsapp: try WhatsAppReader.read(path, into: history)
+            case .mattermost: try MattermostReader.read(path, into: history)
+            case .discord: try DiscordReader.read(path, into: history)
+            case .lines: try HistoryLines.read(path, into: history)
+            }
+        }
+    }
+
+    private static func liesBelow(_ folders: Set<String>, _ path: String) -> Bool {
+        var folder = path.folderPart
+        if folder.hasSuffix("_Files/"), folders.contains(folder) { return true }
+        while !folder.isEmpty {
+            folder = String(folder.dropLast()).folderPart
+            if folders.contains(folder) { return true }
+        }
+        return false
+    }
+
+    private static func service(
+        of path: String, in files: ExportFiles
+    ) throws(ExportFailure) -> ExportService? {
+        if !files.isOneFile {
+            if SlackReader.listings.contains(path.lastPathPart) { return .slack }
+            guard ["json", "jsonl", "txt"].contains(path.fileEnding) else { return nil }
+        }
+        let start = try start(of: path, in: files)
+        let first = String(start.prefix { !$0.isNewline })
+        guard first.hasPrefix("{") else { return WhatsAppStamp(first) == nil ? nil : .whatsapp }
+        let keys = topKeys(in: start)
+        if keys.contains("kind") { return .lines }
+        if !keys.isDisjoint(with: ["version", "team", "user", "post"]) { return .mattermost }
+        if !keys.isDisjoint(with: ["guild", "channel"]) { return .discord }
+        // slackdump's own files have messages as well.
+        let isTelegram = !keys.isDisjoint(with: ["messages", "chats", "about"])
+        return isTelegram && !keys.contains("channel_id") ? .telegram : nil
+    }
+
+    private static func start(of path: String, in files: ExportFiles) throws(ExportFailure)
+        -> String
+    {
+        try files.text(of: path).unread.withUnsafeBytes {
+            String(decoding: $0.drop { $0 <= 0x20 }.prefix(startBytes), as: UTF8.self)
+        }
+    }
+
+    /// The keys of the object with which a text begins. The object need not be whole or valid.
+    private static func topKeys(in text: String) -> Set<String> {
+        var (keys, word, depth) = (Set<String>(), [UInt8](), 0)
+        var bytes = text.utf8.makeIterator()
+        while let byte = bytes.next() {
+            switch Unicode.Scalar(byte) {
+            case "{", "[": depth += 1
+            case "}", "]": depth -= 1
+            case ":" where depth == 1: keys.insert(String(decoding: word, as: UTF8.self))
+            case "\"":
+                word.removeAll(keepingCapacity: true)
+                while let next = bytes.next(), next != byte {
+                    word.append(next == UInt8(ascii: "\\") ? bytes.next() ?? 0 : next)
+                }
+            default: break
+            }
+            if depth == 0 { break }
+        }
+        return keys
+    }
+
+    /// Then the expected reader says best what is wrong with it.
+    private static func isOneText(_ files: ExportFiles) throws(ExportFailure) -> Bool {
+        guard files.isOneFile, let path = files.paths.first else { return false }
+        return try !start(of: path, in: files).hasPrefix("<")
+    }
+
+    private static func refusal(of files: ExportFiles) throws(ExportFailure) -> ExportFailure {
+        var start: String?
+        if files.isOneFile, let path = files.paths.first {
+            start = try Self.start(of: path, in: files)
+        }
+        let endings = Set(files.paths.map(\.fileEnding))
+        let cause =
+            if files.paths.isEmpty || start == "" {
+                "is empty"
+            } else if start?.hasPrefix("<") ?? endings.contains("html") {
+                "is made of web pages: export again, and choose the format JSON"
+            } else if start == nil, endings.contains("zip") {
+                "has zip files in it: import each of them"
+            } else if start?.hasPrefix("[") == true, endings == ["json"] {
+                "may be one file of Slack's export: name the whole zip file or folder"
+            } else {
+                """
+                is no known export. Expected are Slack's zip file with channels.json, Telegram's \
+                result.json, WhatsApp's text whose line 1 begins with a date and a time, \
+                Mattermost's bulk export, DiscordChatExporter's JSON, or JSON lines with "kind". \
+                "clusterctl user import" takes lists of accounts
+                """
+            }
+        return ExportFailure("\(files.name) \(cause)")
+    }
+}

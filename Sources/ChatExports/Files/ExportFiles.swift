@@ -1,0 +1,107 @@
+import Base
+import Glibc
+import SystemIO
+
+/// The files of a zip file or a folder, or one file or pipe.
+///
+/// Only listed files can be opened, and links are not listed. So no path in an export reaches
+/// anything outside of it.
+public final class ExportFiles {
+    private enum Place {
+        case alone(DiskFile)
+        case zip(DiskFile, ZipDirectory)
+        case folder(sizes: [String: Int])
+    }
+
+    private static let filesMaximum = 2_000_000
+
+    /// As the user gave it.
+    let name: String
+    /// Sorted, and without the files that macOS adds.
+    let paths: [String]
+    private let place: Place
+    private let encoding: String?
+
+    /// - Parameter encoding: of texts without a byte-order mark. The default is UTF-8.
+    public init(_ path: String, encoding: String? = nil) throws(ExportFailure) {
+        self.encoding = encoding
+        name = path == "-" ? "standard input" : path
+        place = try Self.place(path, named: name)
+        let all: [String] =
+            switch place {
+            case .alone: [name.lastPathPart]
+            case .zip(_, let directory): Array(directory.entries.keys)
+            case .folder(let sizes): Array(sizes.keys)
+            }
+        paths = all.filter { !$0.lastPathPart.hasPrefix("._") }.sorted()
+    }
+
+    var isOneFile: Bool { if case .alone = place { true } else { false } }
+
+    /// Nil if the export lacks the file.
+    func bytesCount(of path: String) -> Int? {
+        switch place {
+        case .alone: nil
+        case .zip(_, let directory): directory.entries[path]?.bytesCount
+        case .folder(let sizes): sizes[path]
+        }
+    }
+
+    public func content(of path: String) throws(ExportFailure) -> FileContent {
+        let whole = "\(name)/\(path)"
+        switch place {
+        case .alone(let file): return FileContent(file, named: name)
+        case .zip(let file, let directory):
+            guard let entry = directory.entries[path] else { break }
+            return try FileContent(entry, in: file, named: whole)
+        case .folder(let sizes):
+            if sizes[path] != nil { return FileContent(try DiskFile(whole), named: whole) }
+        }
+        throw ExportFailure("\(name) has no file \(path)")
+    }
+
+    func text(of path: String) throws(ExportFailure) -> TextStream {
+        try TextStream(try content(of: path), encoding: encoding)
+    }
+
+    private static func place(_ path: String, named name: String) throws(ExportFailure) -> Place {
+        var status = stat()
+        guard path == "-" || stat(path, &status) == 0 else {
+            throw ExportFailure(SystemCallFailure("open", code: errno, subject: path))
+        }
+        let kind = status.st_mode & S_IFMT
+        if kind == S_IFDIR { return .folder(sizes: try sizes(in: path)) }
+        guard kind != S_IFCHR, kind != S_IFBLK else { throw ExportFailure("\(path) is a device") }
+        let file = kind == S_IFREG ? try DiskFile(path) : try DiskFile.copy(ofPipe: path)
+        let start = try file.read(262, at: 0)
+        if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
+            return .zip(file, try ZipDirectory(file, named: name))
+        }
+        // The marks of gzip, of 7z, RAR, xz and Zstandard, and of tar.
+        guard start.number(at: 0, 2) != 0x8B1F,
+            ![0xAFBC_7A37, 0x2172_6152, 0x587A_37FD, 0xFD2F_B528].contains(start.number(at: 0, 4)),
+            start.number(at: 257, 5) != 0x72_6174_7375 || start.offset(of: 0) == nil
+        else { throw ExportFailure("\(name) is packed, but is no zip file: unpack it first") }
+        return .alone(file)
+    }
+
+    private static func sizes(in root: String) throws(ExportFailure) -> [String: Int] {
+        var (sizes, folders, status) = ([String: Int](), [""], stat())
+        while let folder = folders.popLast() {
+            do throws(SystemCallFailure) {
+                for name in try Folder("\(root)/\(folder)").names() {
+                    let path = folder + name
+                    guard lstat("\(root)/\(path)", &status) == 0 else {
+                        throw SystemCallFailure("lstat", code: errno, subject: "\(root)/\(path)")
+                    }
+                    if status.st_mode & S_IFMT == S_IFDIR { folders.append(path + "/") }
+                    if status.st_mode & S_IFMT == S_IFREG { sizes[path] = status.st_size }
+                }
+            } catch { throw ExportFailure(error) }
+            guard sizes.count <= filesMaximum else {
+                throw ExportFailure("\(root) has more than \(filesMaximum.groupedDigits) files")
+            }
+        }
+        return sizes
+    }
+}

@@ -1,0 +1,117 @@
+import Base
+
+/// The list of files at the end of a zip file. Source: PKWARE's APPNOTE.TXT §4.3 and §4.5.3.
+struct ZipDirectory {
+    struct Entry {
+        var bytesCount: Int
+        var packedCount: Int
+        /// Of its local header.
+        var offset: Int
+        let checksum: UInt32
+        let isDeflated: Bool
+    }
+
+    /// A zip file may unpack to this many bytes, or to `growthMaximum` times its size.
+    private static let unpackedBytesAllowed = 2 << 30
+    private static let growthMaximum = 100
+    private static let listBytesMaximum = 128 << 20
+
+    private(set) var entries: [String: Entry] = [:]
+    private let name: String
+
+    init(_ file: DiskFile, named name: String) throws(ExportFailure) {
+        self.name = name
+        var rest = try list(in: file)
+        var room = max(Self.unpackedBytesAllowed, Self.growthMaximum * file.bytesCount)
+        while !rest.isEmpty {
+            let nameEnd = 46 + rest.number(at: 28, 2)
+            let extraEnd = nameEnd + rest.number(at: 30, 2)
+            let end = extraEnd + rest.number(at: 32, 2)
+            guard rest.number(at: 0, 4) == 0x0201_4B50, end <= rest.count else { throw damage }
+            let path = try path(rest.slice(46..<nameEnd))
+            let entry = try entry(rest, extra: rest.slice(nameEnd..<extraEnd))
+            room -= entry.bytesCount
+            guard room >= 0 else {
+                throw refusal(
+                    "it unpacks to more than 2 GiB, and to more than 100 times its size."
+                        + " If you trust it, unpack it and name the folder")
+            }
+            let isLink = rest.number(at: 40, 2) >> 12 == 0xA
+            if let path, !isLink { entries[path] = entry }
+            rest = rest.suffix(from: end)
+        }
+    }
+
+    private var damage: ExportFailure {
+        refusal("this zip file is damaged or cut off; download it again")
+    }
+
+    private func refusal(_ cause: String) -> ExportFailure { ExportFailure("\(name): \(cause)") }
+
+    private func list(in file: DiskFile) throws(ExportFailure) -> Bytes {
+        // A comment of up to 64 KiB may follow the last record.
+        let tail = try file.read(66_000, at: max(0, file.bytesCount - 66_000))
+        guard
+            let end = (0..<max(0, tail.count - 21)).last(where: {
+                tail.number(at: $0, 4) == 0x0605_4B50
+            })
+        else { throw damage }
+        var (count, offset) = (tail.number(at: end + 12, 4), tail.number(at: end + 16, 4))
+        if tail.number(at: end - 20, 4) == 0x0706_4B50 {
+            let wide = try file.read(56, at: tail.number(at: end - 12, 8))
+            guard wide.number(at: 0, 4) == 0x0606_4B50 else { throw damage }
+            (count, offset) = (wide.number(at: 40, 8), wide.number(at: 48, 8))
+        }
+        guard offset + count <= file.bytesCount else { throw damage }
+        guard count <= Self.listBytesMaximum else {
+            throw refusal("its list of files is larger than 128 MiB; unpack it and name the folder")
+        }
+        return try file.read(count, at: offset)
+    }
+
+    /// Nil for a folder. Slack writes UTF-8 without the flag for it, so the flag is not asked.
+    private func path(_ bytes: Bytes) throws(ExportFailure) -> String? {
+        var text = bytes.text ?? ""
+        if text.isEmpty { text = try Transcoder(from: "CP437").convert(bytes).text ?? "" }
+        let parts = text.split(omittingEmptySubsequences: false) { $0 == "/" || $0 == "\\" }
+        guard parts.last != "" else { return nil }
+        guard parts.first != "", !parts.contains("..") else {
+            throw refusal("\(text) would lie outside the folder of the export")
+        }
+        return parts.filter { $0 != "." && $0 != "" }.joined(separator: "/")
+    }
+
+    private func entry(_ record: Bytes, extra: Bytes) throws(ExportFailure) -> Entry {
+        guard record.number(at: 8, 2) & 1 == 0 else {
+            throw refusal("it has a password; unpack it and name the folder")
+        }
+        let method = record.number(at: 10, 2)
+        guard method == 0 || method == 8 else {
+            throw refusal("it is not packed with Deflate; unpack it and name the folder")
+        }
+        var place = 0
+        while place < extra.count, extra.number(at: place, 2) != 1 {
+            place += 4 + extra.number(at: place + 2, 2)
+        }
+        // Numbers that need more than 32 bits follow each other in the extra field 1.
+        func number(at offset: Int) -> Int {
+            let narrow = record.number(at: offset, 4)
+            guard narrow == 0xFFFF_FFFF else { return narrow }
+            place += 8
+            return extra.number(at: place - 4, 8)
+        }
+        return Entry(
+            bytesCount: number(at: 24), packedCount: number(at: 20), offset: number(at: 42),
+            checksum: UInt32(record.number(at: 16, 4)), isDeflated: method == 8)
+    }
+}
+
+extension Bytes {
+    /// A little-endian number; 0 outside the bytes. It is capped, so that sums cannot overflow.
+    func number(at offset: Int, _ width: Int) -> Int {
+        guard offset >= 0, offset + width <= count else { return 0 }
+        var value: UInt64 = 0
+        for place in 0..<width { value |= UInt64(self[offset + place]) << (8 * place) }
+        return Int(Swift.min(value, 1 << 56))
+    }
+}

@@ -1,0 +1,87 @@
+public import Base
+
+extension OldHistory {
+    /// Writes the lines that `HistoryLines` reads. They cannot hold files, only their names.
+    ///
+    /// - Returns: `tally`, with what the lines leave out.
+    public func writeLines(_ write: (Bytes) -> Void) throws(ExportFailure) -> Tally {
+        var tally = tally
+        for person in people { write(person.line) }
+        for chat in chats {
+            write(chat.line)
+            var sources: Set<UInt64> = []
+            for number in 0..<chat.entriesCount {
+                var entry = try entry(number, of: chat)
+                let isLost = entry.reference.map { !sources.contains(OldEntry.key(of: $0)) }
+                guard sources.insert(OldEntry.key(of: entry.source)).inserted else {
+                    tally.leaveOut(entry, Tally.repeated)
+                    continue
+                }
+                if isLost == true {
+                    entry.reference = nil
+                    tally.note(Tally.lostReplies)
+                }
+                for file in entry.files { entry.mention(file: file.name) }
+                tally.leaveOut(
+                    .files, "lines have only their names; import the export itself",
+                    count: entry.files.count)
+                write(entry.line)
+            }
+        }
+        return tally
+    }
+}
+
+extension Tally {
+    public static let repeated = "the export has them twice"
+    public static let lostReplies = "replies lose the link to a message that is not there"
+}
+
+extension Person {
+    fileprivate var line: Bytes {
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("kind", "user")
+        json.member("external", external)
+        json.member("name", ifAny: name)
+        json.member("display_name", ifAny: displayName)
+        json.member("email", ifAny: email)
+        json.member("hash", ifAny: hash)
+        json.member("password", ifAny: password)
+        if isBot { json.member("bot", true) }
+        if isDeactivated { json.member("deactivated", true) }
+        json.endObject()
+        return json.take()
+    }
+}
+
+extension OldChat {
+    fileprivate var line: Bytes {
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("kind", "chat")
+        json.member("external", external)
+        json.member("time", ifAny: time)
+        if isDirect { json.member("direct", true) } else { json.member("title", title ?? "") }
+        json.member("about", ifAny: about)
+        if isArchived { json.member("archived", true) }
+        json.list("members", members)
+        json.list("admins", admins)
+        json.list("former", isDirect ? [] : former)
+        json.endObject()
+        return json.take()
+    }
+}
+
+extension OldEntry {
+    fileprivate var line: Bytes {
+        var json = JSONWriter(reserving: 128 + text.utf8.count)
+        json.beginObject()
+        writeContent(into: &json)
+        json.member("time", time)
+        json.member("from", from)
+        json.member(referenceKey, ifAny: reference)
+        json.endObject()
+        return json.take()
+    }
+}

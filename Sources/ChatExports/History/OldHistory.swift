@@ -1,0 +1,158 @@
+import Base
+
+/// The people, chats and entries of an export, in one form for all services. A reader fills it.
+public final class OldHistory {
+    /// Smaller times lie before 1973, and are more likely seconds.
+    static let times: Range<Int64> = 100_000_000_000..<1 << 48
+    private static let messageFilesMaximum = 16
+    private static let textBytesMaximum = 1_024
+
+    public let files: ExportFiles
+    public let service: ExportService
+    public private(set) var people: [Person] = []
+    public internal(set) var chats: [OldChat] = []
+    public internal(set) var tally = Tally()
+    let options: ExportOptions
+    private let spool: EntrySpool
+    /// Places in `people` and `chats`, by external id.
+    private var personPlaces: [String: Int] = [:]
+    private var chatPlaces: [String: Int] = [:]
+
+    /// Reads the whole export.
+    public init(_ files: ExportFiles, _ options: ExportOptions) throws(ExportFailure) {
+        (self.files, self.options, spool) = (files, options, try EntrySpool())
+        let (service, paths) = try ExportService.recognize(files, expecting: options.service)
+        self.service = service
+        try service.read(paths, into: self)
+        try settle()
+        guard !people.isEmpty else {
+            throw ExportFailure("\(files.name) has no people or messages")
+        }
+    }
+
+    public func person(_ external: String) -> Person? { personPlaces[external].map { people[$0] } }
+
+    /// - Parameter number: from 0, the oldest first.
+    public func entry(_ number: Int, of chat: OldChat) throws(ExportFailure) -> OldEntry {
+        try spool.entry(at: chat.places[number])
+    }
+
+    // MARK: For readers
+
+    /// The first description of a person counts. A mere id is no description.
+    func add(_ person: Person) {
+        guard let place = personPlaces[person.external] else {
+            personPlaces[person.external] = people.count
+            return people.append(person)
+        }
+        let known = people[place]
+        if known == Person(external: known.external, origin: known.origin) {
+            people[place] = person
+        }
+    }
+
+    /// Returns its place in `chats`. A chat that comes in several parts has one place.
+    func add(_ chat: OldChat) -> Int {
+        guard let place = chatPlaces[chat.external] else {
+            chatPlaces[chat.external] = chats.count
+            chats.append(chat)
+            return chats.count - 1
+        }
+        chats[place].places += chat.places
+        chats[place].members = OrderedIDs(chats[place].members + chat.members).ids
+        chats[place].former += chat.former
+        for author in chat.authors.ids { chats[place].authors.insert(author) }
+        return place
+    }
+
+    func placeOfChat(_ external: String) -> Int? { chatPlaces[external] }
+
+    func add(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
+        guard Self.times.contains(entry.time) else {
+            throw entry.origin.failure("the time of this message lies before 1973, or far ahead")
+        }
+        var (part, rest) = (entry, entry.files[...])
+        repeat {
+            part.files = Array(rest.prefix(Self.messageFilesMaximum))
+            rest = rest.dropFirst(Self.messageFilesMaximum)
+            chat.places.append(OldChat.Place(time: entry.time, offset: try spool.add(part)))
+            tally[entry.kind.item].read += 1
+            guard !rest.isEmpty else { break }
+            (part.source, part.text) = ("\(entry.source)/files/\(rest.startIndex)".fittingID, "")
+            tally.note("messages are added, for the files of messages with more than 16")
+        } while true
+        chat.authors.insert(entry.from)
+        tally[.files].read += entry.files.count
+        if entry.kind == .message { options.progress(tally[.messages].read) }
+    }
+
+    /// Adds a message of a service, unless nothing of it can be shown. Returns whether it did.
+    func add(message: OldEntry, to chat: inout OldChat) throws(ExportFailure) -> Bool {
+        guard !message.text.isEmpty || !message.files.isEmpty else {
+            tally.skip(.messages, "the export has neither a text nor a file of them")
+            return false
+        }
+        try add(message, to: &chat)
+        return true
+    }
+
+    /// Adds the file at the first of `paths` that the export has, or else only its name.
+    func attach(_ name: String, at paths: [String], to message: inout OldEntry) {
+        for path in paths {
+            guard let count = files.bytesCount(of: path), count > 0 else { continue }
+            return message.files.append(OldFile(path: path, name: name, bytesCount: count))
+        }
+        message.mention(file: name)
+        skipFile()
+    }
+
+    func skipFile() {
+        tally.skip(
+            .files,
+            files.isOneFile
+                ? "they come only if you name the export's folder or zip file"
+                : "the export has only their names")
+    }
+
+    /// The emoji of a reaction.
+    func emoji(named name: String) -> String {
+        if let emoji = EmojiNames.emoji(named: name) { return emoji }
+        tally.note("reactions show the name of an emoji that is not known here")
+        return ":\(name):"
+    }
+
+    // MARK: After reading
+
+    private func settle() throws(ExportFailure) {
+        tally[.chats].read += chats.count
+        for place in chats.indices { try settle(&chats[place]) }
+        chats.removeAll { $0.members.isEmpty || $0.time == nil }
+        tally[.people].read += people.count
+        guard service != .lines else { return }
+        for place in people.indices { people[place].fitToAccount() }
+    }
+
+    private func settle(_ chat: inout OldChat) throws(ExportFailure) {
+        if zip(chat.places, chat.places.dropFirst()).contains(where: { $0.time > $1.time }) {
+            chat.places.sort { $0.time < $1.time }
+        }
+        chat.time = [chat.time, chat.places.first?.time].compactMap { $0 }
+            .filter(Self.times.contains).min()
+        guard service != .lines else { return }
+        chat.settleMembers { person($0)?.isActive ?? true }
+        for id in chat.members + chat.former { add(Person(external: id, origin: chat.origin)) }
+        (chat.title, chat.about) = (shortened(chat.title), shortened(chat.about))
+        guard chat.time != nil else { return tally.leaveOut(.chats, "they have no messages") }
+        guard chat.members.isEmpty else { return }
+        let reason = "everybody has left \(chat.title ?? chat.external)"
+        tally.leaveOut(.chats, reason)
+        for place in chat.places { tally.leaveOut(try spool.entry(at: place), reason) }
+    }
+
+    private func shortened(_ text: String?) -> String? {
+        if text?.utf8.count ?? 0 > Self.textBytesMaximum {
+            tally.note("titles and purposes are shortened to 1,024 bytes")
+        }
+        return text?.prefix(bytes: Self.textBytesMaximum).nonEmpty
+    }
+}

@@ -1,0 +1,59 @@
+import Base
+
+/// Somebody in the old system, who becomes one account.
+public struct Person: Hashable, Sendable {
+    /// The id in the old system.
+    public let external: String
+    /// For logging in. Without one, only assertions open the account.
+    public var name: String?
+    public var displayName: String?
+    public var email: String?
+    public var hash: String?
+    public var password: String?
+    public var isBot = false
+    public var isDeactivated = false
+    public let origin: Origin
+
+    /// Whether the person goes on working in the new system.
+    public var isActive: Bool { !isBot && !isDeactivated }
+
+    /// Nil for a person without a name.
+    public var account: AccountList.Account? {
+        name.map {
+            .init(name: $0, displayName: displayName, email: email, external: external, hash: hash)
+        }
+    }
+
+    static func isName(_ text: String) -> Bool {
+        (1...64).contains(text.utf8.count) && text.unicodeScalars.allSatisfy(isInName)
+    }
+
+    /// A name for when another account has hers. Each attempt gives another one.
+    public func otherName(attempt: UInt64) -> String {
+        let number = 1_000 + XXH64.hash(Bytes(external), seed: attempt) % 9_000
+        return "\((name ?? "user").prefix(59))-\(number)"
+    }
+
+    /// Fits what a service says to the rules for accounts: `Åse Moe` logs in as `ase.moe`.
+    mutating func fitToAccount() {
+        displayName = (displayName ?? name ?? external).prefix(bytes: 256)
+        let given = (name ?? displayName ?? "").lowercased()
+        let words = given.unicodeScalars.map(Self.plainLetters).joined().split(separator: " ")
+        name = String(words.joined(separator: ".").prefix(64)).nonEmpty
+        name = isBot ? nil : name ?? otherName(attempt: 0)
+    }
+
+    private static func isInName(_ scalar: Unicode.Scalar) -> Bool {
+        scalar.isASCII
+            && (scalar.properties.isAlphabetic || "0123456789_.-".unicodeScalars.contains(scalar))
+    }
+
+    /// Unicode's names have the letter without its accent: LATIN SMALL LETTER A WITH RING ABOVE.
+    private static func plainLetters(_ scalar: Unicode.Scalar) -> String {
+        if isInName(scalar) { return String(scalar) }
+        if scalar == "ß" { return "ss" }
+        if scalar.properties.isGraphemeExtend { return "" }
+        let words = (scalar.properties.name ?? "").split(separator: " ")
+        return words.first == "LATIN" ? words.first { $0.count <= 2 }?.lowercased() ?? "" : " "
+    }
+}

@@ -1,0 +1,55 @@
+/// Counts what an export has, and what became of it.
+public struct Tally: Hashable, Sendable {
+    public enum Item: Int, CaseIterable, Sendable {
+        case people, chats, messages, reactions, pins, files, notices
+    }
+
+    /// After an import, `read` is the sum of the others.
+    public struct Row: Hashable, Sendable {
+        public var read = 0
+        public var stored = 0
+        /// An earlier import has stored them.
+        public var present = 0
+        /// By reason.
+        public var leftOut: [String: Int] = [:]
+
+        public var leftOutCount: Int { leftOut.values.reduce(0, +) }
+    }
+
+    /// How many things arrive in another form than they had, by description.
+    public private(set) var notes: [String: Int] = [:]
+    private var rows = [Row](repeating: Row(), count: Item.allCases.count)
+
+    public subscript(item: Item) -> Row {
+        _read { yield rows[item.rawValue] }
+        _modify { yield &rows[item.rawValue] }
+    }
+
+    public mutating func note(_ description: String, count: Int = 1) {
+        if count > 0 { notes[description, default: 0] += count }
+    }
+
+    /// For things that are counted as read.
+    public mutating func leaveOut(_ item: Item, _ reason: String, count: Int = 1) {
+        if count > 0 { self[item].leftOut[reason, default: 0] += count }
+    }
+
+    public mutating func leaveOut(_ entry: OldEntry, _ reason: String) {
+        leaveOut(entry.kind.item, reason)
+        leaveOut(.files, reason, count: entry.files.count)
+    }
+
+    /// For things that a reader passes over.
+    mutating func skip(_ item: Item, _ reason: String, count: Int = 1) {
+        self[item].read += max(count, 0)
+        leaveOut(item, reason, count: count)
+    }
+
+    mutating func skipNotice() { skip(.notices, "the service wrote them, for joins and the like") }
+
+    /// Exports name only some of those who have reacted.
+    mutating func skipReactions(of total: Int64?, named: Int) {
+        let count = Int(Int32(clamping: total ?? 0)) - named
+        skip(.reactions, "the export does not say whose they are", count: count)
+    }
+}

@@ -1,0 +1,75 @@
+import Base
+
+/// Makes plain text of Slack's links, blocks and cards. Mattermost has the same cards.
+struct SlackMarkup {
+    private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\""]
+
+    /// Of users and channels, by id.
+    var names: [String: String] = [:]
+
+    /// All that people could read in a message.
+    func text(of message: JSONValue) -> String {
+        var text = plain(message.words("text") ?? "")
+        // A person's blocks repeat the text. An app's blocks say more than it.
+        let blocks = message.list("blocks")
+        if text.isEmpty || blocks.contains(where: { $0.words("type") != "rich_text" }) {
+            let whole = String(parts: blocks.map(block))
+            if whole.has(text) { text = "" }
+            text = String(parts: [text, text.has(whole) ? nil : whole])
+        }
+        let cards = message.list("attachments")
+        return cards.isEmpty ? text : String(parts: [text] + cards.map(card))
+    }
+
+    func plain(_ text: String) -> String {
+        EmojiNames.replace(in: text).replacingSpans(from: "<", to: ">", with: link)
+            .replacingSpans(from: "&", to: ";") { Self.entities[$0] }
+    }
+
+    /// What a bot has attached, the preview of a link, or a shared message.
+    func card(_ card: JSONValue) -> String {
+        var parts = [card.words("pretext"), card.words("author_name").map { "\($0):" }]
+        parts.append(String(link: card.words("title_link"), label: card.words("title")))
+        parts.append(card.words("text"))
+        for field in card.list("fields") {
+            parts.append(
+                String(parts: [field.words("title"), field.words("value")], separator: ": "))
+        }
+        let body = String(parts: [plain(String(parts: parts))] + card.list("blocks").map(block))
+        let buttons = card.list("actions").map {
+            String(link: $0.words("url"), label: $0.words("text") ?? $0.words("name"))
+        }
+        let end = [card.words("image_url"), card.words("footer").map(plain)] + buttons
+        return String(parts: [body.nonEmpty ?? card.words("fallback").map(plain)] + end)
+    }
+
+    private func link(_ inside: String) -> String? {
+        let (address, label) = inside.cut(at: "|") ?? (inside, "")
+        guard let sign = address.first, "@!#".contains(sign) else {
+            return address.has(":") ? String(link: address, label: label) : label.nonEmpty
+        }
+        if address.hasPrefix("!date") { return label }
+        let id = String(address.dropFirst())
+        return (sign == "#" ? "#" : "@") + (label.nonEmpty ?? names[id] ?? id).drop { $0 == "@" }
+    }
+
+    /// The parser bounds the depth.
+    private func block(_ value: JSONValue) -> String {
+        if let text = value.string { return plain(text) }
+        if let list = value.array { return String(parts: list.map(block)) }
+        switch value.words("type") {
+        case "text": return value.words("text") ?? ""
+        case "emoji": return plain(":\(value.words("name") ?? ""):")
+        case "user": return link("@\(value.words("user_id") ?? "")") ?? ""
+        case "channel": return link("#\(value.words("channel_id") ?? "")") ?? ""
+        case "broadcast": return "@\(value.words("range") ?? "")"
+        case "image": return String(link: value.words("image_url"), label: value.words("alt_text"))
+        case "rich_text_section", "rich_text_quote", "rich_text_preformatted":
+            return value.list("elements").map(block).joined()
+        default:
+            let keys: [StaticString] = ["title", "text", "fields", "elements", "rows", "accessory"]
+            let inside = String(parts: keys.map { value[$0].map(block) })
+            return String(link: value.words("url") ?? value.words("title_url"), label: inside)
+        }
+    }
+}

@@ -1,0 +1,219 @@
+import Base
+
+/// Reads Slack's export: lists of users and chats, and for each chat a folder with a file a day.
+/// An export for enterprises has the same once more for each team.
+struct SlackReader {
+    static let listings = ["channels.json", "groups.json", "mpims.json", "dms.json"]
+    private static let noticePrefixes = ["channel_", "group_", "app_conversation_", "joiner_"]
+    private static let notices: Set<String> = [
+        "bot_add", "bot_remove", "bot_enable", "bot_disable", "pinned_item", "unpinned_item",
+        "reminder_add", "huddle_thread", "sh_room_created", "message_changed", "message_deleted",
+        "message_replied", "tombstone", "mpdm_move",
+    ]
+
+    private let history: OldHistory
+    private var markup = SlackMarkup()
+    /// The files of days, by folder.
+    private var days: [String: [String]] = [:]
+    /// Files that tools such as slackdump have added, by Slack's id.
+    private var uploads: [String: String] = [:]
+    /// Who has pinned a message of the present chat, by its `ts`.
+    private var pins: [String: String] = [:]
+
+    static func read(into history: OldHistory) throws(ExportFailure) {
+        var reader = SlackReader(history: history)
+        let lists = reader.sortFiles()
+        let people = lists.filter { ["users.json", "org_users.json"].contains($0.lastPathPart) }
+        guard !people.isEmpty else {
+            throw ExportFailure("\(history.files.name) lacks users.json, which names the people")
+        }
+        for path in people { try reader.readPeople(path) }
+        let chats = lists.filter { listings.contains($0.lastPathPart) }
+        for path in chats { try reader.readNames(path) }
+        for path in chats { try reader.readChats(path) }
+        try reader.countUnlisted()
+    }
+
+    /// Returns the files that are neither days nor uploads.
+    private mutating func sortFiles() -> [String] {
+        var others: [String] = []
+        for path in history.files.paths {
+            let (name, parts) = (path.lastPathPart, path.split(separator: "/").dropLast())
+            if parts.dropLast().last == "__uploads", let id = parts.last {
+                uploads[String(id)] = path
+            } else if parts.last == "attachments", name.hasPrefix("F") {
+                uploads[name.cut(at: "-")?.before ?? name] = path
+            } else if name.fileEnding == "json", name.first?.isNumber == true {
+                days[path.folderPart, default: []].append(path)
+            } else {
+                others.append(path)
+            }
+        }
+        return others
+    }
+
+    private func forEach(
+        in path: String, _ visit: (JSONValue, Origin) throws(ExportFailure) -> Void
+    ) throws(ExportFailure) {
+        var list = JSONStream(try history.files.text(of: path))
+        // Some tools write null for an empty list.
+        if try list.peek() == "n", try list.value().isNull { return }
+        try list.enter("[")
+        while let element = try list.nextElement() { try visit(element, list.origin) }
+        try list.expectEnd()
+    }
+
+    private mutating func readPeople(_ path: String) throws(ExportFailure) {
+        try forEach(in: path) { user, origin throws(ExportFailure) in
+            let id = try user.required("id", at: origin)
+            var person = Person(external: "slack:\(id)", name: user.words("name"), origin: origin)
+            let profile = user["profile"] ?? .null
+            person.displayName = user.words("real_name") ?? profile.words("real_name")
+            person.email = profile.words("email")
+            person.isBot = user.flag("is_bot") || id == "USLACKBOT"
+            person.isDeactivated = user.flag("deleted")
+            markup.names[id] = person.displayName ?? person.name
+            history.add(person)
+        }
+    }
+
+    private mutating func readNames(_ path: String) throws(ExportFailure) {
+        try forEach(in: path) { chat, origin throws(ExportFailure) in
+            markup.names[try chat.required("id", at: origin)] = chat.words("name")
+        }
+    }
+
+    private mutating func readChats(_ path: String) throws(ExportFailure) {
+        try forEach(in: path) { listed, origin throws(ExportFailure) in
+            var chat = try Self.chat(listed, in: path.lastPathPart, at: origin)
+            pins = [:]
+            for pin in listed.list("pins") { pins[pin.words("id") ?? ""] = pin.words("user") }
+            for case let name? in [listed.words("name"), listed.words("id")] {
+                for day in days.removeValue(forKey: "\(path.folderPart)\(name)/") ?? [] {
+                    try forEach(in: day) { message, origin throws(ExportFailure) in
+                        try add(message, at: origin, to: &chat)
+                    }
+                }
+            }
+            _ = history.add(chat)
+        }
+    }
+
+    private static func chat(
+        _ listed: JSONValue, in listing: String, at origin: Origin
+    ) throws(ExportFailure) -> OldChat {
+        let id = try listed.required("id", at: origin)
+        var chat = OldChat(external: "slack:\(id)", origin: origin)
+        chat.isDirect = listing == "dms.json"
+        chat.isArchived = listed.flag("is_archived")
+        chat.time = listed.words("created").flatMap(milliseconds)
+        // Slack makes up the name and the purpose of a chat among several people.
+        if listing != "mpims.json" {
+            chat.title = listed.words("name")
+            let texts = [listed["purpose"], listed["topic"]].compactMap { $0?.words("value") }
+            chat.about = SlackMarkup().plain(String(parts: OrderedIDs(texts).ids))
+        }
+        let members = listed.list("members").compactMap(\.words)
+        // Slack empties a public channel when it is archived.
+        let isPublic = listing == "channels.json" && !listed.flag("is_private")
+        chat.countsAuthorsAsMembers = listed["members"]?.array == nil || members.isEmpty && isPublic
+        let creator = [listed.words("creator")].compactMap { $0 }
+        let owner = creator.filter { chat.countsAuthorsAsMembers || members.contains($0) }
+        chat.members = (owner + members).map { "slack:\($0)" }
+        return chat
+    }
+
+    private func add(
+        _ one: JSONValue, at origin: Origin, to chat: inout OldChat
+    ) throws(ExportFailure) {
+        if let kind = one.words("subtype"),
+            Self.notices.contains(kind) || Self.noticePrefixes.contains(where: kind.hasPrefix)
+        {
+            if let user = one.words("user").map({ "slack:\($0)" }) {
+                if kind.hasSuffix("_leave") { chat.former.append(user) }
+                if kind.hasSuffix("_join") { chat.former.removeAll { $0 == user } }
+            }
+            return history.tally.skipNotice()
+        }
+        guard let source = one.words("ts"), let time = Self.milliseconds(source) else {
+            throw origin.failure("ts: must be a time such as \"1710000000.000100\"")
+        }
+        guard let author = author(of: one, at: origin) else {
+            return history.tally.skip(.messages, "the export names no author")
+        }
+        var message = OldEntry(
+            source: source, time: time, from: author, text: markup.text(of: one), origin: origin)
+        if let parent = one.words("thread_ts"), parent != source { message.reference = parent }
+        let single = one["comment"] == nil ? one["file"] : nil
+        for file in one["files"]?.array ?? single.map({ [$0] }) ?? [] {
+            let name = file.words("name") ?? file.words("title") ?? "file"
+            if file.flag("is_external"), let address = file.words("url_private") {
+                message.text = String(parts: [message.text, String(link: address, label: name)])
+            } else {
+                history.attach(name, at: [uploads[file.words("id") ?? ""] ?? ""], to: &message)
+            }
+        }
+        guard try history.add(message: message, to: &chat) else { return }
+        try addAmendments(of: one, to: message, in: &chat)
+    }
+
+    /// Bots and people of other companies are not in the list of users.
+    private func author(of one: JSONValue, at origin: Origin) -> String? {
+        let user = one.words("user") ?? one["comment"]?.words("user")
+        guard let id = user ?? one.words("bot_id") ?? one.words("username") else { return nil }
+        var person = Person(external: "slack:" + id, origin: origin)
+        guard markup.names[id] == nil else { return person.external }
+        let profile = one["user_profile"] ?? one["bot_profile"] ?? .null
+        person.name = profile.words("name")
+        person.displayName = profile.words("real_name") ?? one.words("username")
+        person.isBot = user == nil || id == "USLACKBOT"
+        if id == "USLACKBOT" { person.displayName = "Slackbot" }
+        history.add(person)
+        return person.external
+    }
+
+    private func addAmendments(
+        of one: JSONValue, to message: OldEntry, in chat: inout OldChat
+    ) throws(ExportFailure) {
+        for reaction in one.list("reactions") {
+            let name = try reaction.required("name", at: message.origin)
+            let users = reaction.list("users").compactMap(\.words)
+            history.tally.skipReactions(of: reaction["count"]?.integer, named: users.count)
+            for user in users {
+                let entry = message.amendment(
+                    .react, id: user + "/" + ":\(name):".prefix(bytes: 64), from: "slack:\(user)",
+                    emoji: history.emoji(named: name))
+                try history.add(entry, to: &chat)
+            }
+        }
+        let pinner = pins[message.source] ?? one["pinned_info"]?.words("pinned_by")
+        guard pinner != nil || !one.list("pinned_to").isEmpty else { return }
+        let user = pinner.map { "slack:\($0)" } ?? message.from
+        try history.add(message.amendment(.pin, id: "pin", from: user), to: &chat)
+    }
+
+    /// Without its listing, nobody knows who may read a chat.
+    private func countUnlisted() throws(ExportFailure) {
+        for (folder, paths) in days.sorted(by: { $0.key < $1.key }) {
+            guard String(folder.dropLast()).lastPathPart.hasPrefix("FC") else {
+                throw ExportFailure(
+                    "\(history.files.name)/\(folder) has messages, but channels.json and the other"
+                        + " lists have no chat of this name. If unpacking has changed the name,"
+                        + " import the zip file itself. To leave the chat out, remove the folder")
+            }
+            for path in paths {
+                try forEach(in: path) { _, _ in
+                    history.tally.skip(.messages, "they are comments on canvases, not in a chat")
+                }
+            }
+        }
+    }
+
+    private static func milliseconds(_ text: String) -> Int64? {
+        let (whole, fraction) = text.cut(at: ".") ?? (text, "")
+        guard let seconds = UInt32(whole), let rest = UInt16((fraction + "000").prefix(3)) else {
+            return nil
+        }
+        return Int64(seconds) * 1_000 + Int64(rest)
+    }
+}

@@ -1,0 +1,180 @@
+import Base
+
+/// Reads `result.json` of Telegram Desktop: one chat, or all chats of an account.
+struct TelegramReader {
+    /// A chat while it is read. Its id and its kind may follow its messages.
+    private struct Draft {
+        var chat: OldChat
+        var id: String?
+        var kind: String?
+        var hasMessages = false
+        var writers: Set<String> = []
+        /// Notices name people without their ids.
+        var namesGone: Set<String> = []
+        var messages: Set<Int64> = []
+        var previousSeconds = 0
+    }
+
+    private let history: OldHistory
+    private let folder: String
+    private var json: JSONStream
+    private var zone: LocalZone?
+    /// The account that has made the export, if it says so.
+    private var exporter: String?
+
+    static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
+        var reader = TelegramReader(
+            history: history, folder: path.folderPart,
+            json: JSONStream(try history.files.text(of: path)))
+        if let name = history.options.zone { reader.zone = try LocalZone(name) }
+        try reader.readChat(in: nil)
+        try reader.json.expectEnd()
+    }
+
+    /// - Parameter list: nil for the outermost object, which may have lists of chats.
+    private mutating func readChat(in list: String?) throws(ExportFailure) {
+        try json.enter("{")
+        var draft = Draft(chat: OldChat(external: "", origin: json.origin))
+        while let key = try json.nextKey() {
+            switch key {
+            case "id": draft.id = try json.value().words
+            case "type": draft.kind = try json.value().words
+            case "name": draft.chat.title = try json.value().words
+            case "messages":
+                draft.hasMessages = true
+                try json.enter("[")
+                while let one = try json.nextElement() { try add(one, to: &draft) }
+            case "personal_information":
+                let own = try json.value()
+                exporter = person(own.words("user_id").map { "user\($0)" }, TelegramText.name(own))
+            case "chats" where list == nil, "left_chats" where list == nil: try readList(key)
+            default: try json.skip()
+            }
+        }
+        if let exporter, list == "left_chats" { draft.chat.former.append(exporter) }
+        if draft.hasMessages { try finish(draft) }
+    }
+
+    private mutating func readList(_ name: String) throws(ExportFailure) {
+        try json.enter("{")
+        while let key = try json.nextKey() {
+            guard key == "list" else {
+                try json.skip()
+                continue
+            }
+            try json.enter("[")
+            while try json.hasElement() { try readChat(in: name) }
+        }
+    }
+
+    private func finish(_ draft: Draft) throws(ExportFailure) {
+        var chat = draft.chat
+        guard let id = draft.id else { throw chat.origin.failure("id: is missing in this chat") }
+        chat.external = "telegram:\(id)"
+        chat.isDirect = draft.kind == "personal_chat"
+        // The id of a personal chat is that of the other user, so it differs between their exports.
+        if chat.isDirect {
+            let other = draft.writers.contains("telegram:\(id)") ? id : "user\(id)"
+            let both = draft.writers.union([person(other, chat.title), exporter].compactMap { $0 })
+            chat.members = both.sorted()
+            chat.external = chat.members.joined(separator: "+").fittingID
+        }
+        // So is the id of a chat with a bot, which everybody has who talks to that bot.
+        if ["bot_chat", "replies", "verification_codes"].contains(draft.kind) {
+            let own = exporter.map { [$0] } ?? draft.writers.sorted()
+            let ids = [chat.external] + own.filter { $0 != "telegram:user\(id)" }
+            chat.external = ids.joined(separator: "+").fittingID
+        }
+        if let exporter { chat.members.append(exporter) }
+        chat.countsAuthorsAsMembers = true
+        chat.former += (chat.members + chat.authors.ids).filter {
+            draft.namesGone.contains(history.person($0)?.displayName ?? "")
+        }
+        _ = history.add(chat)
+    }
+
+    /// Telegram gives no name for a deleted account.
+    private func person(_ id: String?, _ name: String?) -> String? {
+        guard let id else { return nil }
+        var person = Person(external: "telegram:" + id, origin: json.origin)
+        person.displayName = name ?? "Deleted account"
+        (person.isBot, person.isDeactivated) = (id.hasPrefix("channel"), name == nil)
+        history.add(person)
+        return person.external
+    }
+
+    private mutating func add(_ one: JSONValue, to draft: inout Draft) throws(ExportFailure) {
+        guard one.words("type") != "service" else { return try follow(notice: one, in: &draft) }
+        guard one.words("type") != "unsupported" else {
+            return history.tally.skip(.messages, "Telegram Desktop could not export them")
+        }
+        let name = one.words("from")
+        var message = OldEntry(
+            source: try one.required("id", at: json.origin), time: try time(of: one, in: &draft),
+            from: person(try one.required("from_id", at: json.origin), name) ?? "",
+            text: TelegramText.text(of: one), origin: json.origin)
+        if one["reply_to_peer_id"] == nil { message.reference = one.words("reply_to_message_id") }
+        if let path = one.words("photo") ?? one.words("file") {
+            // A sentence in brackets stands for a file that was not downloaded.
+            let kind = one["photo"] == nil ? "file" : "photo"
+            let name = one.words("file_name") ?? (path.hasPrefix("(") ? kind : path.lastPathPart)
+            history.attach(name, at: [folder + path], to: &message)
+        }
+        draft.writers.insert(message.from)
+        if let name { draft.namesGone.remove(name) }
+        guard try history.add(message: message, to: &draft.chat) else { return }
+        if let id = Int64(message.source) { draft.messages.insert(id) }
+        for reaction in one.list("reactions") {
+            let (recent, emoji) = (reaction.list("recent"), reaction.words("emoji") ?? ":custom:")
+            let users = recent.compactMap { person($0.words("from_id"), $0.words("from")) }
+            history.tally.skipReactions(of: reaction["count"]?.integer, named: users.count)
+            for user in users {
+                let id = "\(user)/\(emoji)"
+                try history.add(
+                    message.amendment(.react, id: id, from: user, emoji: emoji), to: &draft.chat)
+            }
+        }
+    }
+
+    private mutating func follow(notice: JSONValue, in draft: inout Draft) throws(ExportFailure) {
+        let (id, name) = (notice.words("actor_id"), notice.words("actor"))
+        let named = notice.list("members").compactMap(\.words)
+        switch notice.words("action") {
+        case "create_group":
+            if let creator = person(id, name) { draft.chat.members.insert(creator, at: 0) }
+        case "join_group_by_link", "join_group_by_request":
+            if let user = person(id, name) { draft.chat.authors.insert(user) }
+            draft.namesGone.remove(name ?? "")
+        case "invite_members": draft.namesGone.subtract(named)
+        case "remove_members": draft.namesGone.formUnion(named)
+        case "pin_message":
+            guard let target = notice["message_id"]?.integer, draft.messages.contains(target),
+                let user = person(id, name)
+            else { return history.tally.skip(.pins, "the export lacks their messages") }
+            let pin = OldEntry(
+                kind: .pin, source: "\(target)/pin", time: try time(of: notice, in: &draft),
+                from: user, text: "", origin: json.origin, reference: "\(target)")
+            return try history.add(pin, to: &draft.chat)
+        default: break
+        }
+        history.tally.skipNotice()
+    }
+
+    private mutating func time(
+        of one: JSONValue, in draft: inout Draft
+    ) throws(ExportFailure) -> Int64 {
+        if let seconds = one.words("date_unixtime").flatMap({ UInt32($0) }) {
+            return Int64(seconds) * 1_000
+        }
+        guard let date = one.words("date").flatMap(CalendarTime.init) else {
+            throw json.origin.failure("date: must be a time such as 2024-03-09T16:00:00")
+        }
+        guard !date.hasZone else { return date.milliseconds }
+        let local = Int(date.milliseconds / 1_000)
+        guard let seconds = zone?.seconds(of: local, after: draft.previousSeconds) else {
+            throw json.origin.failure(LocalZone.question)
+        }
+        draft.previousSeconds = seconds
+        return Int64(seconds) * 1_000
+    }
+}

@@ -1,0 +1,119 @@
+import Base
+
+/// Walks through a JSON document of any size. The caller enters the outer lists and objects, and
+/// gets the values in them one at a time.
+struct JSONStream {
+    /// Finds the end of one value, in as many pieces as it has.
+    private struct Extent {
+        var (end, lineEnds, depth, isInText) = (0, 0, 0, false)
+
+        mutating func isComplete(in bytes: UnsafeRawBufferPointer) -> Bool {
+            while end < bytes.count {
+                let byte = bytes[end]
+                if byte == UInt8(ascii: "\"") {
+                    isInText.toggle()
+                } else if isInText {
+                    if byte == UInt8(ascii: "\\") { end += 1 }
+                } else if byte | 0x20 == UInt8(ascii: "{") {
+                    depth += 1
+                } else if byte | 0x20 == UInt8(ascii: "}") {
+                    guard depth > 0 else { return true }
+                    depth -= 1
+                } else if byte == 0x0A {
+                    lineEnds += 1
+                } else if depth == 0, byte == UInt8(ascii: ",") || byte == UInt8(ascii: ":") {
+                    return true
+                }
+                end += 1
+            }
+            return false
+        }
+    }
+
+    private var text: TextStream
+    private var isAtFirst = false
+
+    init(_ text: TextStream) { self.text = text }
+
+    /// Where the last value began.
+    var origin: Origin { text.origin }
+
+    /// - Parameter bracket: `[` or `{`.
+    mutating func enter(_ bracket: Unicode.Scalar) throws(ExportFailure) {
+        try expect(bracket)
+        isAtFirst = true
+    }
+
+    /// Leaves the list after its last element.
+    mutating func hasElement() throws(ExportFailure) -> Bool { try continues(until: "]") }
+
+    mutating func nextElement() throws(ExportFailure) -> JSONValue? {
+        try hasElement() ? value() : nil
+    }
+
+    /// Leaves the object after its last member.
+    mutating func nextKey() throws(ExportFailure) -> String? {
+        guard try continues(until: "}") else { return nil }
+        guard let key = try value().string else { throw origin.failure("JSON: a key is missing") }
+        try expect(":")
+        return key
+    }
+
+    mutating func value() throws(ExportFailure) -> JSONValue {
+        _ = try peek()
+        var extent = Extent()
+        while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
+            // Without an end, the parser says what is wrong.
+            guard try text.readMore() else { break }
+        }
+        let bytes = text.take(min(extent.end, text.unread.count), lineEnds: extent.lineEnds)
+        return try JSONValue(exported: bytes, at: origin)
+    }
+
+    /// Passes over a value of any size.
+    mutating func skip() throws(ExportFailure) {
+        var extent = Extent()
+        while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
+            extent.end -= text.take(text.unread.count).count
+            guard try text.readMore() else { throw origin.failure(JSONValue.cutOff) }
+        }
+        text.take(extent.end, lineEnds: extent.lineEnds)
+    }
+
+    mutating func expectEnd() throws(ExportFailure) {
+        guard try peek() == nil else { throw origin.failure("JSON: something follows its end") }
+    }
+
+    /// The next character that is no space.
+    mutating func peek() throws(ExportFailure) -> Unicode.Scalar? {
+        repeat {
+            var (count, lineEnds) = (0, 0)
+            text.unread.withUnsafeBytes { bytes in
+                while count < bytes.count, bytes[count] <= 0x20 {
+                    if bytes[count] == 0x0A { lineEnds += 1 }
+                    count += 1
+                }
+            }
+            text.take(count, lineEnds: lineEnds)
+            text.origin.line = text.line
+            if !text.unread.isEmpty { return Unicode.Scalar(text.unread[0]) }
+        } while try text.readMore()
+        return nil
+    }
+
+    private mutating func continues(until bracket: Unicode.Scalar) throws(ExportFailure) -> Bool {
+        defer { isAtFirst = false }
+        guard try peek() != bracket else {
+            text.take(1)
+            return false
+        }
+        if !isAtFirst { try expect(",") }
+        return true
+    }
+
+    private mutating func expect(_ wanted: Unicode.Scalar) throws(ExportFailure) {
+        guard let found = try peek() else { throw origin.failure(JSONValue.cutOff) }
+        guard found == wanted else { throw origin.failure("JSON: \"\(wanted)\" is missing here") }
+        text.take(1)
+    }
+}

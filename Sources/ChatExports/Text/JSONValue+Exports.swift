@@ -1,0 +1,75 @@
+import Base
+
+// Services leave fields out, or set them to null or "". These accessors treat all three alike.
+extension JSONValue {
+    static let cutOff = "JSON: it ends too early, so the file may be cut off"
+
+    /// Parses a value that begins at `origin`. Half of an emoji becomes U+FFFD: services leave such
+    /// halves where they shorten a text.
+    init(exported bytes: Bytes, at origin: Origin) throws(ExportFailure) {
+        do throws(JSONFailure) {
+            self = try JSONValue.parse(bytes)
+        } catch {
+            let mended = Self.replacingLoneSurrogates(in: bytes)
+            guard mended != bytes else { throw Self.failure(error, in: bytes, at: origin) }
+            self = try JSONValue(exported: mended, at: origin)
+        }
+    }
+
+    /// A text that is not empty, or the digits of a whole number.
+    var words: String? {
+        if case .string(let bytes) = self { return bytes.isEmpty ? nil : bytes.text }
+        return integer.map { String($0) }
+    }
+
+    func words(_ key: StaticString) -> String? { self[key]?.words }
+    func list(_ key: StaticString) -> [JSONValue] { self[key]?.array ?? [] }
+    func flag(_ key: StaticString) -> Bool { self[key]?.bool == true }
+
+    func required(_ key: StaticString, at origin: Origin) throws(ExportFailure) -> String {
+        guard let text = words(key) else { throw origin.failure("\(key): is missing") }
+        return text
+    }
+
+    private static func failure(
+        _ failure: JSONFailure, in bytes: Bytes, at origin: Origin
+    ) -> ExportFailure {
+        let (offset, cause): (Int, String) =
+            switch failure {
+            case .unexpectedEnd: (bytes.count, cutOff)
+            case .unexpectedByte(_, let offset), .trailing(let offset):
+                (offset, "JSON: a comma, a quote or a bracket is missing or too many")
+            case .invalidNumber(let offset): (offset, "JSON: a number is malformed")
+            case .invalidText(let offset) where bytes.text == nil: (offset, TextStream.notUTF8)
+            case .invalidText(let offset):
+                (offset, "JSON: a text has a line break, a control character or a wrong escape")
+            case .duplicateKey(let offset): (offset, "JSON: an object has the same key twice")
+            case .tooDeep(let offset): (offset, "JSON: it has more than \(depthMaximum) levels")
+            case .tooManyKeys(let offset), .tooManyValues(let offset):
+                (offset, "JSON: one object has too many values")
+            }
+        var origin = origin
+        origin.line += bytes.array.prefix(offset).count { $0 == 0x0A }
+        return origin.failure(cause)
+    }
+
+    private static func replacingLoneSurrogates(in bytes: Bytes) -> Bytes {
+        func unit(at place: Int) -> UInt64 {
+            guard place + 6 <= bytes.count, bytes.slice(place..<place + 2).equals("\\u") else {
+                return 0
+            }
+            return UInt64(bytes.slice(place + 2..<place + 6).text ?? "", radix: 16) ?? 0
+        }
+        var (mended, place) = (bytes.array, 0)
+        while let start = mended.dropFirst(place).firstIndex(of: UInt8(ascii: "\\")) {
+            place = start + 2
+            guard (0xD800...0xDFFF).contains(unit(at: start)) else { continue }
+            if unit(at: start) < 0xDC00, (0xDC00...0xDFFF).contains(unit(at: start + 6)) {
+                place = start + 12
+            } else {
+                mended.replaceSubrange(place..<place + 4, with: "fffd".utf8)
+            }
+        }
+        return Bytes(mended)
+    }
+}

@@ -1,0 +1,93 @@
+import Base
+
+/// A text file of any size as UTF-8, without its byte-order mark.
+struct TextStream {
+    static let notUTF8 =
+        "the text is not UTF-8. Save it as UTF-8, or name its encoding, such as"
+        + " --encoding windows-1252"
+    private static let unreadBytesMaximum = 16 << 20
+
+    private(set) var unread: Bytes
+    /// Where the last line or value began.
+    var origin: Origin
+    /// The line in which `unread` begins.
+    private(set) var line = 1
+    private let content: FileContent
+    private var transcoder: Transcoder?
+
+    init(_ content: FileContent, encoding: String?) throws(ExportFailure) {
+        self.content = content
+        origin = Origin(file: content.name, line: 1)
+        unread = try content.next() ?? Bytes()
+        let mark = 0xBF_BBEF
+        if unread.number(at: 0, 3) != mark, let name = Self.wideEncoding(of: unread) ?? encoding {
+            let transcoder = try Transcoder(from: name)
+            (self.transcoder, unread) = (transcoder, transcoder.convert(unread))
+        }
+        while unread.number(at: 0, 3) == mark { unread = unread.suffix(from: 3) }
+    }
+
+    private static func wideEncoding(of start: Bytes) -> String? {
+        guard start.count >= 4 else { return nil }
+        return switch (start[0], start[1], start[2], start[3]) {
+        case (0, 0, _, _): "UTF-32BE"
+        case (_, _, 0, 0): "UTF-32LE"
+        case (0xFF, 0xFE, _, _), (_, 0, _, _): "UTF-16LE"
+        case (0xFE, 0xFF, _, _), (0, _, _, _): "UTF-16BE"
+        default: nil
+        }
+    }
+
+    /// Adds a piece to `unread`. Returns false at the end of the file.
+    mutating func readMore() throws(ExportFailure) -> Bool {
+        guard unread.count <= Self.unreadBytesMaximum else {
+            throw origin.failure("a line or a value is longer than 16 MiB")
+        }
+        guard let piece = try content.next() else {
+            guard transcoder?.unfinished.isEmpty != false else {
+                throw origin.failure("the file ends inside a character")
+            }
+            return false
+        }
+        unread = Bytes(unread.array + (transcoder?.convert(piece) ?? piece).array)
+        return true
+    }
+
+    @discardableResult
+    mutating func take(_ count: Int, lineEnds: Int = 0) -> Bytes {
+        defer { (unread, line) = (unread.suffix(from: count), line + lineEnds) }
+        return unread.slice(0..<count)
+    }
+
+    /// Lines end with LF, CR LF or CR.
+    mutating func nextLine() throws(ExportFailure) -> Bytes? {
+        origin.line = line
+        var end = 0
+        repeat {
+            unread.withUnsafeBytes { bytes in
+                while end < bytes.count, bytes[end] != 0x0A, bytes[end] != 0x0D { end += 1 }
+            }
+        } while try end + 1 >= unread.count ? readMore() : false
+        guard !unread.isEmpty else { return nil }
+        let bytes = take(end, lineEnds: 1)
+        take(unread.number(at: 0, 2) == 0x0A0D ? 2 : min(1, unread.count))
+        return bytes
+    }
+
+    mutating func nextText() throws(ExportFailure) -> String? {
+        guard let bytes = try nextLine() else { return nil }
+        guard let text = bytes.text else { throw origin.failure(Self.notUTF8) }
+        return text
+    }
+
+    /// The object in the next line that is not empty.
+    mutating func nextObject() throws(ExportFailure) -> JSONValue? {
+        while let bytes = try nextLine() {
+            guard bytes.withUnsafeBytes({ $0.contains { $0 > 0x20 } }) else { continue }
+            let value = try JSONValue(exported: bytes, at: origin)
+            guard value.object != nil else { throw origin.failure("JSON: must be an object") }
+            return value
+        }
+        return nil
+    }
+}

@@ -1,0 +1,35 @@
+import Base
+import Glibc
+
+/// Turns the pieces of a text into UTF-8, with iconv(3).
+final class Transcoder {
+    private let handle: iconv_t
+    /// The beginning of a character at the end of the last piece.
+    private(set) var unfinished: [UInt8] = []
+
+    init(from encoding: String) throws(ExportFailure) {
+        guard let handle = iconv_open("UTF-8", encoding), Int(bitPattern: handle) != -1 else {
+            throw ExportFailure("the encoding \(encoding) is not known; iconv --list names all")
+        }
+        self.handle = handle
+    }
+
+    deinit { iconv_close(handle) }
+
+    /// After a wrong byte the result ends with one that is no UTF-8, so its line gets refused.
+    func convert(_ piece: Bytes) -> Bytes {
+        var input = unfinished + piece.array
+        var output = [UInt8](repeating: 0, count: 4 * input.count + 16)
+        var (inputLeft, outputLeft) = (input.count, output.count)
+        let isValid = input.withUnsafeMutableBytes { source in
+            output.withUnsafeMutableBytes { target in
+                var from = source.baseAddress?.assumingMemoryBound(to: CChar.self)
+                var to = target.baseAddress?.assumingMemoryBound(to: CChar.self)
+                return iconv(handle, &from, &inputLeft, &to, &outputLeft) >= 0 || errno == EINVAL
+            }
+        }
+        output.removeLast(outputLeft)
+        unfinished = isValid ? input.suffix(inputLeft) : []
+        return Bytes(isValid ? output : output + [0xFF])
+    }
+}

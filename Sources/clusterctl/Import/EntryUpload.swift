@@ -1,0 +1,142 @@
+import Base
+import ChatExports
+import ChatWire
+import HTTPWire
+
+/// Sends those entries of a chat that the cluster lacks, in batches.
+struct EntryUpload {
+    /// An entry as one call has it.
+    private struct Sent {
+        let key: UInt64
+        let time: Int64
+        let hasLostReply: Bool
+    }
+
+    private static let batchBytesMaximum = 256 << 10
+    /// How often people who write may get ahead of one batch.
+    private static let overtakingsMaximum = 100
+
+    private(set) var chat: StoredChat
+    private let upload: HistoryUpload
+    private var batch: ArraySlice<OldEntry> = []
+    private var batchKeys: Set<UInt64> = []
+    private var batchBytes = 0
+    private var batchFilesCount = 0
+
+    init(to chat: StoredChat, _ upload: HistoryUpload) { (self.chat, self.upload) = (chat, upload) }
+
+    mutating func run(_ old: OldChat) throws(ControlFailure) {
+        chat.seqs.reserveCapacity(old.entriesCount)
+        try chat.catchUp(upload)
+        for number in 0..<old.entriesCount {
+            var entry = try upload.entry(number, of: old)
+            let key = OldEntry.key(of: entry.source)
+            if let seq = chat.seqs[key], seq > 0 {
+                chat.seqs[key] = -seq
+                upload.tally[entry.kind.item].present += 1
+                FileUpload(upload: upload).countFiles(
+                    ofPresent: entry, stored: chat.filesCounts[seq] ?? 0)
+            } else if chat.seqs[key] != nil || batchKeys.contains(key) {
+                upload.tally.leaveOut(entry, Tally.repeated)
+            } else {
+                try FileUpload(upload: upload).attachFiles(of: &entry)
+                try add(entry, key: key)
+            }
+        }
+        try flush()
+    }
+
+    private mutating func add(_ entry: OldEntry, key: UInt64) throws(ControlFailure) {
+        let bytes = 100 + entry.source.utf8.count + entry.text.utf8.count + (entry.data?.count ?? 0)
+        if batch.count == ImportRequest.entriesMaximum
+            || batchBytes + bytes > Self.batchBytesMaximum
+            || batchFilesCount + entry.attachments.count > ImportRequest.attachmentsMaximum
+        {
+            try flush()
+        }
+        batch.append(entry)
+        batchKeys.insert(key)
+        batchBytes += bytes
+        batchFilesCount += entry.attachments.count
+    }
+
+    private mutating func flush() throws(ControlFailure) {
+        var overtakings = 0
+        while !batch.isEmpty {
+            guard let error = try send(), let entry = batch.first else { continue }
+            let reason = Table.printable(error["message"]?.string ?? "no answer")
+            if error["field"] == "time" || error["field"] == "from" {
+                // Somebody has written or left meanwhile.
+                let head = chat.head
+                try chat.catchUp(upload)
+                overtakings += 1
+                if chat.head > head, overtakings <= Self.overtakingsMaximum,
+                    try chat.readMembers(upload)
+                {
+                    continue
+                }
+            } else if entry.kind != .message {
+                let isSame = error["field"] == "on"
+                upload.tally.leaveOut(batch.removeFirst(), isSame ? "they change nothing" : reason)
+                continue
+            }
+            throw ControlFailure.bad(reason).prefixed("\(entry.origin)")
+        }
+        (batch, batchBytes, batchFilesCount) = ([], 0, 0)
+        batchKeys.removeAll(keepingCapacity: true)
+    }
+
+    /// Drops from the batch what is stored. Returns the error of the entry that is first then.
+    private mutating func send() throws(ControlFailure) -> JSONValue? {
+        let (body, sent) = request()
+        let answer = try upload.calls.attempt(.post, "\(chat.path)/import", body)
+        if let refusal = answer.refusal, let first = batch.first {
+            throw ControlFailure.bad(refusal).prefixed("\(first.origin) or below")
+        }
+        var results = (answer.body["entries"]?.array ?? [])[...]
+        for one in sent {
+            let result = results.popFirst()
+            guard let seq = result?["seq"]?.integer else { return result?["error"] ?? .null }
+            guard seq == chat.head + 1 else { throw .bad("something else imports into this chat") }
+            let entry = batch.removeFirst()
+            (chat.head, chat.time) = (seq, one.time)
+            chat.seqs[one.key] = -seq
+            upload.tally[entry.kind.item].stored += 1
+            if one.hasLostReply { upload.tally.note(Tally.lostReplies) }
+            if one.time != entry.time, entry.kind == .message {
+                upload.tally.note("messages take the time of a later entry that their chat has")
+            }
+        }
+        return nil
+    }
+
+    /// Positions are consecutive, so an entry can refer to one of the same call.
+    private func request() -> (Bytes, [Sent]) {
+        var json = JSONWriter(reserving: batchBytes)
+        var (sent, former) = ([Sent](), Set<String>())
+        var seqs = [UInt64: Int64](minimumCapacity: batch.count)
+        json.beginObject()
+        json.key("entries")
+        json.beginArray()
+        for entry in batch where former.count < ImportRequest.formerMembersMaximum {
+            let from = upload.users[entry.from] ?? ""
+            if chat.roles[from] == nil { former.insert(from) }
+            let target = entry.reference.map(OldEntry.key).flatMap { seqs[$0] ?? chat.seqs[$0] }
+            let one = Sent(
+                key: OldEntry.key(of: entry.source), time: max(entry.time, chat.time),
+                hasLostReply: entry.reference != nil && target == nil)
+            json.beginObject()
+            entry.writeContent(into: &json)
+            json.member("time", one.time)
+            json.member("from", from)
+            json.member(entry.referenceKey, ifAny: target.map { abs($0) })
+            json.endObject()
+            sent.append(one)
+            seqs[one.key] = chat.head + Int64(sent.count)
+        }
+        json.endArray()
+        json.list("former_members", former.sorted())
+        json.endObject()
+        return (json.take(), sent)
+    }
+}

@@ -1,0 +1,76 @@
+import Base
+import ChatExports
+import HTTPWire
+
+/// Uploads the files of a message in the name of its author, so that they are hers to delete.
+struct FileUpload {
+    let upload: HistoryUpload
+
+    /// Gives the message the ids and descriptions of its files, or the names of those left out.
+    func attachFiles(of entry: inout OldEntry) throws(ControlFailure) {
+        var descriptions: [JSONValue] = []
+        for file in entry.files {
+            let description: JSONValue = [
+                "name": .text(file.name), "type": .text(file.type),
+                "size": .integer(file.bytesCount),
+            ]
+            let user = upload.users[entry.from]
+            guard let id = try begin(file, description, as: user) else {
+                entry.mention(file: file.name)
+                continue
+            }
+            try send(file, to: id, as: user)
+            entry.attachments.append(id)
+            descriptions.append(description)
+            upload.tally[.files].stored += 1
+        }
+        guard !descriptions.isEmpty else { return }
+        entry.data = JSONValue.object(["files": .array(descriptions)]).encoded()
+    }
+
+    /// A stored message does not change, so it cannot get the files that it came without.
+    func countFiles(ofPresent entry: OldEntry, stored count: Int) {
+        let present = min(count, entry.files.count)
+        upload.tally[.files].present += present
+        upload.tally.leaveOut(
+            .files, "an earlier import has stored their messages without them",
+            count: entry.files.count - present)
+    }
+
+    /// Returns the id of the upload, or counts why there is none.
+    private func begin(
+        _ file: OldFile, _ description: JSONValue, as user: String?
+    ) throws(ControlFailure) -> String? {
+        if let reason = upload.refusedFiles[file.path] {
+            upload.tally.leaveOut(.files, reason)
+            return nil
+        }
+        let answer = try upload.calls.attempt(
+            .post, "/v1/attachments", description.encoded(), as: user)
+        if let reason = answer.refusal { upload.tally.leaveOut(.files, reason) }
+        return answer.body["attachment"]?.string
+    }
+
+    private func send(_ file: OldFile, to id: String, as user: String?) throws(ControlFailure) {
+        var (content, start, stored) = (FileContent?.none, 0, 0)
+        func nextPiece() throws(ControlFailure) -> Bytes? {
+            do throws(ExportFailure) {
+                if content == nil { content = try upload.history.files.content(of: file.path) }
+                return try content?.next()
+            } catch { throw ControlFailure(error) }
+        }
+        while let piece = try nextPiece() {
+            // After a repeated call the cluster may have a part of the piece.
+            while stored < start + piece.count {
+                let answer = try upload.calls.call(
+                    .put, "/v1/attachments/\(id)?offset=\(stored)",
+                    piece.suffix(from: stored - start), as: user)
+                guard let offset = answer["offset"]?.integer, offset > stored else {
+                    throw .bad("the upload of \(Table.printable(file.name)) does not advance")
+                }
+                stored = Int(offset)
+            }
+            start += piece.count
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import AdminWire
+import Base
+import Configuration
+import Settings
+
+/// What the cluster accepts.
+struct ImportLimits {
+    private(set) var chats = MachineLimits()
+    private(set) var attachments = AttachmentSettings()
+    private(set) var format = ClusterFormat.third
+    /// Otherwise such a file stops the import before it begins.
+    var skipsRefusedFiles = false
+
+    init(asking options: GlobalOptions) throws(ControlFailure) { try ask(options) }
+
+    /// A dry run needs no cluster. It takes what it can find out, and says so.
+    init(guessing options: GlobalOptions, _ console: inout some Console) {
+        do throws(ControlFailure) {
+            try ask(options)
+        } catch {
+            console.writeError(
+                "the cluster was not reached, so its limits may differ from those checked here: "
+                    + error.message)
+        }
+    }
+
+    private mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
+        let settings = try options.configuration().settings.node
+        (chats, attachments) = (settings.limits, settings.gateway.attachments)
+        let endpoints = try options.endpoints()
+        for setting in try endpoints.read(AdminRoutes.settings()).settings {
+            if let limit = MachineLimit.named(setting.key) { chats[limit] = setting.value }
+        }
+        format = try endpoints.read(AdminRoutes.upgrade()).format
+    }
+}

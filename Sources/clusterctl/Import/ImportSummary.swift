@@ -1,0 +1,95 @@
+import AdminWire
+import Base
+import ChatExports
+
+/// What `clusterctl import` prints at its end.
+struct ImportSummary {
+    typealias Link = (account: UserStatus, email: String?, address: String)
+
+    var tally: Tally
+    var links: [Link] = []
+    private let service: ExportService
+    private let isDryRun: Bool
+
+    init(_ history: OldHistory, _ tally: Tally, isDryRun: Bool) {
+        (service, self.tally, self.isDryRun) = (history.service, tally, isDryRun)
+    }
+
+    var text: String {
+        let titles = ["READ", isDryRun ? "TO STORE" : "STORED", "WERE THERE", "LEFT OUT"]
+        var table = Table(
+            columns: [.init(service.rawValue.uppercased())] + titles.map { .init($0, .right) })
+        for item in Tally.Item.allCases where tally[item].read > 0 {
+            let row = tally[item]
+            table.append([
+                "\(item)", row.read.groupedDigits, row.stored.groupedDigits,
+                isDryRun ? Table.nothing : row.present.groupedDigits,
+                row.leftOutCount.groupedDigits,
+            ])
+        }
+        let end =
+            "\(count(.people)) users, \(count(.chats)) chats and \(entriesCount) entries are "
+            + (isDryRun ? "valid" : "imported")
+        return linksText + table.text + (tally.remarks + [end]).joined(separator: "\n") + "\n"
+    }
+
+    var json: String {
+        func number(_ count: Int) -> JSONValue { .integer(Int64(count)) }
+        var counts = JSONObject()
+        for item in Tally.Item.allCases {
+            let row = tally[item]
+            let numbers: JSONValue = [
+                "read": number(row.read), "stored": number(row.stored),
+                "present": number(row.present), "left_out": number(row.leftOutCount),
+            ]
+            counts.set("\(item)", to: numbers)
+        }
+        let leftOut = tally.reasons.map { item, reason, count -> JSONValue in
+            ["what": .text("\(item)"), "reason": .text(reason), "count": number(count)]
+        }
+        let notes = tally.notes.sorted(by: <).map { note -> JSONValue in
+            ["note": .text(note.key), "count": number(note.value)]
+        }
+        let links = links.map { account, email, address -> JSONValue in
+            [
+                "user": .text(account.user.digits), "name": .text(account.name),
+                "email": email.map(JSONValue.text) ?? .null, "link": .text(address),
+            ]
+        }
+        let all: JSONValue = [
+            "users": number(count(.people)), "chats": number(count(.chats)),
+            "entries": number(entriesCount), "service": .text(service.rawValue),
+            "counts": .object(counts), "left_out": .array(leftOut), "notes": .array(notes),
+            "links": .array(links),
+        ]
+        return all.encoded().line
+    }
+
+    private func count(_ item: Tally.Item) -> Int { tally[item].stored + tally[item].present }
+
+    private var entriesCount: Int { count(.messages) + count(.reactions) + count(.pins) }
+
+    private var linksText: String {
+        guard !links.isEmpty else { return "" }
+        var table = Table(columns: ["NAME", "PERSON", "E-MAIL", "LINK"].map { .init($0) })
+        for (account, email, address) in links {
+            table.append([account.name, account.displayName, email ?? Table.nothing, address])
+        }
+        return "These people are not logged in yet. Each link sets a password, within"
+            + " \(NewAccounts.linkDays) days:\n\(table.text)\n"
+    }
+}
+
+extension Tally {
+    /// A line for each reason to leave something out, and for each note.
+    var remarks: [String] {
+        let lines =
+            reasons.map { "left out: \($2.groupedDigits) \($0): \($1)" }
+            + notes.sorted(by: <).map { "note: \($1.groupedDigits) \($0)" }
+        return lines.map { Table.printable($0) }
+    }
+
+    fileprivate var reasons: [(Item, String, Int)] {
+        Item.allCases.flatMap { item in self[item].leftOut.sorted(by: <).map { (item, $0, $1) } }
+    }
+}

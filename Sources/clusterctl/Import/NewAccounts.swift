@@ -1,0 +1,59 @@
+import AdminWire
+import Base
+import ChatExports
+import Configuration
+import Settings
+import SystemIO
+
+/// Creates the accounts of both imports, and links for those without a password.
+struct NewAccounts {
+    static let linkDays = 7
+    static let upgradeAdvice = "this needs format 3: run \"clusterctl upgrade finish\" first"
+
+    private let endpoints: AdminEndpoints
+    /// No password matches it, and a wrong guess takes as long as for any other account.
+    private var closedHash: String?
+    private var hasThirdFormat = false
+
+    init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
+
+    /// - Returns: a failure if the cluster refuses this account, but may take others.
+    mutating func create(
+        _ account: AccountList.Account
+    ) throws(ControlFailure) -> Result<UserID, AdminCallFailure> {
+        // Older nodes would drop these fields, or could not check the password.
+        let isCrypt = account.hash.map { PBKDF2Hash($0) == nil } ?? false
+        if !hasThirdFormat, !isCrypt || account.email != nil || account.external != nil {
+            hasThirdFormat = try endpoints.read(AdminRoutes.upgrade()).format >= .third
+            guard hasThirdFormat else { throw .bad(Self.upgradeAdvice) }
+        }
+        var body = UserImport(
+            name: account.name, displayName: account.displayName ?? account.name,
+            hash: try hash(of: account))
+        (body.email, body.external) = (account.email, account.external)
+        let result = try endpoints.askAny(AdminRoutes.importUser(body))
+        if case .failure(let failure) = result, failure.isUnreachable || failure.canTryAnotherNode {
+            throw failure.asControlFailure()
+        }
+        return result.map(\.user)
+    }
+
+    func link(for user: UserID) throws(ControlFailure) -> String {
+        let request = ResetLinkRequest(minutes: Self.linkDays * 24 * 60)
+        return try ask(AdminRoutes.resetLink(.id(user), request)).link
+    }
+
+    func ask<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
+        try endpoints.askAny(call).mapError { $0.asControlFailure() }.get()
+    }
+
+    private mutating func hash(of account: AccountList.Account) throws(ControlFailure) -> String {
+        if let hash = account.hash ?? closedHash { return hash }
+        do throws(SystemCallFailure) {
+            let cost = endpoints.configuration.settings.passwords.hashCost
+            let hash = try PasswordHasher(cost: cost).decoyHash
+            closedHash = hash
+            return hash
+        } catch { throw .bad("\(error)") }
+    }
+}

@@ -1,0 +1,94 @@
+import AdminWire
+import Base
+import ChatExports
+import HTTPWire
+
+/// Gives each person of a history one account. Only the external id finds an existing one: anybody
+/// could have registered a colleague's name or address, and would get her chats.
+struct PeopleUpload {
+    private static let otherNamesCount: UInt64 = 8
+
+    private let upload: HistoryUpload
+    private var created: Set<String> = []
+
+    init(_ upload: HistoryUpload) { self.upload = upload }
+
+    mutating func create(_ console: inout some Console) throws(ControlFailure) {
+        // Those who know a password also know their names, so they choose first.
+        func rank(_ person: Person) -> Int { person.hasPassword ? 0 : person.isActive ? 1 : 2 }
+        for person in upload.history.people.sorted(by: { rank($0) < rank($1) }) {
+            upload.progress.show("imported \(upload.users.count.groupedDigits) people")
+            do throws(ControlFailure) {
+                let target = "/v1/users?external=\(PercentText.encode(person.external))"
+                if let known = try upload.calls.call(.get, target)["users"]?.array?.first {
+                    upload.users[person.external] = known["user"]?.string
+                    upload.tally[.people].present += 1
+                } else {
+                    upload.users[person.external] = try create(person, &console)
+                    upload.tally[.people].stored += 1
+                    created.insert(person.external)
+                }
+            } catch { throw error.prefixed("\(person.origin)") }
+        }
+    }
+
+    /// Disables the deactivated, whose files are uploaded by now, and makes links for the others.
+    /// Somebody who has logged in here is left alone.
+    func finish() throws(ControlFailure) -> [ImportSummary.Link] {
+        var links: [ImportSummary.Link] = []
+        for person in upload.history.people
+        where person.isDeactivated || person.isActive && person.name != nil && !person.hasPassword {
+            upload.progress.show("made \(links.count.groupedDigits) links")
+            guard let user = UserID(digits: upload.users[person.external] ?? "") else { continue }
+            let account = try upload.accounts.ask(AdminRoutes.user(.id(user)))
+            guard !account.isDisabled else { continue }
+            guard account.devices.isEmpty || created.contains(person.external) else {
+                if person.isDeactivated {
+                    upload.tally.note("deactivated people have logged in here, and stay enabled")
+                }
+                continue
+            }
+            if person.isDeactivated {
+                _ = try upload.accounts.ask(AdminRoutes.changeUser(.id(user), .init(.disable)))
+            } else {
+                links.append((account, person.email, try upload.accounts.link(for: user)))
+            }
+        }
+        return links
+    }
+
+    private func create(
+        _ person: Person, _ console: inout some Console
+    ) throws(ControlFailure) -> String? {
+        guard var account = person.account, person.password == nil else {
+            var json = JSONWriter()
+            json.beginObject()
+            json.member("external", person.external)
+            json.member("name", ifAny: person.name)
+            json.member("password", ifAny: person.password)
+            json.member("display_name", ifAny: person.displayName)
+            json.member("email", ifAny: person.email)
+            json.endObject()
+            return try upload.calls.call(.post, "/v1/users", json.take())["user"]?.string
+        }
+        let wanted = account.name
+        for attempt in 0...Self.otherNamesCount {
+            switch try upload.accounts.create(account) {
+            case .success(let user):
+                guard attempt > 0 else { return user.digits }
+                upload.tally.note("people get a number after their name, which was taken")
+                console.writeError(
+                    "the name \(wanted) is taken: \(user) logs in as \(account.name)")
+                return user.digits
+            case .failure(.refused(_, let error)) where error.code == "name_taken":
+                account.name = person.otherName(attempt: attempt)
+            case .failure(let failure): throw failure.asControlFailure()
+            }
+        }
+        throw .bad("the name \(wanted) is taken, also with numbers after it")
+    }
+}
+
+extension Person {
+    fileprivate var hasPassword: Bool { hash != nil || password != nil }
+}

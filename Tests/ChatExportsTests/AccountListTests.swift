@@ -1,0 +1,50 @@
+import Base
+import ChatExports
+import Testing
+
+@Suite("A list of accounts")
+struct AccountListTests {
+    private static let hash = "$1$salt$" + String(repeating: "a", count: 22)
+
+    private func accounts(_ bytes: Bytes, encoding: String? = nil) throws -> [[String?]] {
+        try Sample.with(["list": bytes]) { path in
+            var (list, all) = (
+                try AccountList(ExportFiles(path, encoding: encoding)), [[String?]]()
+            )
+            while let one = try list.next()?.account.get() {
+                all.append([one.name, one.displayName, one.email, one.external, one.hash])
+            }
+            return all
+        }
+    }
+
+    @Test(
+        "is read as spreadsheets save it",
+        arguments: [
+            "name,display_name,email,external,hash\nida,\"Moe, Ida\",i@a.test,7,\(hash)",
+            "\u{FEFF}sep=;\r\nOld ID;User name;Name;Room;E-Mail;Hash\r\n;;;;;\r\n"
+                + "7; ida ;Moe, Ida;\"a\r\n\"\"b\"\"\";i@a.test;\(hash)\r\n",
+            "Staff\r\rLogin\tFull name\tMail\tExternal\tPassword\rida\tMoe, Ida\ti@a.test\t7\t\(hash)",
+        ])
+    func forms(text: String) throws {
+        #expect(try accounts(Bytes(text)) == [["ida", "Moe, Ida", "i@a.test", "7", Self.hash]])
+    }
+
+    @Test func `in an old encoding needs that encoding's name`() throws {
+        let bytes = Bytes(Array("name;full name\nzoe;Zo".utf8) + [0xEB])
+        let failure = #expect(throws: ExportFailure.self) { try accounts(bytes) }
+        #expect(failure?.description.contains("line 2: the text is not UTF-8") == true)
+        #expect(try accounts(bytes, encoding: "windows-1252") == [["zoe", "Zoë", nil, nil, nil]])
+    }
+
+    @Test(
+        "has a hash that can never log in refused by its method",
+        arguments: [
+            ("$argon2id$v=19$m=1,t=1,p=1$c2FsdA$a2V5", "Argon2"), ("$2b$10$cut", "bcrypt"),
+            (String(repeating: "ab", count: 16), "MD5"), ("pbkdf2_md5$1$a$b", "PBKDF2"),
+        ])
+    func refusals(hash: String, method: String) {
+        let text = #expect(throws: ExportFailure.self) { try OldHash.accepted(hash) }?.description
+        #expect(text?.contains(method) == true && text?.contains(hash) == false)
+    }
+}
