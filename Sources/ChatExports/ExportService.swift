@@ -20,6 +20,7 @@ public enum ExportService: String, CaseIterable, Sendable {
         where !liesBelow(folders, path) {
             if let service = try service(of: path, in: files) {
                 found.append((service, path))
+                guard service != .whatsapp else { continue }
                 folders.insert(service == .discord ? path + "_Files/" : path.folderPart)
             } else if path.fileEnding == "json" {
                 strangers.append(path)
@@ -72,6 +73,9 @@ public enum ExportService: String, CaseIterable, Sendable {
         of path: String, in files: ExportFiles
     ) throws(ExportFailure) -> ExportService? {
         if !files.isOneFile {
+            // All that lies beside an iPhone's chat was sent in it.
+            let chat = path.folderPart + "_chat.txt"
+            if files.bytesCount(of: chat) != nil { return path == chat ? .whatsapp : nil }
             if SlackReader.listings.contains(path.lastPathPart) { return .slack }
             guard ["json", "jsonl", "txt"].contains(path.fileEnding) else { return nil }
         }

@@ -17,6 +17,8 @@ public final class OldHistory {
     /// Places in `people` and `chats`, by external id.
     private var personPlaces: [String: Int] = [:]
     private var chatPlaces: [String: Int] = [:]
+    /// The files that a reader has read, or that a message has.
+    var usedPaths: Set<String> = []
 
     /// Reads the whole export.
     public init(_ files: ExportFiles, _ options: ExportOptions) throws(ExportFailure) {
@@ -24,6 +26,7 @@ public final class OldHistory {
         let (service, paths) = try ExportService.recognize(files, expecting: options.service)
         self.service = service
         try service.read(paths, into: self)
+        usedPaths.formUnion(paths)
         try settle()
         guard !people.isEmpty else {
             throw ExportFailure("\(files.name) has no people or messages")
@@ -100,6 +103,7 @@ public final class OldHistory {
     func attach(_ name: String, at paths: [String], to message: inout OldEntry) {
         for path in paths {
             guard let count = files.bytesCount(of: path), count > 0 else { continue }
+            usedPaths.insert(path)
             return message.files.append(OldFile(path: path, name: name, bytesCount: count))
         }
         message.mention(file: name)
@@ -124,6 +128,10 @@ public final class OldHistory {
     // MARK: After reading
 
     private func settle() throws(ExportFailure) {
+        let unused = files.paths.filter { !usedPaths.contains($0) }
+        if let first = unused.first {
+            tally.skip(.files, "no message has them, such as \(first)", count: unused.count)
+        }
         tally[.chats].read += chats.count
         for place in chats.indices { try settle(&chats[place]) }
         chats.removeAll { $0.members.isEmpty || $0.time == nil }

@@ -38,8 +38,8 @@ struct MattermostReader {
             try addThread(body, to: channel(try required("channel", in: body), of: team))
         case "direct_post":
             try addThread(body, to: try directChat(of: body.list("channel_members")))
-        case "emoji": history.tally.skip(.files, "they are pictures of the team's own emoji")
-        default: history.tally.skip(.notices, "they are Mattermost's roles and other settings")
+        default:
+            history.tally.skip(.notices, "they are Mattermost's roles, emoji and other settings")
         }
     }
 
@@ -72,9 +72,6 @@ struct MattermostReader {
         person.email = body.words("email")
         (person.isBot, person.isDeactivated) = (kind == "bot", body["delete_at"]?.integer ?? 0 > 0)
         history.add(person)
-        if body.words("profile_image") != nil {
-            history.tally.skip(.files, "they are pictures of profiles")
-        }
         for team in body.list("teams") {
             for place in team.list("channels") {
                 let chat = channel(
@@ -118,9 +115,11 @@ struct MattermostReader {
         let key = XXH64.hash(Bytes("\(time)/\(name)"), seed: UInt64(chat))
         copies[key, default: 0] += 1
         let cards = (post["props"]?.list("attachments") ?? []).map(SlackMarkup().card)
+        // A webhook posts in the account of its creator, under a name of its own.
+        let hook = post["props"]?.words("override_username").map { "\($0):" }
         var message = OldEntry(
             source: "\(time)/\(name)/\(copies[key] ?? 1)", time: time, from: Self.user(name),
-            text: String(parts: [post.words("message").map(EmojiNames.replace)] + cards),
+            text: String(parts: [hook, post.words("message").map(EmojiNames.replace)] + cards),
             origin: text.origin, reference: parent)
         for file in post.list("attachments") {
             let path = try required("path", in: file)

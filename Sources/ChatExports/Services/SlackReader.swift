@@ -56,6 +56,7 @@ struct SlackReader {
         in path: String, _ visit: (JSONValue, Origin) throws(ExportFailure) -> Void
     ) throws(ExportFailure) {
         var list = JSONStream(try history.files.text(of: path))
+        history.usedPaths.insert(path)
         // Some tools write null for an empty list.
         if try list.peek() == "n", try list.value().isNull { return }
         try list.enter("[")

@@ -49,7 +49,11 @@ struct ChatUpload {
             var stored = StoredChat(id: try answer.get()["chat"]?.string ?? "", reader: member)
             guard try stored.readMembers(upload) else { continue }
             if chat.isDirect, Set(stored.roles.keys) != Set(members) { return nil }
-            upload.tally[.chats][keyPath: answer.status == 201 ? \.stored : \.present] += 1
+            if answer.status == 201 {
+                upload.tally[.chats].stored += 1
+            } else {
+                upload.tally[.chats].present += 1
+            }
             return stored
         }
         return nil

@@ -37,7 +37,7 @@ struct StoredChat {
     /// Reads the entries after `head`.
     mutating func catchUp(_ upload: HistoryUpload) throws(ControlFailure) {
         while true {
-            upload.progress.show("found \(head.groupedDigits) entries of a chat in the cluster")
+            upload.progress.show("found \(Int(head).groupedDigits) stored entries of a chat")
             let target = "\(path)/messages?limit=200&after=\(head)"
             let page = try upload.calls.call(.get, target, as: reader)
             let entries = page["entries"]?.array ?? []
