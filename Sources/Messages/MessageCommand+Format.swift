@@ -7,7 +7,7 @@ extension MessageCommand {
         if format >= .third { return true }
         if case .change(let change) = self, case .repair = change.action { return false }
         if case .post(let post) = self, post.extras?.needsThirdFormat == true { return false }
-        if case .importEntries(let batch) = self, !batch.formerMembers.isEmpty { return false }
+        if case .importEntries(let batch) = self, batch.needsThirdFormat { return false }
         if case .attachment(let command) = self, command.needsThirdFormat { return false }
         return format >= .rules || isOfFirstFormat
     }

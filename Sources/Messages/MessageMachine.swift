@@ -337,6 +337,7 @@ public struct MessageMachine: ReplicatedMachine {
         totals.entries &+= Int(end.head.rawValue - start.head.rawValue)
         totals.openMessages += Int(end.ord - start.ord)
         if end.head > start.head { newestID = max(newestID, end.time) }
+        if case .imported(let results, _) = reply { uses.add(batch, results, after: start.head) }
         return reply
     }
 

@@ -30,6 +30,11 @@ struct AccountListTests {
         #expect(try accounts(Bytes(text)) == [["ida", "Moe, Ida", "i@a.test", "7", Self.hash]])
     }
 
+    @Test func `without a heading has no fourth column`() {
+        let line = Bytes("ida\tIda\ti@a.test\t\(Self.hash)")
+        #expect(throws: ExportFailure.self) { try accounts(line) }
+    }
+
     @Test func `in an old encoding needs that encoding's name`() throws {
         let bytes = Bytes(Array("name;full name\nzoe;Zo".utf8) + [0xEB])
         let failure = #expect(throws: ExportFailure.self) { try accounts(bytes) }

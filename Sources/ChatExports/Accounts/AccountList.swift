@@ -84,6 +84,9 @@ public struct AccountList {
     /// Name, display name and hash, separated by tabs or, as in `passwd(5)`, by colons.
     private static func account(inFields line: String) throws(ExportFailure) -> Account {
         let separator: Character = line.contains("\t") ? "\t" : ":"
+        guard line.count(where: { $0 == "\t" }) <= 2 else {
+            throw ExportFailure("more than three fields: add a heading that names the columns")
+        }
         guard let first = line.firstIndex(of: separator),
             let last = line.lastIndex(of: separator), first < last
         else {

@@ -39,7 +39,7 @@ enum EmojiAliases {
         earth_africa=🌍 earth_americas=🌎 earth_asia=🌏 office=🏢 car=🚗 red_car=🚗 truck=🚚
         bike=🚲 boat=⛵ train=🚋 train2=🚆 rotating_light=🚨 traffic_light=🚥 sunny=☀️
         partly_sunny=⛅ rain_cloud=🌧️ lightning=🌩️ star=⭐ star2=🌟 stars=🌠 zap=⚡
-        umbrella=☔ ocean=🌊
+        ocean=🌊
 
         tada=🎉 gift=🎁 medal=🎖️ soccer=⚽ basketball=🏀 football=🏈 tennis=🎾 golf=⛳ ski=🎿
         dart=🎯 8ball=🎱 art=🎨 tophat=🎩 mortar_board=🎓 shirt=👕 gem=💎 mute=🔇 sound=🔉

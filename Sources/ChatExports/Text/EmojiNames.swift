@@ -35,8 +35,11 @@ enum EmojiNames {
         case "flag" where rest.utf8.count == 2 && rest.allSatisfy({ ("a"..."z").contains($0) }):
             let letters = rest.utf8.compactMap { Unicode.Scalar(0x1F1E6 - 0x61 + Int($0)) }
             return String(String.UnicodeScalarView(letters))
-        case "man", "male": return table[rest].map { $0 + "\u{200D}♂\u{FE0F}" }
-        case "woman", "female": return table[rest].map { $0 + "\u{200D}♀\u{FE0F}" }
+        case "man", "male", "woman", "female":
+            guard let person = table[rest], !["boy", "girl"].contains(rest),
+                person.unicodeScalars.first?.properties.isEmojiModifierBase == true
+            else { return nil }
+            return person + (first.hasPrefix("m") ? "\u{200D}♂\u{FE0F}" : "\u{200D}♀\u{FE0F}")
         default: return nil
         }
     }

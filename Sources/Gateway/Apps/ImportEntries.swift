@@ -42,9 +42,10 @@ struct ImportEntries: Operation {
         batch = EntryImport(chat: try request.id(), isDryRun: body.isDryRun, entries: entries)
         batch.formerMembers = Set(body.formerMembers).sorted()
         needsFormerMembers = !body.formerMembers.isEmpty
-        guard request.format >= .third || !needsFormerMembers else {
+        guard request.format >= .third || !batch.needsThirdFormat else {
             throw .invalidField(
-                "former_members", "is not known until the cluster's upgrade is finished")
+                needsFormerMembers ? "former_members" : "attachments",
+                "is not known until the cluster's upgrade is finished")
         }
         claims = try Self.claims(of: batch)
         guard batch.encoded().count <= Self.batchBytesMaximum else {

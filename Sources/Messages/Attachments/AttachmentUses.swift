@@ -35,6 +35,16 @@ struct AttachmentUses: Sendable {
         }
     }
 
+    /// Adds the messages that an import has stored after `head`. The others are repeats.
+    mutating func add(_ batch: EntryImport, _ results: [ImportResult], after head: SequenceNumber) {
+        var newest = head
+        for case (let entry, .stored(let seq)) in zip(batch.entries, results) where seq > newest {
+            newest = seq
+            let ids = entry.body.attachments.compactMap(AttachmentID.init(text:))
+            add(ids, by: entry.from, in: batch.chat, at: seq)
+        }
+    }
+
     mutating func remove(_ seq: SequenceNumber, in chat: ChatID) {
         guard let message = messages.update(chat, { $0.removeValue(forKey: seq) }) ?? nil else {
             return

@@ -16,6 +16,12 @@ public struct EntryImport: Hashable, Sendable {
         self.isDryRun = isDryRun
         self.entries = entries
     }
+
+    /// Programs of format 2 would not note who may download an upload.
+    public var needsThirdFormat: Bool {
+        !formerMembers.isEmpty
+            || entries.contains { $0.body.attachments.contains { AttachmentID(text: $0) != nil } }
+    }
 }
 
 /// A message, a reaction or a pin.
