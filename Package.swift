@@ -82,10 +82,12 @@ let modules: [Module] = [
     Module(
         name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
         embedsFiles: true),
-    // Senders: mechanisms put together to reach the servers of others.
+    // Senders: mechanisms put together to reach the servers, or read the files, of others.
     Module(
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+    Module(
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"], isCold: true),
     // Descriptions: a protocol as data, for the tools of others.
     Module(
         name: "ChatSchema", layer: .descriptions, kind: .pure,
@@ -177,7 +179,7 @@ let modules: [Module] = [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings",
-            "Credentials",
+            "Credentials", "ChatExports",
         ], isCold: true),
     Module(
         name: "chatbench", layer: .programs, kind: .io,

@@ -96,6 +96,7 @@ extension Schema {
                 with: [
                     "kind": word("message"), "text": messageText, "reply_to?": number,
                     "mentions?": mentions, "type?": messageType, "data?": anyJSON,
+                    "attachments?": attachments,
                 ]),
             object(
                 "ImportedReaction", extending: imported,
@@ -107,7 +108,10 @@ extension Schema {
 
     public static let importRequest: Schema = object(
         "ImportRequest",
-        ["dry_run?": flag, "entries": list(importedEntry, atMost: ImportRequest.entriesMaximum)])
+        [
+            "dry_run?": flag, "entries": list(importedEntry, atMost: ImportRequest.entriesMaximum),
+            "former_members?": list(id, atMost: ImportRequest.formerMembersMaximum),
+        ])
 
     private static let importResult: Schema = object(
         "ImportResult", ["source": text, "seq?": number, "error?": errorReport])
