@@ -8,7 +8,7 @@ import PackageDescription
 
 /// A module may use modules of lower layers only. In `base`, the order of declaration counts.
 enum Layer: Int {
-    case base, mechanisms, senders, stateMachines, services, node, programs
+    case base, mechanisms, senders, descriptions, stateMachines, services, node, programs
 }
 
 enum Kind {
@@ -82,10 +82,16 @@ let modules: [Module] = [
     Module(
         name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
         embedsFiles: true),
-    // Senders: mechanisms put together to reach the servers of others.
+    // Senders: mechanisms put together to reach the servers, or read the files, of others.
     Module(
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
+    Module(
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"], isCold: true),
+    // Descriptions: a protocol as data, for the tools of others.
+    Module(
+        name: "ChatSchema", layer: .descriptions, kind: .pure,
+        uses: ["ChatWire", "ChatTypes", "Base"], isCold: true, hasTests: false),
     // State machines: what replica groups agree on.
     Module(
         name: "Coordination", layer: .stateMachines, kind: .pure,
@@ -109,7 +115,7 @@ let modules: [Module] = [
         name: "Gateway", layer: .services, kind: .pure,
         uses: [
             "Messages", "Membership", "ChatWire", "HTTPWire", "Credentials", "Placement",
-            "PushWire", "ChatTypes", "Base", "Settings",
+            "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
         ]),
     Module(
         name: "CoordinationService", layer: .services, kind: .pure,
@@ -164,7 +170,7 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
             "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO", "CSystem",
-            "Base", "Settings",
+            "ChatSchema", "Base", "Settings",
         ],
         testUses: [
             "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",
@@ -175,7 +181,7 @@ let modules: [Module] = [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings",
-            "Credentials",
+            "Credentials", "ChatExports",
         ], isCold: true),
     Module(
         name: "chatbench", layer: .programs, kind: .io,

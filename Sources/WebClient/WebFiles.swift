@@ -2,7 +2,7 @@ public import Base
 
 /// The files that nodes give to browsers, by the paths under which they serve them.
 public enum WebFiles {
-    /// For the chat port: the web client, the JavaScript library and the manual's style sheet.
+    /// For the chat port: the web client, the JavaScript library and what the manual loads.
     public static func forClients() -> [String: Bytes] {
         let page = EmbeddedFolder("Page")
         func joined(_ name: String, with folder: String) -> Bytes {
@@ -11,17 +11,24 @@ public enum WebFiles {
         let scripts = PageJoiner(parts: EmbeddedFolder("Page/page").files).join(
             page["app.js"], at: "./app.js", addition: page["screens.js"],
             additionParts: EmbeddedFolder("Page/screens").files)
-        return [
+        var files: [String: Bytes] = [
             "/": Bytes(page["index.html"]),
             "/style.css": joined("style.css", with: "styles"),
             "/app.js": PageJoiner.withoutComments(scripts.file),
-            "/screens.js": scripts.addition,
+            "/screens.js": PageJoiner.withoutComments(scripts.addition),
             "/client.js": PageJoiner.withoutComments(joined("client.js", with: "client")),
             "/worker.js": PageJoiner.withoutComments(joined("worker.js", with: "worker")),
+            "/emoji.json": Bytes(page["emoji.json"]),
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
             "/docs/manual.css": joined("manual.css", with: "styles"),
+            "/docs/manual.js": Bytes(page["manual.js"]),
         ]
+        for (name, table) in EmbeddedFolder("Page/languages").files.sorted(by: { $0.key < $1.key })
+        {
+            files["/languages/" + name] = Bytes(table)
+        }
+        return files
     }
 
     /// For the admin port: the operator's page.

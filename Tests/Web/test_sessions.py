@@ -130,8 +130,9 @@ class Sessions(Check):
         self.expect_logged_out(tab)
         expect(tab.alert).to_contain_text("This device was logged out")
 
-    def test_a_deleted_database_ends_the_login(self):
+    def test_a_deleted_database_without_the_cookie_ends_the_login(self):
         tab = self.log_in(self.anna, self.chat)
+        tab.page.context.clear_cookies()
         name = f"rookery {self.cluster.url}"
         tab.page.evaluate("(name) => { indexedDB.deleteDatabase(name) }", name)
         self.expect_logged_out(tab)

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import Credentials
@@ -13,6 +14,13 @@ extension OperationTable {
 /// What a log-in screen can offer.
 struct ShowLogIns: Operation {
     static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "showLogIns",
+        answers: [
+            200: .object(
+                "LogInsAnswer",
+                ["registration": .flag, "password_reset": .flag, "providers": .list(.provider)])
+        ])
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.requireThirdFormat(for: Self.endpoint)
@@ -25,6 +33,9 @@ struct ShowLogIns: Operation {
 /// same for every name.
 struct RequestResetCode: Operation {
     static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "requestResetCode", body: .object("ResetCodeRequest", ["name": .text(bytes: 1...64)]),
+        answers: [200: .emptyAnswer])
     private let name: String
     /// An app's server asks for all its users from one address.
     private let isFromApp: Bool
@@ -54,6 +65,12 @@ struct RequestResetCode: Operation {
 /// Checks the code, hashes the new password, and removes all devices.
 struct ResetPassword: Operation {
     static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "resetPassword",
+        body: .object(
+            "PasswordResetRequest",
+            ["name": .text(bytes: 1...64), "code": .text, "password": .newPassword]),
+        answers: [200: .emptyAnswer], errors: [.wrongCredentials])
     private let name: String
     private let code: ResetCode
     private let password: Bytes

@@ -8,11 +8,19 @@ public struct EntryImport: Hashable, Sendable {
     public var isDryRun: Bool
     /// The oldest first.
     public var entries: [ImportedEntry]
+    /// Authors who need not be members. Since format 3; `MessageCommand` encodes them.
+    public var formerMembers: [UserID] = []
 
     public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {
         self.chat = chat
         self.isDryRun = isDryRun
         self.entries = entries
+    }
+
+    /// Programs of format 2 would not note who may download an upload.
+    public var needsThirdFormat: Bool {
+        !formerMembers.isEmpty
+            || entries.contains { $0.body.attachments.contains { AttachmentID(text: $0) != nil } }
     }
 }
 

@@ -53,6 +53,7 @@ import { Groups } from "./client/groups.js";
 import { StoredHistory } from "./client/history.js";
 import { answerID } from "./client/identifiers.js";
 import { Inbox } from "./client/inbox.js";
+import { LogIns } from "./client/log-ins.js";
 import { Messages } from "./client/messages.js";
 import { readOptions } from "./client/options.js";
 import { Outbox } from "./client/outbox.js";
@@ -69,9 +70,10 @@ import { SharedConnection } from "./client/tabs.js";
 import { Timeline } from "./client/timeline.js";
 import { Typing } from "./client/typing.js";
 
-export { RookeryError };
+export { LogIns, RookeryError };
 
 const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
+const MESSAGE_FILES_MAXIMUM = 16;
 
 /**
  * Logs in, or continues the stored log-in if there are no credentials. That needs no network.
@@ -79,12 +81,14 @@ const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
  * @param {object} [options]
  * @param {string} [options.name]
  * @param {string} [options.password]
- * @param {boolean} [options.register] Creates the account first.
+ * @param {boolean | {display_name?: string, email?: string}} [options.register] Creates the
+ *     account first.
  * @param {string | (() => string | Promise<string>)} [options.assertion] From the app's server.
  * @param {string} [options.key] A server key.
  * @param {string | string[]} [options.url] Any nodes. Default: the one that served this file.
  * @param {boolean} [options.cookie] Keeps the refresh token in a cookie that scripts cannot read.
  *     Only for pages with the origin of `url`.
+ * @param {boolean} [options.resume] Continues with that cookie if the database has no log-in.
  * @param {?string} [options.storage] Names the local database, which holds one user. Tabs with
  *     the same name share a connection. `null` keeps everything in memory.
  * @param {{name: string, version: string}} [options.app] Appears in the list of devices.
@@ -99,7 +103,7 @@ export async function connect(options = {}) {
   let client = null;
   try {
     if (logsIn) await account.logIn(options);
-    else await account.restore();
+    else await account.restore(options);
     if (account.user) client = await Client.start(account, store, options.app);
     return client;
   } finally {
@@ -143,7 +147,7 @@ class Client {
     this.groups = new Groups(context, this.chats, this.people);
     this.messages = new Messages(context);
     this.attachments = new Attachments(context, account);
-    this.outbox = new Outbox(context);
+    this.outbox = new Outbox(context, this.attachments);
     this.drafts = new Drafts(context);
     this.presence = new Presence(context, this.chats, this.contacts);
     this.typing = new Typing(context);
@@ -196,6 +200,21 @@ class Client {
   send(chat, text, fields = {}) {
     this.typing.stop(chat);
     return this.outbox.add(chat, { ...fields, text });
+  }
+
+  /**
+   * Like `send`, with files. The outbox keeps, prepares and uploads them.
+   *
+   * @param {object[]} files Each is a `File`, a result of `attachments.prepare`, or an upload.
+   */
+  async sendFiles(chat, text, files, fields = {}) {
+    const isFile = (file) => (file?.blob ?? file) instanceof Blob || file?.id;
+    if (!Array.isArray(files) || files.length > MESSAGE_FILES_MAXIMUM || !files.every(isFile)) {
+      const message = `files must be an array of up to ${MESSAGE_FILES_MAXIMUM} files`;
+      throw new RookeryError({ code: "invalid_field", field: "files", retry: "no", message });
+    }
+    this.typing.stop(chat);
+    return this.outbox.add(chat, { ...fields, text }, undefined, files);
   }
 
   /**

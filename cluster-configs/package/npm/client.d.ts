@@ -14,14 +14,18 @@ export interface Options {
   url?: string | URL | readonly (string | URL)[];
   /** Keeps the refresh token in a cookie. Only for pages with the origin of the first `url`. */
   cookie?: boolean;
+  /** Continues with that cookie if the database has no log-in. */
+  resume?: boolean;
   /** Names the browser's database, which holds one user. `null` keeps everything in memory. */
   storage?: string | null;
   /** Appears in the list of devices. */
   app?: P.App;
 }
 
+export type Registration = boolean | { display_name?: string; email?: string };
+
 export type Credentials =
-  | { name: string; password: string; register?: boolean; assertion?: never; key?: never }
+  | { name: string; password: string; register?: Registration; assertion?: never; key?: never }
   | { assertion: string | (() => string | Promise<string>); name?: never; key?: never }
   | { key: string; name?: never; assertion?: never };
 
@@ -29,6 +33,23 @@ export type Credentials =
 export function connect(options: Options & Credentials): Promise<Client>;
 /** Continues the stored log-in, or resolves to `null` if there is none. */
 export function connect(options?: Options): Promise<Client | null>;
+
+export interface LogInProvider {
+  name: string;
+  title: string;
+  client_id: string;
+  scope: string;
+  authorization_endpoint: string;
+  token_endpoint: string;
+}
+
+/** The calls for a user who is not logged in. */
+export class LogIns {
+  constructor(url: string);
+  ways(): Promise<{ registration: boolean; password_reset: boolean; providers: LogInProvider[] }>;
+  requestReset(name: string): Promise<void>;
+  reset(fields: { name: string; code: string; password: string }): Promise<void>;
+}
 
 export interface Refusal {
   /** A code of the protocol, or "offline", "unsent" or "unreadable". */
@@ -59,8 +80,11 @@ export interface UnsentMessage {
   time: number;
   content: P.SendFields & { text: string };
   client_id?: string;
-  error?: Refusal;
+  /** `file` is the index of the file that was refused. */
+  error?: Refusal & { file?: number };
   heldUntil?: number;
+  /** How far the files of `sendFiles` are uploaded, from 0 to 1. */
+  progress?: number;
 }
 
 export interface EventValues {
@@ -123,6 +147,10 @@ export interface Client {
   ): () => void;
   /** Resolves once the message is queued. */
   send(chat: P.ChatID, text: string, fields?: P.SendFields): Promise<UnsentMessage>;
+  /** Like `send`, with up to 16 files. The outbox prepares each `Blob`, and uploads the files. */
+  sendFiles(
+    chat: P.ChatID, text: string, files: (Blob | PreparedFile | Upload)[], fields?: P.SendFields,
+  ): Promise<UnsentMessage>;
   /** Resolves once the cluster has stored the message, and throws its refusal. */
   sendConfirmed(chat: P.ChatID, text: string, fields?: P.SendFields): Promise<P.EntryReference>;
   /** Like `sendConfirmed`, but a repeat for this message and `part` (0 to 4095) adds nothing. */
@@ -196,15 +224,41 @@ export interface Upload {
   size: number;
 }
 
+/** The bytes to upload, and their description for `data.files`. */
+export interface PreparedFile {
+  blob: Blob;
+  name: string;
+  type: string;
+  width?: number;
+  height?: number;
+  /** Where the picture ends in `blob`, and its thumbnail begins. */
+  thumbnail_offset?: number;
+  /** Marks a voice note. */
+  duration_ms?: number;
+}
+
 export interface Attachments {
   isStored(id: string): boolean;
+  /** Removes a picture's metadata. In a browser, it also scales it and adds a thumbnail. */
+  prepare(file: Blob): Promise<PreparedFile>;
+  /** Reads a picture's size from its header, without decoding it. */
+  measure(blob: Blob): Promise<{ width: number; height: number } | undefined>;
   upload(
     file: Blob,
-    options?: { name?: string; signal?: AbortSignal; onProgress?: (bytes: number) => void },
+    options?: {
+      name?: string;
+      /** Continues the upload whose id `onBegin` has reported. */
+      id?: string;
+      signal?: AbortSignal;
+      onBegin?: (id: string) => unknown;
+      onProgress?: (bytes: number) => void;
+    },
   ): Promise<Upload>;
   /** The fields for `send` that attach these uploads. */
   fields<Described extends Upload>(uploads: Described[]): P.EditableFields;
-  download(id: string, options?: { signal?: AbortSignal; bytesMaximum?: number }): Promise<Blob>;
+  download(
+    id: string, options?: { signal?: AbortSignal; bytesMaximum?: number; offset?: number },
+  ): Promise<Blob>;
   list(
     cursor?: string,
   ): Promise<{ attachments: P.StoredFile[]; bytes: number; cursor?: string; done?: boolean }>;
@@ -289,6 +343,7 @@ export interface Messages {
 
 export interface Outbox {
   list(chat?: P.ChatID): UnsentMessage[];
+  file(message: UnsentMessage, index: number): Promise<PreparedFile>;
   retry(message: UnsentMessage): Promise<void>;
   discard(message: UnsentMessage): Promise<void>;
 }
@@ -353,5 +408,7 @@ export interface Timeline {
   loadNewer(): Promise<void>;
   entry(seq: number): Promise<P.Entry | undefined>;
   peek(seq: number): P.Entry | undefined;
+  /** The `seq` of the first message after `after` that mentions the user. */
+  nextMention(after: number): Promise<number | undefined>;
   close(): void;
 }
