@@ -5,7 +5,7 @@ import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
 import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
 import { applyAppearance } from "./page/preferences.js";
-import { currentRoute, fullAddress } from "./page/routes.js";
+import { currentRoute, fullAddress, takeArrival } from "./page/routes.js";
 import { pageLanguage, t } from "./page/texts.js";
 
 const CLIENT_OPTIONS = { cookie: true, app: { name: describeBrowser(), version: "1" } };
@@ -21,7 +21,8 @@ function describeBrowser() {
 
 function findClient() {
   const logIn = (credentials) => connect({ ...CLIENT_OPTIONS, ...credentials });
-  const ask = (error) => showLogIn(logIn, new LogIns(fullAddress(".")), error);
+  const arrival = takeArrival();
+  const ask = (error) => showLogIn(logIn, new LogIns(fullAddress(".")), error, arrival);
   if (currentRoute().reset) return ask();
   const stored = logIn({ resume: wasLoggedIn() });
   return stored.then((client) => client ?? ask(history.state?.logout), ask);
@@ -38,6 +39,7 @@ async function start() {
     history.replaceState({ logout: reason === "logout" ? null : { code: reason } }, "", ".");
     location.reload();
   });
+  addEventListener("hashchange", takeArrival);
   new Messenger(client).show();
 }
 

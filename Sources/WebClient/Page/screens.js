@@ -13,6 +13,7 @@ import { openReactionRemoval } from "./screens/moderation.js";
 import { offerNotifications } from "./screens/offer.js";
 import { followProfiles } from "./screens/profiles.js";
 import { openRecorder } from "./screens/recorder.js";
+import { assertionQuestion, providerButton, returnFromProvider } from "./screens/providers.js";
 import { openReport } from "./screens/reports.js";
 import { openSettings } from "./screens/settings.js";
 import { openShortcuts } from "./screens/shortcuts.js";
@@ -27,3 +28,4 @@ export { FileTray, openEmoji, openForwarding, openRecorder };
 
 // After a failure, this file can load under two addresses.
 if (!customElements.get("file-view")) customElements.define("file-view", FileView);
+export { assertionQuestion, providerButton, returnFromProvider };

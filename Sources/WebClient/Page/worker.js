@@ -27,6 +27,9 @@ async function storeFiles(addresses, cacheMode) {
 async function isCurrent(address) {
   const responses = [storedFile(address), fetch(address, { cache: "no-cache" })];
   const [stored, served] = await Promise.all(responses);
+  // The policy names the nodes and the providers, so it changes without a new version.
+  const policy = (response) => response?.headers.get("Content-Security-Policy");
+  if (address === scope && policy(stored) !== policy(served)) return false;
   return (await stored?.text()) === (await served.text());
 }
 

@@ -2,10 +2,11 @@
 import { element, fill } from "./elements.js";
 import { button, field, form, problem } from "./forms.js";
 import { icon } from "./icons.js";
+import { loadScreens } from "./loader.js";
 import { isolated } from "./names.js";
 import { removeNotifications } from "./notifications.js";
 import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
-import { currentRoute } from "./routes.js";
+import { currentRoute, takeArrival } from "./routes.js";
 import { replaceAddress } from "./steps.js";
 import { t } from "./texts.js";
 
@@ -13,7 +14,7 @@ import { t } from "./texts.js";
 const USUAL_WAYS = { registration: true, password_reset: false, providers: [] };
 
 /** Shows the forms until `logIn` succeeds, and resolves to the client. `error` says why. */
-export function showLogIn(logIn, logIns, error) {
+export function showLogIn(logIn, logIns, error, arrival) {
   // A link for a new password also opens while somebody is logged in.
   if (!currentRoute().reset) {
     removeNotifications();
@@ -30,8 +31,8 @@ export function showLogIn(logIn, logIns, error) {
       otherTabs.close();
     }
     const door = new Door(enter, logIns);
-    onhashchange = () => door.open();
-    door.open(error);
+    onhashchange = () => door.open(null, takeArrival());
+    door.open(error, arrival);
   });
 }
 
@@ -50,11 +51,26 @@ class Door {
     });
   }
 
-  async open(error) {
+  async open(error, arrival) {
     const { invite, reset } = currentRoute();
-    if (reset) this.#showReset(reset);
+    if (arrival) this.#arrive(arrival).catch((failure) => this.#showLogIn(failure));
+    else if (reset) this.#showReset(reset);
     else if (invite && !error && (await this.#ways).registration) this.#showRegistration();
     else this.#showLogIn(error);
+  }
+
+  async #arrive({ assertion, answer }) {
+    this.#show(null, element("p", t("One moment …")));
+    const screens = await loadScreens();
+    if (!assertion) return screens.returnFromProvider(answer, this.#enter);
+    const back = button(t("Back to the log-in"), () => this.#showLogIn(), "link");
+    return this.#show(null, screens.assertionQuestion(assertion, this.#enter), back);
+  }
+
+  async #providerButtons() {
+    const { providers } = await this.#ways;
+    const buttons = (screens) => providers.map(screens.providerButton);
+    return providers.length > 0 && loadScreens().then(buttons, (error) => problem(explain(error)));
   }
 
   get #typedName() {
@@ -65,7 +81,7 @@ class Door {
     const header = element("header", icon("rook"), element("h1", "Rookery"));
     const parts = [header, invitationNotice(), title && element("h2", title), content, others];
     fill(document.body, element("main.login", parts));
-    content.querySelector("input:not([readonly])").focus();
+    content.querySelector("input:not([readonly])")?.focus();
   }
 
   /** The form does not wait for the node's answer. The other ways appear below it. */
@@ -83,6 +99,7 @@ class Door {
     const ways = await this.#ways;
     fill(
       others,
+      await this.#providerButtons(),
       ways.registration && button(t("Create account"), () => this.#showRegistration()),
       ways.password_reset && button(t("Forgot your password?"), () => this.#showRequest(), "link"),
       !ways.registration && element("small", t("For an account, ask the operator of this server.")),
@@ -106,7 +123,8 @@ class Door {
       element("button.primary", t("Create account")),
     );
     const other = button(t("I have an account"), () => this.#showLogIn(), "link");
-    this.#show(t("New account"), content, other);
+    const others = element("div.stack", await this.#providerButtons(), other);
+    this.#show(t("New account"), content, others);
   }
 
   #showRequest() {

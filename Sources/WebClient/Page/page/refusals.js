@@ -47,7 +47,7 @@ const FIELD_REFUSALS = {
 
 /** Says in words why something failed. `special` has better words for some codes. */
 export function explain(error, special = {}) {
-  const known = special[error.code] ?? REFUSALS[error.code];
+  const known = error.explanation ?? special[error.code] ?? REFUSALS[error.code];
   if (typeof known === "string") return known;
   if (error.code === "invalid_field") {
     return FIELD_REFUSALS[error.field] ?? t("This is too long or not valid. Change it.");

@@ -1,6 +1,6 @@
 // Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user,
 // `#/join/kX3vPq8ZtB1m?group=Choir` an invite, and `#reset=CODE&name=anna` sets a password.
-import { pushAddress } from "./steps.js";
+import { pushAddress, replaceAddress } from "./steps.js";
 
 const LINKED_TITLE_LENGTH_MAXIMUM = 60;
 
@@ -13,6 +13,15 @@ export function currentRoute() {
   const reset = code && { code, name: fields.get("name") ?? "" };
   const title = linkedTitle(fields.get("group") ?? "");
   return { chat, seq: Number(seq) || undefined, name, invite, title, reset };
+}
+
+/** Takes `#assertion=JWT` or a provider's answer out of the address, where others could read it. */
+export function takeArrival() {
+  const assertion = new URLSearchParams(location.hash.slice(1)).get("assertion");
+  const answer = new URLSearchParams(location.search);
+  if (!assertion && !answer.has("state")) return undefined;
+  replaceAddress(".");
+  return { assertion, answer };
 }
 
 function linkedTitle(title) {
