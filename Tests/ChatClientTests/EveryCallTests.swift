@@ -18,6 +18,7 @@ struct EveryCallTests {
             try await tour.messages()
             try await tour.backEnd()
             try await tour.logIns()
+            try await tour.forgottenPassword()
             let calls = cluster.proxies[0].state.withLock { $0.calls }
             let served = Set(
                 calls.map { call in OperationTable.endpoints.first { Self.matches(call, $0) } })
@@ -176,6 +177,16 @@ private struct Tour {
         #expect(try await anna.history(of: chat).map(\.text) == ["Imported"])
         let refusal = try await failure { try await anna.createChat(group, onBehalfOf: eva) }
         #expect(refusal == .invalid("onBehalfOf needs a log-in with a server key"))
+    }
+
+    func forgottenPassword() async throws {
+        let options = cluster.options
+        #expect(try await RookeryClient.logInMethods(options).isRegistrationOpen)
+        try await RookeryClient.requestResetCode(for: "ben", options)
+        let link = try await cluster.control("user", "reset-password", "ben", "--link", "--json")
+        let code = try #require(try JSONValue.parse(Bytes(link))["code"]?.string)
+        try await RookeryClient.resetPassword(of: "ben", code: code, to: "another horse", options)
+        try await RookeryClient.logIn("ben", password: "another horse", options).close()
     }
 
     func logIns() async throws {
