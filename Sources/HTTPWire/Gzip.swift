@@ -81,6 +81,8 @@ private struct MatchFinder {
 
     private func prefix(at position: Int) -> Int? {
         guard position + DeflateMatch.lengthMinimum <= input.count else { return nil }
-        return input[position..<position + DeflateMatch.lengthMinimum].reduce(0) { $0 << 8 | Int($1) }
+        return input[position..<position + DeflateMatch.lengthMinimum].reduce(0) {
+            $0 << 8 | Int($1)
+        }
     }
 }
