@@ -50,8 +50,6 @@ public struct OpenAPIDocument {
         ]
         let document: JSONValue = [
             "openapi": "3.1.0", "info": info,
-            // It is relative, because a proxy may serve the node below a path.
-            "servers": [["url": "."]],
             "security": [["bearer": []]], "paths": .object(paths),
             "webhooks": ["events": ["post": webhook]], "components": components,
         ]
