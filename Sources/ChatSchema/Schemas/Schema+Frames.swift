@@ -123,7 +123,10 @@ extension Schema {
             ]),
         object(
             "FriendChange",
-            ["op": word("friend"), "push?": number, "user": id, "change": choice(FriendEvent.self)]),
+            [
+                "op": word("friend"), "push?": number, "user": id,
+                "change": choice(FriendEvent.self),
+            ]),
         object(
             "DataChange", ["op": word("data"), "push?": number, "key": text, "version": number]),
     ]
