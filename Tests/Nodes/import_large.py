@@ -1,9 +1,10 @@
-"""Imports a large export into three nodes, and fails if it misses its bound. Run it on a quiet machine.
+"""Imports a large export into three nodes, and fails if it misses its bound.
 
 usage: python3 Tests/Nodes/import_large.py time [MESSAGES]      Slack's zip file, within a minute
        python3 Tests/Nodes/import_large.py memory [MEGABYTES]   one chat of Telegram, within 500 MB
 
 The defaults are a million messages and 1,000 MB. The run for memory kills its first import.
+Run it on a quiet machine.
 """
 
 import json
@@ -32,7 +33,11 @@ def slack_message(number: int) -> dict[str, object]:
     words, user = text(), f"U{number % PEOPLE}"
     section = {"type": "rich_text_section", "elements": [{"type": "text", "text": words}]}
     message: dict[str, object] = {"type": "message", "ts": f"{START_SECONDS + number}.000100"}
-    message |= {"user": user, "text": words, "blocks": [{"type": "rich_text", "elements": [section]}]}
+    message |= {
+        "user": user,
+        "text": words,
+        "blocks": [{"type": "rich_text", "elements": [section]}],
+    }
     if number % 10 == 9:
         message["thread_ts"] = f"{START_SECONDS + number - 5}.000100"
     if number % 20 == 0:

@@ -52,12 +52,18 @@ class MovingIn(unittest.TestCase):
     def call(self, method, path, token="", body=None):
         client = http.client.HTTPConnection(*self.cluster.address("client"), timeout=60)
         self.addCleanup(client.close)
-        client.request(method, path, body and json.dumps(body), {"Authorization": f"Bearer {token}"})
+        client.request(
+            method, path, body and json.dumps(body), {"Authorization": f"Bearer {token}"}
+        )
         response = client.getresponse()
-        return json.load(response) if "json" in response.headers["Content-Type"] else response.read()
+        return (
+            json.load(response) if "json" in response.headers["Content-Type"] else response.read()
+        )
 
     def log_in(self, name, password=nodes.PASSWORD):
-        return self.call("POST", "/v1/sessions", body={"name": name, "password": password}).get("token")
+        return self.call("POST", "/v1/sessions", body={"name": name, "password": password}).get(
+            "token"
+        )
 
     def follow(self, link):
         fields = dict(urllib.parse.parse_qsl(urllib.parse.urlparse(link).fragment))
@@ -177,7 +183,9 @@ class MovingIn(unittest.TestCase):
 
     def test_a_pipe_has_the_hour_that_comes_twice_in_autumn(self):
         text = "".join(f"29.10.23, {at} - Al: a\n" for at in ["01:50", "02:40", "02:10", "03:00"])
-        command = self.cluster.command("clusterctl", "import", "-", "--lines", "--zone", "Europe/Oslo")
+        command = self.cluster.command(
+            "clusterctl", "import", "-", "--lines", "--zone", "Europe/Oslo"
+        )
         done = subprocess.run(command, input=text, capture_output=True, text=True)
         if "tzdata" in done.stderr:
             self.skipTest("needs the package tzdata")

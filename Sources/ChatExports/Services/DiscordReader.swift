@@ -59,7 +59,7 @@ struct DiscordReader {
                 chat.former.removeAll { $0 == user }
                 if kind == "RecipientRemove" { chat.former.append(user) }
             }
-            return history.tally.skipNotice()
+            return history.tally.skip(.notices, "Discord gives them the type \(kind.prefix(40))")
         }
         guard let time = one.words("timestamp").flatMap(CalendarTime.init), time.hasZone else {
             throw json.origin.failure("timestamp: must be a time such as 2024-03-09T16:00:00+01:00")

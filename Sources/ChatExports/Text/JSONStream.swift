@@ -60,7 +60,9 @@ struct JSONStream {
     }
 
     mutating func value() throws(ExportFailure) -> JSONValue {
-        _ = try peek()
+        if let first = try peek(), ",]}".unicodeScalars.contains(first) {
+            throw origin.failure("JSON: a value is missing, or a comma is too many")
+        }
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
             // Without an end, the parser says what is wrong.

@@ -27,8 +27,9 @@ extension JSONValue {
     func flag(_ key: StaticString) -> Bool { self[key]?.bool == true }
 
     func required(_ key: StaticString, at origin: Origin) throws(ExportFailure) -> String {
-        guard let text = words(key) else { throw origin.failure("\(key): is missing") }
-        return text
+        if let text = words(key) { return text }
+        let cause = self[key] == nil ? "is missing" : "must be a text or a whole number"
+        throw origin.failure("\(key): \(cause)")
     }
 
     private static func failure(
