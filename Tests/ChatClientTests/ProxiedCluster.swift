@@ -24,17 +24,19 @@ final class ProxiedCluster {
         async throws
     {
         let cluster = try ProxiedCluster(count)
+        var failure: (any Error)?
         do {
             try await cluster.control("secrets", "create")
             try await cluster.start()
             try await body(cluster)
         } catch {
-            Issue.record(error)
+            failure = error
         }
         for client in cluster.clients { await client.close(timeout: .zero) }
         for proxy in cluster.proxies { proxy.stop() }
         cluster.nodes = [:]
         try cluster.folder.removeTree()
+        if let failure { throw failure }
     }
 
     private init(_ count: Int) throws {
