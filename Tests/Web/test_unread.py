@@ -65,7 +65,12 @@ class Unread(Check):
         # A tab that nobody has used for two minutes reads nothing.
         tab.press("Shift")
         head = self.anna.row(chat)["head"]
-        wait_for(lambda: self.anna.row(chat)["read"], head)
+
+        def scroll_down():
+            tab.page.locator(".scroller").evaluate("(log) => { log.scrollTop += 500 }")
+            return self.anna.row(chat)["read"]
+
+        wait_for(scroll_down, head)
         tab.go("")
         tab.expect_text("Choose a chat")
 
