@@ -24,7 +24,8 @@ struct AccountListTests {
             "name,display_name,email,external,hash\nida,\"Moe, Ida\",i@a.test,7,\(hash)",
             "\u{FEFF}sep=;\r\nOld ID;User name;Name;Room;E-Mail;Hash\r\n;;;;;\r\n"
                 + "7; ida ;Moe, Ida;\"a\r\n\"\"b\"\"\";i@a.test;\(hash)\r\n",
-            "Staff\r\rLogin\tFull name\tMail\tExternal\tPassword\rida\tMoe, Ida\ti@a.test\t7\t\(hash)",
+            "Staff\r\rLogin\tFull name\tMail\tExternal\tPassword\r"
+                + "ida\tMoe, Ida\ti@a.test\t7\t\(hash)",
         ])
     func forms(text: String) throws {
         #expect(try accounts(Bytes(text)) == [["ida", "Moe, Ida", "i@a.test", "7", Self.hash]])

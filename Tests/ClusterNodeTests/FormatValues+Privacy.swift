@@ -78,7 +78,9 @@ extension FormatValues {
         .attachment(.hold(hold)), .attachment(.withdraw(hold)),
         .attachment(.delete(attachment, by: anna)),
         .importEntries(
-            with(EntryImport(chat: chat, isDryRun: true, entries: [])) { $0.formerMembers = [ben] }),
+            with(EntryImport(chat: chat, isDryRun: true, entries: [])) {
+                $0.formerMembers = [ben]
+            }),
     ]
 
     static let presentDetails: [EntryDetail] = [.replaces([.mentions, .attachments]), .by(ben)]

@@ -64,7 +64,7 @@ struct WhatsAppForm {
             throw last.1
         }
         if left.contains(where: { $0.stepsBack == 0 }) { left.removeAll { $0.stepsBack > 0 } }
-        // Few phones begin with a year of two digits. That counts only if it brings the days closer.
+        // Few phones begin with a year of two digits. That counts if it brings the days closer.
         if let span = left.filter({ $0.order != .ymd }).map(\.span).min() {
             left.removeAll { $0.order == .ymd && $0.span >= span }
         }

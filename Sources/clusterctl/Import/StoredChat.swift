@@ -9,7 +9,7 @@ struct StoredChat {
     var head: Int64 = 0
     /// Of the newest entry.
     var time: Int64 = 0
-    /// By `OldEntry.key`. It is negative once this run has met the entry, which saves a second table.
+    /// By `OldEntry.key`. It is negative once this run has met the entry, which saves a table.
     var seqs: [UInt64: Int64] = [:]
     /// Of the messages that have attachments, by `seq`.
     private(set) var filesCounts: [Int64: Int] = [:]
