@@ -40,7 +40,7 @@ struct UserImportCommand: Command {
                     try create(account, in: &accounts, &report)
                 } catch {
                     throw error.prefixed(
-                        "stopped at line \(line) (\(account.name)); import the rest of the file later"
+                        "stopped at line \(line) (\(account.name)); import the rest later"
                     )
                 }
             }
