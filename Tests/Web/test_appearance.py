@@ -8,42 +8,42 @@ from harness.users import User
 LIGHT, DARK = "rgb(233, 237, 233)", "rgb(13, 18, 16)"
 
 
-class Appearance(Check):
-    def create_chats(self):
-        anna, mara = self.anna, self.mara
-        jon, yuki, tomek = map(User, ["Jon Petersen", "Yuki Tanaka", "Tomek Wolski"])
-        club = yuki.group("Book club", anna)
-        for sender, chat, text in [
-            (anna, anna.group("Choir", yuki), "I will bring the music"),
-            (anna, anna.direct(tomek), "Deal."),
-            (tomek, tomek.group("Coast rescue volunteers", anna), "Training moved to Thursday"),
-            (anna, anna.direct(yuki), "Great, thank you! Until tomorrow"),
-            (anna, jon.group("Flat 4b", anna), "Could somebody let the cat in?"),
-            (jon, jon.direct(anna), "Call me when you are home"),
-            *[(yuki, club, "Chapter 9 is where it turns")] * 12,
-            (anna, self.chat, "See you at the pier 👋"),
-        ]:
-            sender.send(chat, text)
-        walk = anna.group("Lighthouse walk", mara, jon, yuki, tomek)
-        ferry = mara.send(walk, "The ferry leaves at *9:10* from pier 4")
-        anna.change(walk, "pin", ferry, on=True)
-        question = anna.send(walk, "Who has the big map?")
-        jon.send(walk, "Not me, but I know the way")
-        read = jon.send(walk, "The left path is closed after storms: https://coast.example/paths")
-        yuki.send(walk, f"I do! @{anna.name} should I bring the binoculars too?", reply_to=question)
-        weather = tomek.send(walk, "Weather says 12 °C")
-        tomek.change(walk, "edit", weather, text="Weather says 12 °C, wind from the west. Jackets!")
-        tomek.send(walk, "And I can drive two people home afterwards")
-        for user, emoji in [(anna, "👍"), (jon, "👍"), (mara, "❤️")]:
-            user.change(walk, "react", read, emoji=emoji, on=True)
-        anna.send(walk, "Binoculars, yes please! 🔭", seen=read)
-        anna.call("PUT", f"/v1/chats/{walk}/settings", pinned=True)
-        anna.call("PUT", f"/v1/chats/{club}/settings", muted_until=2**42)
-        jon.call("POST", "/v1/friends", user=anna.id)
-        return walk
+def create_chats(anna, mara, direct):
+    jon, yuki, tomek = map(User, ["Jon Petersen", "Yuki Tanaka", "Tomek Wolski"])
+    club = yuki.group("Book club", anna)
+    for sender, chat, text in [
+        (anna, anna.group("Choir", yuki), "I will bring the music"),
+        (anna, anna.direct(tomek), "Deal."),
+        (tomek, tomek.group("Coast rescue volunteers", anna), "Training moved to Thursday"),
+        (anna, anna.direct(yuki), "Great, thank you! Until tomorrow"),
+        (anna, jon.group("Flat 4b", anna), "Could somebody let the cat in?"),
+        (jon, jon.direct(anna), "Call me when you are home"),
+        *[(yuki, club, "Chapter 9 is where it turns")] * 12,
+        (anna, direct, "See you at the pier 👋"),
+    ]:
+        sender.send(chat, text)
+    walk = anna.group("Lighthouse walk", mara, jon, yuki, tomek)
+    ferry = mara.send(walk, "The ferry leaves at *9:10* from pier 4")
+    anna.change(walk, "pin", ferry, on=True)
+    question = anna.send(walk, "Who has the big map?")
+    jon.send(walk, "Not me, but I know the way")
+    read = jon.send(walk, "The left path is closed after storms: https://coast.example/paths")
+    yuki.send(walk, f"I do! @{anna.name} should I bring the binoculars too?", reply_to=question)
+    weather = tomek.send(walk, "Weather says 12 °C")
+    tomek.change(walk, "edit", weather, text="Weather says 12 °C, wind from the west. Jackets!")
+    tomek.send(walk, "And I can drive two people home afterwards")
+    for user, emoji in [(anna, "👍"), (jon, "👍"), (mara, "❤️")]:
+        user.change(walk, "react", read, emoji=emoji, on=True)
+    anna.send(walk, "Binoculars, yes please! 🔭", seen=read)
+    anna.call("PUT", f"/v1/chats/{walk}/settings", pinned=True)
+    anna.call("PUT", f"/v1/chats/{club}/settings", muted_until=2**42)
+    jon.call("POST", "/v1/friends", user=anna.id)
+    return walk
 
+
+class Appearance(Check):
     def test_desktop_screens(self):
-        walk = self.create_chats()
+        walk = create_chats(self.anna, self.mara, self.chat)
         tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
         tab.page.mouse.move(0, 0)
         expect(tab.messages.last.get_by_label("read")).to_be_visible()
@@ -68,7 +68,7 @@ class Appearance(Check):
         self.examine(tab, "offline")
 
     def test_phone_screens(self):
-        walk = self.create_chats()
+        walk = create_chats(self.anna, self.mara, self.chat)
         tab = self.log_in(self.anna, device=self.new_device(**PHONE))
         self.examine(tab, "phone-list")
         tab.open(walk)

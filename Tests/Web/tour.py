@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 from harness.check import PHONE, Check
 from harness.cluster import Cluster
 from harness.users import PASSWORD
+from test_appearance import create_chats
 
 PAINT_COAST = """(hue) => {
     const canvas = Object.assign(document.createElement("canvas"), { width: 2000, height: 1500 });
@@ -31,6 +32,35 @@ PAINT_COAST = """(hue) => {
     }
     return canvas.toDataURL("image/jpeg").split(",")[1];
 }"""
+
+
+def choose_photos(tab):
+    photos = [
+        {
+            "name": f"coast-{hue}.jpg",
+            "mimeType": "image/jpeg",
+            "buffer": base64.b64decode(tab.page.evaluate(PAINT_COAST, hue)),
+        }
+        for hue in (205, 280)
+    ]
+    tab.page.locator(".composer [type=file]").set_input_files(photos)
+    tab.field.fill("From last year")
+    expect(tab.page.locator(".composer img")).to_have_count(2)
+
+
+class Readme(Check):
+    def test_web_client(self):
+        """Leaves web-client.png, the picture for the README."""
+        walk = create_chats(self.anna, self.mara, self.chat)
+        tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
+        tab.button("No, thanks").click()
+        tab.field.click()
+        choose_photos(mara)
+        mara.press("Enter")
+        expect(tab.messages.locator("img")).to_have_count(2)
+        expect(tab.row(walk).locator(".count")).to_have_count(0)
+        mara.type("Good")
+        tab.expect_text("Mara is typing")
 
 
 class Tour(Check):
@@ -77,17 +107,7 @@ class Tour(Check):
         return tab
 
     def send_photos(self, tab):
-        photos = [
-            {
-                "name": f"coast-{hue}.jpg",
-                "mimeType": "image/jpeg",
-                "buffer": base64.b64decode(tab.page.evaluate(PAINT_COAST, hue)),
-            }
-            for hue in (205, 280)
-        ]
-        tab.page.locator(".composer [type=file]").set_input_files(photos)
-        tab.field.fill("From last year")
-        expect(tab.page.locator(".composer img")).to_have_count(2)
+        choose_photos(tab)
         self.step(tab, "chosen-photos")
         tab.button("Send").tap()
 
