@@ -50,7 +50,7 @@ def choose_photos(tab):
 
 class Readme(Check):
     def test_web_client(self):
-        """Leaves web-client.png, the picture for the README."""
+        """Leaves web_client.png, the picture for the README."""
         walk = create_chats(self.anna, self.mara, self.chat)
         tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
         tab.button("No, thanks").click()
