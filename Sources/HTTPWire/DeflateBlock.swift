@@ -90,11 +90,8 @@ struct DeflateBlock {
         return (symbols, distances)
     }
 
-    /// Huffman codes begin with their highest bit.
     private mutating func write(_ symbol: Int, in code: HuffmanCode) {
-        for place in (0..<code.lengths[symbol]).reversed() {
-            write(bits: code.codes[symbol] >> place, count: 1)
-        }
+        write(bits: code.reversedCodes[symbol], count: code.lengths[symbol])
     }
 
     /// Writes the lowest `count` bits, the lowest first.

@@ -3,7 +3,8 @@ public import Base
 /// Compresses a body for `Content-Encoding: gzip`.
 ///
 /// The result is one block with Huffman codes, which shrinks source text to about 30 %.
-/// It is meant for files that are compressed once.
+/// Each start of a node waits for it, also in a build without the optimizer. There a `for` loop is
+/// many times slower than the `while` loops here.
 public enum Gzip {
     // Source: RFC 1952 §2.3 — deflate, no flags, no time, unknown operating system.
     private static let header: [UInt8] = [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 255]
@@ -16,7 +17,8 @@ public enum Gzip {
         while position < input.count {
             let match = finder.longestMatch(at: position)
             if let match { block.add(match) } else { block.add(symbol: Int(input[position])) }
-            for _ in 0..<(match?.length ?? 1) {
+            let end = position + (match?.length ?? 1)
+            while position < end {
                 finder.remember(position)
                 position += 1
             }
@@ -30,11 +32,16 @@ public enum Gzip {
     }
 
     // Source: RFC 1952 §8 — CRC-32, which has another polynomial than CRC-32C.
+    private static let remainders: [UInt32] = (UInt32(0)..<256).map { byte in
+        (0..<8).reduce(byte) { (rest: UInt32, _: Int) in (rest >> 1) ^ ((rest & 1) * 0xEDB8_8320) }
+    }
+
     private static func checksum(of bytes: [UInt8]) -> UInt32 {
-        var remainder = UInt32.max
-        for byte in bytes {
-            remainder ^= UInt32(byte)
-            for _ in 0..<8 { remainder = (remainder >> 1) ^ ((remainder & 1) * 0xEDB8_8320) }
+        let table = remainders
+        var (remainder, position) = (UInt32.max, 0)
+        while position < bytes.count {
+            remainder = table[Int(remainder & 255) ^ Int(bytes[position])] ^ (remainder / 256)
+            position += 1
         }
         return ~remainder
     }
@@ -53,36 +60,51 @@ struct DeflateMatch {
 /// Finds repetitions among the earlier positions that begin with the same three bytes.
 private struct MatchFinder {
     private static let candidatesMaximum = 64
+    private static let chainsCount = 16_381
 
-    let input: [UInt8]
-    var positionsByPrefix: [Int: [Int]] = [:]
+    private let input: [UInt8]
+    /// For each hash of three bytes, the newest position that has it; -1 for none.
+    private var newest: [Int]
+    /// For each position, the one before it with the same hash.
+    private var earlier: [Int]
+
+    init(input: [UInt8]) {
+        self.input = input
+        newest = Array(repeating: -1, count: Self.chainsCount)
+        earlier = Array(repeating: -1, count: input.count)
+    }
 
     mutating func remember(_ position: Int) {
-        guard let prefix = prefix(at: position) else { return }
-        positionsByPrefix[prefix, default: []].append(position)
+        guard let chain = chain(at: position) else { return }
+        earlier[position] = newest[chain]
+        newest[chain] = position
     }
 
     func longestMatch(at position: Int) -> DeflateMatch? {
-        guard let prefix = prefix(at: position), let earlier = positionsByPrefix[prefix] else {
-            return nil
-        }
+        guard let chain = chain(at: position) else { return nil }
         let limit = min(DeflateMatch.lengthMaximum, input.count - position)
-        var best: DeflateMatch?
-        for start in earlier.suffix(Self.candidatesMaximum).reversed() {
-            guard position - start <= DeflateMatch.distanceMaximum else { break }
-            var length = DeflateMatch.lengthMinimum
-            while length < limit, input[start + length] == input[position + length] { length += 1 }
-            if length > best?.length ?? 0 {
-                best = DeflateMatch(length: length, distance: position - start)
+        let lowest = max(0, position - DeflateMatch.distanceMaximum)
+        var best = DeflateMatch(length: DeflateMatch.lengthMinimum - 1, distance: 0)
+        var (start, triesLeft) = (newest[chain], Self.candidatesMaximum)
+        while start >= lowest, triesLeft > 0, best.length < limit {
+            // Most candidates differ at the byte that a longer match needs.
+            if input[start + best.length] == input[position + best.length] {
+                var length = 0
+                while length < limit, input[start + length] == input[position + length] {
+                    length += 1
+                }
+                if length > best.length {
+                    best = DeflateMatch(length: length, distance: position - start)
+                }
             }
+            (start, triesLeft) = (earlier[start], triesLeft - 1)
         }
-        return best
+        return best.distance > 0 ? best : nil
     }
 
-    private func prefix(at position: Int) -> Int? {
+    private func chain(at position: Int) -> Int? {
         guard position + DeflateMatch.lengthMinimum <= input.count else { return nil }
-        return input[position..<position + DeflateMatch.lengthMinimum].reduce(0) {
-            $0 << 8 | Int($1)
-        }
+        let pair = Int(input[position]) * 256 + Int(input[position + 1])
+        return (pair * 256 + Int(input[position + 2])) % Self.chainsCount
     }
 }

@@ -2,20 +2,21 @@
 struct HuffmanCode {
     /// In bits. 0 for a symbol without a code.
     let lengths: [Int]
-    let codes: [Int]
+    /// A stream takes the lowest bit of a number first, but the highest bit of a code.
+    let reversedCodes: [Int]
 
     init(lengths: [Int]) {
         var codes: [Int] = Array(repeating: 0, count: lengths.count)
         var next: Int = 0
         for length in stride(from: 1, through: lengths.max() ?? 0, by: 1) {
             for symbol in lengths.indices where lengths[symbol] == length {
-                codes[symbol] = next
+                for place in 0..<length { codes[symbol] = 2 * codes[symbol] + (next >> place) & 1 }
                 next += 1
             }
             next <<= 1
         }
         self.lengths = lengths
-        self.codes = codes
+        reversedCodes = codes
     }
 
     /// A short code for symbols that occur `counts` times. There must be at least two.
