@@ -53,7 +53,7 @@ struct AccountTable {
     /// An empty row, or the heading once more.
     func isBlank(_ cells: [String]) -> Bool { cells.allSatisfy(\.isEmpty) || cells == heading }
 
-    func account(in cells: [String]) throws(ExportFailure) -> AccountList.Account {
+    func account(in cells: [String]) throws(ExportFailure) -> AccountFile.Account {
         guard cells.dropFirst(heading.count).allSatisfy(\.isEmpty) else {
             throw ExportFailure("more cells than headings: put quotes around a text with a comma")
         }
@@ -66,7 +66,7 @@ struct AccountTable {
         // Beside a column for logging in, "name" is what people see.
         let hasLogin = places[.login] != nil
         let whole = String(parts: [cell(.first), cell(.last)], separator: " ").nonEmpty
-        return AccountList.Account(
+        return AccountFile.Account(
             name: cell(hasLogin ? .login : .name) ?? "",
             displayName: cell(.display) ?? (hasLogin ? cell(.name) : nil) ?? whole,
             email: cell(.email), external: cell(.external), hash: cell(.hash))

@@ -18,7 +18,7 @@ public struct Person: Hashable, Sendable {
     public var isActive: Bool { !isBot && !isDeactivated }
 
     /// Nil for a person without a name.
-    public var account: AccountList.Account? {
+    public var account: AccountFile.Account? {
         name.map {
             .init(name: $0, displayName: displayName, email: email, external: external, hash: hash)
         }

@@ -52,7 +52,7 @@ struct UserImportCommand: Command {
     }
 
     private func create(
-        _ account: AccountList.Account, in accounts: inout NewAccounts, _ report: inout ImportReport
+        _ account: AccountFile.Account, in accounts: inout NewAccounts, _ report: inout ImportReport
     ) throws(ControlFailure) {
         switch try accounts.create(account) {
         case .failure(let failure): report.problem = "\(failure)"
@@ -62,11 +62,11 @@ struct UserImportCommand: Command {
         }
     }
 
-    private func readRows(_ console: inout some Console) throws(ControlFailure) -> [AccountList.Row]
+    private func readRows(_ console: inout some Console) throws(ControlFailure) -> [AccountFile.Row]
     {
         do throws(ExportFailure) {
-            var list = try AccountList(try ExportFiles(file, encoding: encoding))
-            var rows: [AccountList.Row] = []
+            var list = try AccountFile(try ExportFiles(file, encoding: encoding))
+            var rows: [AccountFile.Row] = []
             while let row = try list.next() { rows.append(row) }
             if !list.otherColumns.isEmpty {
                 let names = Table.printable(list.otherColumns.joined(separator: ", "))

@@ -19,7 +19,7 @@ struct NewAccounts {
 
     /// - Returns: a failure if the cluster refuses this account, but may take others.
     mutating func create(
-        _ account: AccountList.Account
+        _ account: AccountFile.Account
     ) throws(ControlFailure) -> Result<UserID, AdminCallFailure> {
         // Older nodes would drop these fields, or could not check the password.
         let isCrypt = account.hash.map { PBKDF2Hash($0) == nil } ?? false
@@ -47,7 +47,7 @@ struct NewAccounts {
         try endpoints.askAny(call).mapError { $0.asControlFailure() }.get()
     }
 
-    private mutating func hash(of account: AccountList.Account) throws(ControlFailure) -> String {
+    private mutating func hash(of account: AccountFile.Account) throws(ControlFailure) -> String {
         if let hash = account.hash ?? closedHash { return hash }
         do throws(SystemCallFailure) {
             let cost = endpoints.configuration.settings.passwords.hashCost

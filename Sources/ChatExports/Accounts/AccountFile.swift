@@ -1,7 +1,7 @@
 import Base
 
 /// Reads a list of accounts: CSV with a heading, JSON lines, or lines of three fields.
-public struct AccountList {
+public struct AccountFile {
     public struct Account: Hashable, Sendable {
         public var name: String
         public var displayName: String?

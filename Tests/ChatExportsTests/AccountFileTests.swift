@@ -3,13 +3,13 @@ import ChatExports
 import Testing
 
 @Suite("A list of accounts")
-struct AccountListTests {
+struct AccountFileTests {
     private static let hash = "$1$salt$" + String(repeating: "a", count: 22)
 
     private func accounts(_ bytes: Bytes, encoding: String? = nil) throws -> [[String?]] {
         try Sample.with(["list": bytes]) { path in
             var (list, all) = (
-                try AccountList(ExportFiles(path, encoding: encoding)), [[String?]]()
+                try AccountFile(ExportFiles(path, encoding: encoding)), [[String?]]()
             )
             while let one = try list.next()?.account.get() {
                 all.append([one.name, one.displayName, one.email, one.external, one.hash])
