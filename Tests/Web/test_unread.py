@@ -1,4 +1,4 @@
-"""Two devices show the server's unread counts after each of many random steps."""
+"""Two devices show the server's unread counts after each of 1,000 random steps."""
 
 import os
 import random
@@ -12,7 +12,7 @@ SHOWN_COUNTS = """() => Object.fromEntries([...document.querySelectorAll(".chats
 
 
 class Unread(Check):
-    def test_unread_counts_agree_after_each_step(self):
+    def test_unread_counts_agree_after_each_of_1000_steps(self):
         seed = int(os.environ.get("ROOKERY_WEB_SEED", 1))
         self.random = random.Random(seed)
         chats = [self.chat] + [self.mara.group(f"Group {n}", self.anna) for n in range(4)]
@@ -27,7 +27,7 @@ class Unread(Check):
             self.lose_connections: 1,
             self.reload: 1,
         }
-        for number in range(int(os.environ.get("ROOKERY_WEB_STEPS", 300))):
+        for number in range(1000):
             [step] = self.random.choices(list(weights), weights.values())
             step(self.random.choice(chats), self.random.choice(devices))
             rows = self.anna.call("GET", "/v1/chats")["chats"]
