@@ -119,8 +119,10 @@ class Choices(Check):
 
     def test_a_chat_with_a_deleted_account_says_why_one_cannot_write(self):
         tab = self.log_in(self.anna, self.chat)
+        # The page locks the field as soon as any answer shows the deletion, so type before it.
+        tab.field.fill("Hello?")
         self.mara.call("DELETE", "/v1/users/me")
-        tab.write("Hello?")
+        tab.field.press("Enter")
         expect(tab.page.locator(".limit")).to_contain_text("This account was deleted")
         expect(tab.field).not_to_be_editable()
 
