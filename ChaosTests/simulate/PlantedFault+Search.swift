@@ -87,6 +87,12 @@ extension PlantedFault {
         case .partOffsetIgnored:
             (.plan("conversations"), "a download has the bytes that were asked for")
         case .purgeTakesNeighbour: (.plan("conversations"), "a purge takes only deleted texts")
+        case .expiryJudgedByLogTime: (.plan("expiry"), "no expired text is served")
+        case .editOutlivesMessage: (.plan("expiry"), "an edit expires with its message")
+        case .purgeTrustsOneClock: (.plan("expiry"), "no text is destroyed early")
+        case .deletedReplyCounts: (.plan("expiry"), "a thread's count equals its replies")
+        case .staleCommitAccepted: (.plan("expiry"), "each epoch has one commit")
+        case .keyPackageGivenTwice: (.plan("expiry"), "a one-time key package is given once")
         case .appliedTwiceAfterRestart: (.plan("everything"), "each entry is applied once")
         case .readAnsweredWithoutRound:
             (.plan("stale_reads"), "only a confirmed leader answers reads")

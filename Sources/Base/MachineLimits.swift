@@ -10,6 +10,9 @@ public struct MachineLimits: Hashable, Sendable {
     public var treeBytesMaximum = Limits.treeBytesMaximum
     public var znodesMaximum = Limits.znodesMaximum
 
+    /// How long messages are kept at most; 0 for ever.
+    public var retentionSeconds = 0
+
     public init() {}
 
     /// The limits that programs of format 1 also follow: they know none of the tree.
@@ -17,6 +20,7 @@ public struct MachineLimits: Hashable, Sendable {
         var limits = self
         limits.treeBytesMaximum = .max
         limits.znodesMaximum = .max
+        limits.retentionSeconds = 0
         return limits
     }
 
@@ -36,7 +40,20 @@ public struct MachineLimits: Hashable, Sendable {
         MachineLimit(
             "coordination.znodesMaximum", \.znodesMaximum, 10...1_000_000_000, of: "znodes",
             "Znodes of the coordination tree."),
+        retention,
     ]
+
+    /// Since format 3.
+    public static let retention: MachineLimit = MachineLimit(
+        "chats.retentionSeconds", \.retentionSeconds, 0...Int64(Limits.lifetimeSecondsMaximum),
+        of: "seconds",
+        "All messages and their files expire at this age, also earlier ones; 0 keeps them. The next"
+            + " purge destroys them.")
+
+    /// The limits that a cluster of this format has.
+    public static func all(in format: ClusterFormat) -> [MachineLimit] {
+        format >= .third ? all : all.filter { $0.name != retention.name }
+    }
 
     public subscript(limit: MachineLimit) -> Int64 {
         get { Int64(self[keyPath: limit.property]) }

@@ -57,7 +57,7 @@ extension MachineRules: ByteCodable {
         writer.write(version)
         writer.write(revision)
         writer.write(shardsCount)
-        for limit in MachineLimits.all { writer.write(limits[limit]) }
+        for limit in MachineLimits.all(in: format) { writer.write(limits[limit]) }
         if version >= Self.secondVersion { writer.write(timelines, descent, end) }
     }
 
@@ -69,7 +69,7 @@ extension MachineRules: ByteCodable {
         revision = try reader.read()
         shardsCount = try reader.read()
         limits = MachineLimits()
-        for limit in MachineLimits.all {
+        for limit in MachineLimits.all(in: format) {
             let value: Int64 = try reader.read()
             try reader.expect(value >= 0, "\(limit.key) of \(value)")
             limits[limit] = value

@@ -26,6 +26,9 @@ public protocol ReplicatedMachine: Sendable {
     /// Whether the rules tell it of each timeline, before the first command or query there.
     static var followsTimelines: Bool { get }
 
+    /// Queries judge by this time, which the leader would stamp now. It is no part of the state.
+    mutating func setQueryTime(_ time: WallTime)
+
     /// Answers a query about the present state. Total, like `apply`.
     func answer(_ query: Bytes) -> Bytes
 
@@ -90,6 +93,7 @@ extension ReplicatedMachine {
     public mutating func follow(_ rules: MachineRules) {}
 
     public static var followsTimelines: Bool { false }
+    public mutating func setQueryTime(_ time: WallTime) {}
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }
     public mutating func serve(_ query: Bytes) -> MachineResponse { respond(to: query) }

@@ -150,6 +150,9 @@ extension GetFrame {
             id: try fields.require("id", id), chat: try fields.identifier("chat"),
             position: position, limit: try Page.clamped(try fields.optionalNumber("limit")))
         isOnlyMessages = try Page.isOnlyMessages(try fields.optionalBytes("only"))
+        threads = try Page.filter(
+            thread: try fields.optionalSequence("thread"),
+            threads: try fields.optionalFlag("threads"))
     }
 
     func write(into json: inout JSONWriter) {
@@ -163,6 +166,11 @@ extension GetFrame {
         case .around(let sequence): json.member("at", sequence)
         }
         if isOnlyMessages { json.member("only", "messages") }
+        switch threads {
+        case .everything: break
+        case .withoutReplies: json.member("threads", false)
+        case .replies(let first): json.member("thread", first)
+        }
         json.member("limit", Int64(limit))
     }
 }

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A frame that a client sends over its WebSocket: one JSON object, named by its `op`.
 public enum ClientFrame: Hashable, Sendable {
@@ -64,6 +65,7 @@ public struct GetFrame: Hashable, Sendable {
     public var limit: Int
     /// Whether the page leaves out all entries that are no messages.
     public var isOnlyMessages = false
+    public var threads = ThreadFilter.everything
 
     public init(
         id: FrameID, chat: ChatID, position: PagePosition, limit: Int = Page.limitDefault

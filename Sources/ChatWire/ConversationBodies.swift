@@ -15,6 +15,8 @@ public struct GroupRequest: Hashable, Sendable {
     public var history = HistoryAccess.all
     /// Return the group of exactly these members if one exists.
     public var isReused = false
+    /// Whether the group takes only ciphertext.
+    public var isSealed = false
 
     /// Larger lists are refused with `limit_reached`, even if the configured limit were higher.
     public static let membersMaximum = 10_000
@@ -30,6 +32,8 @@ public struct ConversationAnswer: Hashable, Sendable {
     public var chat: ChatID
     /// The first entry of a new chat, or the newest entry of an existing one.
     public var seq: SequenceNumber
+    /// As in the request. A node that knows no sealed chats ignores it, and leaves it out here.
+    public var isSealed = false
 
     public init(chat: ChatID, seq: SequenceNumber) {
         self.chat = chat
@@ -119,12 +123,22 @@ extension ConversationRequest: JSONBody {
             json.endArray()
             json.member("history", group.history.jsonName)
             json.member("reuse", ifTrue: group.isReused)
+            json.member("sealed", ifTrue: group.isSealed)
         }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
+        // Ignoring these fields would keep texts that the caller takes for protected.
+        guard fields.optional("expire_s") == nil else {
+            throw .invalidField(
+                "expire_s", "is set with PATCH /v1/chats/{id}, once the chat exists")
+        }
         switch try fields.choice("kind", ChatKind.self) {
-        case .direct: self = .direct(with: try fields.identifier("user"))
+        case .direct:
+            guard try fields.optionalFlag("sealed") != true else {
+                throw .invalidField("sealed", "needs the kind group, also for two people")
+            }
+            self = .direct(with: try fields.identifier("user"))
         case .group: self = .group(try GroupRequest(fields))
         }
     }
@@ -141,6 +155,7 @@ extension GroupRequest {
         self.init(title: try fields.optionalText("title"), members: Self.set(of: members))
         history = try fields.optionalChoice("history") ?? .all
         isReused = try fields.optionalFlag("reuse") ?? false
+        isSealed = try fields.optionalFlag("sealed") ?? false
     }
 
     private static func set(of members: [UserID]) -> [UserID] {
@@ -154,10 +169,12 @@ extension ConversationAnswer: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("chat", chat)
         json.member("seq", seq)
+        json.member("sealed", ifTrue: isSealed)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(chat: try fields.identifier("chat"), seq: try fields.sequence("seq"))
+        isSealed = try fields.optionalFlag("sealed") ?? false
     }
 }
 

@@ -28,6 +28,7 @@ extension EntryFrame {
         }
         json.member("edited", ifAny: edited)
         json.member("deleted", ifTrue: isDeleted)
+        writeMembersOfThirdFormat(into: &json)
         json.member("emoji", ifAny: emoji)
         if let isOn { json.member("on", isOn) }
         if let moderator { json.member("by", moderator) }
@@ -47,9 +48,42 @@ extension EntryFrame {
         }
     }
 
+    private func writeMembersOfThirdFormat(into json: inout JSONWriter) {
+        json.member("expired", ifTrue: isExpired)
+        if let expires { json.member("expires", expires) }
+        if let sealed { json.member("sealed", Base64.encode(sealed)) }
+        json.member("epoch", ifAny: epoch)
+        json.member("thread", ifAny: thread)
+        guard let replies else { return }
+        json.key("replies")
+        json.beginObject()
+        json.member("count", replies.count)
+        json.member("last", replies.last)
+        json.members("users", ifAny: replies.users)
+        json.endObject()
+    }
+
+    private mutating func readMembersOfThirdFormat(from fields: Fields) throws(ErrorReport) {
+        isExpired = try fields.optionalFlag("expired") ?? false
+        expires = try fields.optionalTime("expires")
+        sealed = try fields.optionalBase64("sealed")
+        epoch = try fields.optionalNumber("epoch")
+        thread = try fields.optionalSequence("thread")
+        guard let shown = try fields.optionalFields("replies") else { return }
+        replies = Replies(
+            count: try shown.number("count"), last: try shown.sequence("last"),
+            users: try shown.identifiers("users"))
+    }
+
+    /// Whether the digest covers a field that clients of format 2 do not know.
+    public var hasNewerFields: Bool {
+        !editedFields.isEmpty || moderator != nil || thread != nil || sealed != nil
+            || settings.map { $0.expireSeconds != nil || $0.isSealed } == true
+    }
+
     /// Whether the fields may not be those that the digest covers.
     private var needsBodyHash: Bool {
-        hasMore || isDeleted || edited != nil || data != nil || kind == .edit || moderator != nil
+        hasMore || isDeleted || edited != nil || data != nil || kind == .edit || hasNewerFields
     }
 
     private func writeEmptiedFields(into json: inout JSONWriter) {
@@ -107,6 +141,7 @@ extension EntryFrame {
         }
         isBanned = try fields.optionalFlag("banned") ?? false
         silencedUntil = try fields.optionalTime("silenced_until")
+        try readMembersOfThirdFormat(from: fields)
     }
 }
 
@@ -156,7 +191,9 @@ extension JSONWriter {
     /// The entry as a list has it: a large one as its preview.
     mutating func shortened(_ entry: EntryFrame) {
         // Two bytes can be a value, and a parser accepts only so many.
-        guard entry.data?.count ?? 0 <= 512 else { return value(entry.preview()) }
+        guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
+            return value(entry.preview())
+        }
         // Escapes make a text six times as long at most.
         let isSmall =
             entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100

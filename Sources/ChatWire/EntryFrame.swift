@@ -47,6 +47,18 @@ public struct EntryFrame: Hashable, Sendable {
     /// The edit whose text this message shows.
     public var edited: SequenceNumber?
     public var isDeleted = false
+    /// When clients must drop the content, also offline.
+    public var expires: WallTime?
+    /// Only together with `isDeleted`.
+    public var isExpired = false
+    /// Of a reply: the first message of its thread.
+    public var thread: SequenceNumber?
+    /// Of the first message of a thread. Only pages and search results have it.
+    @Indirect public var replies: Replies?
+    /// The content of a message or an edit in a sealed chat.
+    @Indirect public var sealed: Bytes?
+    /// Of a commit: how many commits the chat had before.
+    public var epoch: UInt64?
     public var emoji: String?
     /// Whether a reaction or a pin is added or removed.
     public var isOn: Bool?
@@ -78,11 +90,14 @@ public struct EntryFrame: Hashable, Sendable {
         self.kind = kind
     }
 
-    /// The same entry with only the beginning of its text, and without `data`.
+    /// Whether lists and notifications leave `sealed` out.
+    public var hasLongCiphertext: Bool { sealed?.count ?? 0 > 2 << 10 }
+
+    /// The same entry with only the beginning of its text, and without `data` or `sealed`.
     public func preview() -> EntryFrame {
         var preview = self
         preview.text = text?.prefix(unicodeScalars: Self.previewScalarsCount)
-        preview.data = nil
+        (preview.data, preview.sealed) = (nil, nil)
         preview.hasMore = true
         return preview
     }

@@ -30,6 +30,12 @@ public struct ErrorReport: Error, Hashable, Sendable {
         report.field = field
         return report
     }
+
+    static func tooLarge(_ field: String, bytesCount: Int, maximum: Int) -> ErrorReport {
+        var report = ErrorReport(.tooLarge, "\(field): \(bytesCount) bytes, \(maximum) at most")
+        report.field = field
+        return report
+    }
 }
 
 extension ErrorReport: JSONBody {

@@ -12,6 +12,8 @@ public struct GroupEditRequest: Hashable, Sendable {
 public struct GroupEditAnswer: Hashable, Sendable {
     /// From this entry on, the group has the requested values.
     public var seq: SequenceNumber
+    /// As in the request. A node that knows no expiry ignores it, and leaves it out here.
+    public var expireSeconds: UInt32?
 
     public init(seq: SequenceNumber) { self.seq = seq }
 }
@@ -73,14 +75,21 @@ extension GroupEditRequest: JSONBody {
     init(from fields: Fields) throws(ErrorReport) {
         edit = GroupEdit(
             title: try fields.optionalText("title"), settings: try GroupSettings(fields))
+        if fields.optional("sealed") != nil { throw .invalidField("sealed", GroupEdit.sealedRule) }
         if let field = edit.invalidField { throw .invalidField(field.name, field.reason) }
     }
 }
 
 extension GroupEditAnswer: JSONBody {
-    func writeMembers(into json: inout JSONWriter) { json.member("seq", seq) }
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("seq", seq)
+        json.member("expire_s", ifAny: expireSeconds.map { UInt64($0) })
+    }
 
-    init(from fields: Fields) throws(ErrorReport) { seq = try fields.sequence("seq") }
+    init(from fields: Fields) throws(ErrorReport) {
+        seq = try fields.sequence("seq")
+        expireSeconds = try GroupSettings(fields).expireSeconds
+    }
 }
 
 extension InviteRequest: JSONBody {

@@ -82,6 +82,7 @@ extension ImportRequest.Entry {
             attachments = try fields.texts(
                 "attachments", maximum: MessageDraft.attachmentsMaximum,
                 bytes: MessageDraft.attachmentBytesMaximum)
+            extras.thread = try fields.optionalSequence("thread")
             extras.type = try MessageDraft.type(in: fields)
             extras.data = try MessageDraft.data(in: fields)
             return

@@ -7,6 +7,20 @@ extension JSONWriter {
         digits(UInt64(id.rawValue))
     }
 
+    /// A list of objects, whose members `body` writes.
+    mutating func objects<Element>(
+        _ name: StaticString, _ elements: [Element], _ body: (inout JSONWriter, Element) -> Void
+    ) {
+        key(name)
+        beginArray()
+        for element in elements {
+            beginObject()
+            body(&self, element)
+            endObject()
+        }
+        endArray()
+    }
+
     mutating func member(_ key: StaticString, _ sequence: SequenceNumber) {
         member(key, sequence.rawValue)
     }

@@ -58,7 +58,11 @@ extension MessageDraft: JSONBody {
         let amendment = extras?.amendment
         amendment?.writeMembers(into: &json)
         if let id { json.member("client_id", id) }
-        if amendment == nil || amendment?.action == .edit { json.member("text", text) }
+        // A node that knows no sealed chats then misses the text, and refuses the message.
+        let hasText = extras?.ciphertext == nil || !text.isEmpty
+        if amendment == nil || amendment?.action == .edit, hasText { json.member("text", text) }
+        extras?.ciphertext?.writeMembers(into: &json)
+        json.member("thread", ifAny: extras?.thread)
         json.member("type", ifAny: extras?.type)
         json.member("data", document: extras?.data)
         json.member("seen", ifAny: seen)
@@ -85,10 +89,16 @@ extension MessageDraft: JSONBody {
         clientID = id
         let amendment = try Amendment(fields)
         let hasContent = amendment == nil || amendment?.action == .edit
-        text = hasContent ? try Self.bounded(try fields.bytes("text")) : Bytes()
+        let ciphertext = hasContent ? try Ciphertext(fields) : nil
+        text =
+            hasContent && ciphertext == nil ? try Self.bounded(try fields.bytes("text")) : Bytes()
         seen = try fields.optionalSequence("seen")
         var extras = MessageExtras(amendment: amendment)
-        if amendment == nil { replyTo = try fields.optionalSequence("reply_to") }
+        extras.ciphertext = ciphertext
+        if amendment == nil {
+            replyTo = try fields.optionalSequence("reply_to")
+            extras.thread = try fields.optionalSequence("thread")
+        }
         if hasContent {
             mentions = try fields.identifiers("mentions", maximum: Self.mentionsMaximum)
             mentionsAll = try fields.optionalFlag("mention_all") ?? false
@@ -135,10 +145,7 @@ extension MessageDraft: JSONBody {
         }
         let data = value.encoded()
         guard data.count > MessageExtras.dataBytesMaximum else { return data }
-        var report = ErrorReport(
-            .tooLarge, "data: \(data.count) bytes, \(MessageExtras.dataBytesMaximum) at most")
-        report.field = "data"
-        throw report
+        throw .tooLarge("data", bytesCount: data.count, maximum: MessageExtras.dataBytesMaximum)
     }
 
     /// Counts scalars only if the number of bytes exceeds the limit.

@@ -83,7 +83,8 @@ extension NodeInstance {
     mutating func removeLeftovers(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.format >= .rules else { return }
         let wanted = sweeps.timeDidAdvance(
-            to: agreed(moment), replicas, tables.partitions, plan.settings.history)
+            to: agreed(moment), reached: peers.reachedTime(at: moment), replicas, tables.partitions,
+            plan.settings.history)
         carryOut(wanted, at: moment)
         for (group, next) in chatReconciler.start(replicas, tables) {
             submit(next, for: .reconciliation(group), at: moment)

@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// The offsets of the peers' wall clocks, so that no single clock can move a group's log time far
 /// ahead.
@@ -6,6 +7,15 @@ struct PeerClocks: Sendable {
     private struct Reading: Sendable {
         var offsetMilliseconds: Int64
         var receivedAt: Instant
+        /// When `offsetMilliseconds` was measured.
+        let measuredAt: Moment
+
+        /// How far this node's clock was set forward since then.
+        func ownJumpMilliseconds(at moment: Moment) -> Int64 {
+            if isPlanted(.purgeTrustsOneClock) { return 0 }
+            let elapsed = moment.monotonic.nanoseconds - measuredAt.monotonic.nanoseconds
+            return moment.wall.milliseconds &- measuredAt.wall.milliseconds &- elapsed / 1_000_000
+        }
     }
 
     /// A leader's stamps stay within this of the voters' median.
@@ -48,7 +58,8 @@ struct PeerClocks: Sendable {
         let bound: Int64 = 1 << 45
         let offset = min(max(wall.milliseconds &- moment.wall.milliseconds, -bound), bound)
         let earlier = readings[node]?.offsetMilliseconds ?? 0
-        readings[node] = Reading(offsetMilliseconds: offset, receivedAt: moment.monotonic)
+        readings[node] = Reading(
+            offsetMilliseconds: offset, receivedAt: moment.monotonic, measuredAt: moment)
         return abs(offset - earlier) > Self.jumpMinimumMilliseconds
     }
 
@@ -76,6 +87,21 @@ struct PeerClocks: Sendable {
             if notLater > voters.count / 2 { earliest = candidate }
         }
         return earliest.map { WallTime(milliseconds: moment.wall.milliseconds &+ $0) }
+    }
+
+    /// The latest time that the clocks of a majority of `nodes` have reached; nil if too few are
+    /// known.
+    func reachedTime(of nodes: [NodeID], own: NodeID, at moment: Moment) -> WallTime? {
+        let offsets: [Int64] = nodes.compactMap { node in
+            guard node != own else { return 0 }
+            guard offset(of: node, own: own, at: moment) != nil else { return nil }
+            return readings[node].map {
+                $0.offsetMilliseconds &- $0.ownJumpMilliseconds(at: moment)
+            }
+        }
+        return offsets.sorted(by: >).dropFirst(nodes.count / 2).first.map {
+            WallTime(milliseconds: moment.wall.milliseconds &+ $0)
+        }
     }
 
     private func knownOffset(of voter: NodeID, own: NodeID, at moment: Moment) -> Int64? {
@@ -136,6 +162,8 @@ struct PeerClocks: Sendable {
         guard voter != own, let reading = readings[voter],
             moment.monotonic - reading.receivedAt <= Self.freshness
         else { return nil }
-        return reading.offsetMilliseconds
+        // Otherwise the peers would seem to jump with this node's clock, until they report again.
+        let jump = reading.ownJumpMilliseconds(at: moment)
+        return reading.offsetMilliseconds &- (abs(jump) > Self.jumpMinimumMilliseconds ? jump : 0)
     }
 }

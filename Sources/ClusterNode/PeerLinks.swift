@@ -246,6 +246,11 @@ package struct PeerLinks: Sendable {
             majority: clocks.majorityTime(of: voters, own: own, at: moment))
     }
 
+    /// The time up to which a purge may destroy: the clocks of most nodes have reached it.
+    func reachedTime(at moment: Moment) -> WallTime? {
+        clocks.reachedTime(of: nodes, own: own, at: moment)
+    }
+
     /// How many milliseconds the time that all nodes agree on is ahead of this node's clock.
     func agreedOffset(at moment: Moment) -> Int64 {
         clocks.agreedOffset(of: nodes, own: own, at: moment)

@@ -20,11 +20,8 @@ extension EntryFrame {
         users = entry.users
         role = entry.role
         for detail in entry.details { show(detail) }
-        // Clients cannot get the bytes of `data` back from its value, and those of format 2 do not
-        // know the other two.
-        if data != nil || !editedFields.isEmpty || moderator != nil {
-            bodyHash = EntryDigest.bodyHash(of: entry)
-        }
+        // Clients cannot get the bytes of `data` back from its value.
+        if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
     }
 
     private mutating func show(_ detail: EntryDetail) {
@@ -42,7 +39,14 @@ extension EntryFrame {
         case .settings(let settings): self.settings = settings
         case .banned: isBanned = true
         case .silencedUntil(let time): silencedUntil = time
-        case .source: break
+        case .source, .streak: break
+        case .thread(let first): thread = first
+        case .replies(let replies): self.replies = replies
+        case .lifetime(let lifetime): expires = lifetime.end
+        case .expired: isExpired = true
+        case .ciphertext(let ciphertext):
+            (sealed, epoch) = (ciphertext.bytes, ciphertext.epoch)
+            if kind == .message { type = Ciphertext.entryType }
         case .replaces(let fields): editedFields = fields
         case .by(let user): moderator = user
         case .edited(let seq): if kind == .message { edited = seq }
@@ -79,6 +83,12 @@ extension FoundEntry {
 
     /// The JSON object as it is pushed.
     public var shortDocument: Bytes { Self.object(EntryFrame.pushedTail(of: entry, chat: chat)) }
+
+    /// The JSON object in a notification, which must fit the few KiB of a push service.
+    public var notifyingDocument: Bytes {
+        let frame = EntryFrame(entry, chat: chat)
+        return frame.hasLongCiphertext ? Self.object(frame.preview().encodedTail()) : shortDocument
+    }
 
     private static func object(_ tail: Bytes) -> Bytes { Bytes([UInt8(ascii: "{")] + tail.array) }
 }
@@ -135,9 +145,9 @@ extension ConversationHead {
         users = details.others
         pins = details.pins
         lastMessage = details.lastMessage.map { EntryFrame(listing: $0, chat: head.chat) }
+        groupSettings = details.settings
         guard head.kind == .group else { return }
         role = details.role
-        groupSettings = details.settings
         membersCount = UInt64(details.membersCount)
     }
 

@@ -46,6 +46,13 @@ extension ErrorReport {
             self.init(.limitReached, "emoji: \(limit)")
         case .tooManyPins:
             self.init(.limitReached, "\(ReachedLimit(of: .chat, Amendment.pinsMaximum, "pins"))")
+        case .tooManyReplies:
+            let limit = ReachedLimit(of: .chat, Replies.countMaximum, "replies in one thread")
+            self.init(.limitReached, "thread: \(limit)")
+            field = "thread"
+        case .wrongEpoch(let count):
+            self.init(.versionConflict, "epoch: the chat has \(count) commits; read them first")
+            (field, version) = ("epoch", count)
         case .attachmentMissing: self.init(.notFound, "attachment not found")
         // `ExplainedOperation` knows the quota, and reports it.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
@@ -69,6 +76,14 @@ extension ErrorReport {
         case "time": "must lie between that of the chat's newest entry and now"
         case "from": "must be a member of the chat"
         case "kind": "must not be an edit or a deletion"
+        case "thread":
+            "must be the seq of a message that the caller can read, and neither a reply in a thread"
+                + " nor a commit"
+        case "text": "cannot go into a sealed chat, which takes only sealed"
+        case "sealed": "needs a group that was created with sealed: true"
+        case "epoch": "makes a commit, which has no thread, reply_to, mentions or attachments"
+        case "welcomes": "must be for members of the chat; add them first"
+        case "seq": "must not be a commit"
         case "on": "changes nothing"
         default: FieldRules.unknown
         }

@@ -1,11 +1,14 @@
 import Base
 
 /// Names the entry in a push, and the message whose text it may carry.
-struct PushedEntry: Sendable {
+struct PushedEntry: Hashable, Sendable {
     let chat: ChatID
     let seq: SequenceNumber
     /// The target of an edit; otherwise `seq`.
     let message: SequenceNumber
+    var expires: WallTime?
+
+    func hasExpired(at now: WallTime) -> Bool { expires.map { $0 <= now } == true }
 
     /// What takes its place when its text is outdated. The client then fetches the present state.
     var gap: ClientSession.Push { .gap(chat: chat, head: seq) }
@@ -31,9 +34,16 @@ extension ClientSession.Push {
     var pushedEntry: PushedEntry? {
         switch self {
         case .entry(let chat, let seq, _): PushedEntry(chat: chat, seq: seq, message: seq)
-        case .edit(let chat, let seq, _, let target):
-            PushedEntry(chat: chat, seq: seq, message: target)
+        case .described(_, _, _, let entry): entry
         case .gap, .change: nil
         }
+    }
+
+    /// The gap that takes the place of an entry whose text has expired while it waited.
+    func replacement(at now: WallTime) -> ClientSession.Push? {
+        guard case .described(_, _, _, let entry) = self, entry.hasExpired(at: now) else {
+            return nil
+        }
+        return entry.gap
     }
 }

@@ -51,6 +51,8 @@ struct ChatRecord: Sendable {
         }
     }
 
+    var isSealed: Bool { storedExtras.first?.settings.isSealed == true }
+
     /// Of the latest change.
     var version: UInt64 { UInt64(delivered.count + pending.count) }
 

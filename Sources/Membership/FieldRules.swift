@@ -31,6 +31,7 @@ public enum FieldRules {
         case "external":
             "must have 1 to \(AppBounds.externalBytesMaximum) bytes, and cannot be a second id of"
                 + " an existing chat"
+        case "sealed": "must be as in the chat that has this external id"
         case "user": "must be another user"
         case "uses": "must be 1 or more"
         case "expires": "must be in the future"

@@ -63,7 +63,7 @@ extension MembershipMachine {
         guard members.count <= limits.chatMembersMaximum else { return .refused(.limitReached) }
         guard !isBlocked(group.actor, byAnyOf: members) else { return .refused(.notAllowed) }
         var existing: FoundChat?
-        if group.reuses, let reply = search(for: members, found: &existing) { return reply }
+        if group.reuses, let reply = search(for: group, found: &existing) { return reply }
         if existing == nil || !asking,
             let refusal = refusal(ofChatFor: members, from: asking ? group.actor : nil)
         {
@@ -117,6 +117,7 @@ extension MembershipMachine {
     private func mayRepeat(_ first: FoundChat, of chat: ChatRecord, _ group: CreateGroup)
         -> Bool
     {
+        guard chat.isSealed == group.isSealed else { return false }
         let hasMembers =
             chat.version != first.version
             || chat.hasExactly(group.allMembers)
@@ -137,18 +138,21 @@ extension MembershipMachine {
 
     var nextChat: ChatID { ChatID(restores.chats.id(at: chats.count)) }
 
-    /// Finds the oldest group chat of exactly `members`, which ascend. Returns a reply if other
-    /// groups must be asked first.
+    /// Finds the oldest group chat that a creation can reuse. Returns a reply if other groups must
+    /// be asked first.
     ///
     /// The smallest member's group decides, and creates the chat if there is none. So of two
     /// callers at the same time, one finds the chat of the other.
-    private func search(for members: [UserID], found oldest: inout FoundChat?) -> MembershipReply? {
+    private func search(for wanted: CreateGroup, found oldest: inout FoundChat?) -> MembershipReply?
+    {
+        let members = wanted.allMembers
         guard let smallest = index(of: members[0]) else {
             return .referred(to: .inAccounts(members[0]))
         }
         let own = members.compactMap(index(of:))
         let shortest = own.min { users[$0].chats.count < users[$1].chats.count } ?? smallest
-        oldest = group(among: users[shortest].chats, of: members).map(found)
+        oldest = group(among: users[shortest].chats, of: members, isSealed: wanted.isSealed).map(
+            found)
         guard isDivided else { return nil }
         let directs = Set(users[smallest].directsElsewhere.all.map(\.chat))
         let candidates = users[shortest].chats.filter { chat in
@@ -162,9 +166,9 @@ extension MembershipMachine {
     }
 
     /// The place of the first of these chats that is a group of exactly `members`, which ascend.
-    func group(among candidates: [ChatID], of members: [UserID]) -> Int? {
+    func group(among candidates: [ChatID], of members: [UserID], isSealed: Bool) -> Int? {
         for chat in candidates {
-            guard let index = index(of: chat) else { continue }
+            guard let index = index(of: chat), chats[index].isSealed == isSealed else { continue }
             if chats[index].kind == .group, chats[index].hasExactly(members) { return index }
         }
         return nil
@@ -181,6 +185,7 @@ extension MembershipMachine {
     ) -> FoundChat {
         var chat = ChatRecord(
             chat: nextChat, kind: .group, history: group.history, title: group.title)
+        if group.isSealed { chat.extras.settings.isSealed = true }
         for user in members { chat.addMember(user, role: user == group.actor ? .owner : .member) }
         _ = open(chat, by: group.actor, at: time, asking: asking, into: &effects)
         return FoundChat(chat: chat.chat, version: 1, isNew: true)
@@ -196,7 +201,7 @@ extension MembershipMachine {
         chats.append(chat)
         let action = MembershipChange.Action.create(
             kind: chat.kind, history: chat.history, title: chat.title, members: chat.chatMembers,
-            time: time)
+            time: time, isSealed: chat.isSealed)
         _ = decide(action, by: actor, in: index, into: &effects)
         for member in chat.members {
             let (peer, sender) = (chat.peer(of: member.user), asking ? actor : nil)

@@ -10,6 +10,8 @@ extension MembershipMachine {
         guard let index = index(of: command.chat) else { return .refused(.notFound) }
         switch (command.change, refusal(ofAdmin: actor, in: index)) {
         case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
+        case (.edit(let new), _) where new.isOnlyExpiry && mayWrite(actor, inDirect: index):
+            return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
         case (.edit(let new), nil): return edit(index, new, by: actor, into: &effects)
         case (.silence(let user, let end, let role), nil):
@@ -28,6 +30,12 @@ extension MembershipMachine {
     func refusal(ofAdmin user: UserID, in index: Int) -> MembershipRefusal? {
         guard let role = chats[index].role(of: user) else { return .notFound }
         return role == .member ? .notAllowed : nil
+    }
+
+    private func mayWrite(_ user: UserID, inDirect index: Int) -> Bool {
+        let chat = chats[index]
+        guard chat.kind == .direct, let member = chat.memberIndex(of: user) else { return false }
+        return !marks(of: chat.members[member], in: chat).contains(.unheard)
     }
 
     /// Values that stay the same make no change. The reply names the chat's latest one.

@@ -16,7 +16,8 @@ extension ByteWriter {
     }
 
     mutating func writeStored(_ action: MembershipChange.Action) {
-        guard case .create(let kind, let history, let title, let members, nil) = action else {
+        guard case .create(let kind, let history, let title, let members, nil, false) = action
+        else {
             return write(action)
         }
         write(MembershipChange.Action.Tag.create)

@@ -18,15 +18,16 @@ extension ChatState {
             return .refused(.outOfOrder(expected: membersVersion + 1))
         }
         switch change.action {
-        case .create(_, _, _, let members, let time):
+        case .create(_, _, _, let members, let time, let isSealed):
             guard change.version == 1 else { return .refused(.invalidField("action")) }
             let start = AppliedPosition(
                 index: position.index, time: min(time ?? position.time, position.time))
-            return join(members, by: change.actor, at: start, into: &effects)
+            let details: [EntryDetail] = isSealed ? [.settings(GroupSettings(isSealed: true))] : []
+            return join(members, with: details, by: change.actor, at: start, into: &effects)
         // The state machine turns it into other changes.
         case .repair: return .refused(.invalidField("action"))
         case .join(let members):
-            return join(members, by: change.actor, at: position, into: &effects)
+            return join(members, with: [], by: change.actor, at: position, into: &effects)
         case .leave(let user):
             return leave(user, with: [], by: change.actor, at: position, into: &effects)
         case .ban(let user):
@@ -56,7 +57,8 @@ extension ChatState {
     }
 
     private mutating func join(
-        _ joining: [ChatMember], by actor: UserID, at position: AppliedPosition,
+        _ joining: [ChatMember], with details: [EntryDetail], by actor: UserID,
+        at position: AppliedPosition,
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         let seq = head.next
@@ -71,7 +73,8 @@ extension ChatState {
             }
         }
         membersDidChange()
-        let entry = entry(.join, by: actor, users: joining.map(\.user), at: position)
+        var entry = entry(.join, by: actor, users: joining.map(\.user), at: position)
+        entry.details = details
         return append(entry, removed: nil, at: position, into: &effects)
     }
 
@@ -82,6 +85,7 @@ extension ChatState {
         let member = memberIndex(of: user)
         if let member { newestFormerID = max(newestFormerID, members.remove(at: member).newestID) }
         membersDidChange()
+        if !storedRare.isEmpty { rare.commits.forgetWelcomes(for: user) }
         var entry = entry(.leave, by: actor, users: [user], at: position)
         entry.details = details
         let removed = member == nil ? nil : user

@@ -18,34 +18,67 @@ extension ChatState {
         if let outcome = outcome(ofIDIn: post, at: position.time, knowing: findings) {
             return outcome
         }
-        if let refusal = refusalToWrite(by: member, at: position.time, isMessage: true) {
-            return .refused(refusal)
+        let thread: OpenThread?
+        do throws(MessageRefusal) {
+            thread = try check(post, by: member, at: position.time, under: rules, knowing: findings)
+        } catch {
+            return .refused(error)
         }
-        if let refusal = refusal(of: post.body, by: member, under: rules) {
-            return .refused(refusal)
-        }
-        if isEarly(post, at: position.time, knowing: findings) { return .refused(.previousMissing) }
         let seen = noteSender(member, of: post, at: position, rules, findings, into: &effects)
-        let time = entryTime(at: position.time)
-        append(post.entry(at: time))
-        noteMessage(by: post.sender)
+        let entry = post.entry(at: entryTime(at: position.time))
+        let lifetime = append(message: entry, to: thread, rules.expiry)
+        if !post.isCommit { noteMessage(by: post.sender) }
         changedAt = position.index
         if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
             let blockers = post.extras?.blockers ?? []
             noteMentions(in: post.body, by: post.sender, at: head, except: blockers)
             if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
+            note(lifetime, of: head, rules.expiry)
         }
         return announceMessage(of: member, seen: seen, at: position.index, into: &effects)
     }
 
-    /// Does the same for a plain message that is new and breaks no rule. Otherwise it returns nil
-    /// and changes nothing.
+    /// Checks a message with a new id. Returns its thread, if it is a reply.
+    private func check(
+        _ post: Post, by member: Int, at now: WallTime, under rules: MessageRules,
+        knowing findings: Findings
+    ) throws(MessageRefusal) -> OpenThread? {
+        // Members who may not write must still renew their keys.
+        let ban = post.isCommit ? nil : refusalToWrite(by: member, at: now, isMessage: true)
+        if let refusal = ban ?? refusal(of: post.body, by: member, under: rules) { throw refusal }
+        if isEarly(post, at: now, knowing: findings) { throw .previousMissing }
+        if let refusal = refusalOfContent(in: post) { throw refusal }
+        return try openThread(
+            of: post.extras?.thread, from: lowestReadable(by: member),
+            knowing: (findings.target, findings.amendments), under: rules)
+    }
+
+    /// Adds a checked message. Returns its lifetime; nil for a commit.
+    @discardableResult
+    mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
+    {
+        if let commit = message.ciphertext, commit.epoch != nil {
+            append(message)
+            rare.commits.add(commit, at: head)
+            return nil
+        }
+        var entry = message
+        let seconds = groupRules.first?.settings.expireSeconds
+        let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
+        if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
+        if let thread { append(entry, to: thread) } else { append(entry) }
+        return lifetime
+    }
+
+    /// Adds a plain message that is new, breaks no rule and is stored as it is. Otherwise it
+    /// returns nil and changes nothing.
     mutating func post(
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
         let (key, hash) = (post.key, post.key.hash)
         guard post.text.count <= rules.limits.textScalarsMaximum,
+            groupRules.isEmpty || groupRules[0].takesPlainMessages,
             let member = memberIndex(of: key.sender),
             case nil = key.id.refusal(at: position.time),
             case nil = refusalToWrite(by: member, at: position.time, isMessage: true),

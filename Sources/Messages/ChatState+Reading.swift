@@ -31,15 +31,16 @@ extension ChatState {
             membersCount: UInt32(members.count),
             others: title.isEmpty ? Array(readers.lazy.filter { $0 != user }.prefix(4)) : [])
         row.details?.hasAnswered = hasAnswered(member)
-        if let avatar = groupRules.first?.settings.avatar {
-            row.details?.settings = GroupSettings(avatar: avatar)
+        if var listed = groupRules.first?.settings {
+            (listed.about, listed.posting, listed.slowSeconds) = (nil, nil, nil)
+            if listed != GroupSettings() { row.details?.settings = listed }
         }
         return row
     }
 
-    /// As the answer about one chat shows them; nil for a direct chat.
+    /// As the answer about one chat shows them.
     var shownSettings: GroupSettings? {
-        guard kind == .group else { return nil }
+        guard kind == .group else { return groupRules.first?.settings }
         var settings = groupRules.first?.settings ?? GroupSettings()
         settings.posting = settings.posting ?? .all
         return settings

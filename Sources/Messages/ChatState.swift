@@ -25,6 +25,8 @@ struct ChatState: Sendable {
     /// The pinned messages, ascending.
     var pins: [SequenceNumber] = []
     var authors = MessageAuthors()
+    /// One element, or none until `rare` is changed.
+    var storedRare: [RareFields] = []
     var membersVersion: UInt64 = 0
     /// The `seq` of the changes up to `membersVersion`: all of them until the first seal.
     var changes: [SequenceNumber] = []
@@ -45,7 +47,7 @@ struct ChatState: Sendable {
     var head: SequenceNumber { entries.head }
 
     /// Whether its entries are not enough to restore it.
-    var needsRow: Bool { entries.end.amendments.hasTree || !authors.isEmpty }
+    var needsRow: Bool { entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty }
 
     /// About what it takes in memory without its entries.
     var bytesEstimate: Int { 704 + 104 * members.count }

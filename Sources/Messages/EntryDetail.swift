@@ -19,12 +19,21 @@ public enum EntryDetail: Hashable, Sendable {
     case replaces(EditedFields)
     /// Of a reaction that a moderator has removed: the moderator. Since format 3.
     case by(UserID)
+    /// Of a reply: the first message of its thread. Since format 3, like the next three.
+    case thread(SequenceNumber)
+    indirect case ciphertext(Ciphertext)
+    /// Of a reply. The chat adds it, and no digest covers it. The same holds for `lifetime`.
+    case streak(ReplyStreak)
+    case lifetime(Lifetime)
 
     // What later entries have made of this one. Only answers have these, and purged entries.
 
     /// The edit whose text a message shows.
     case edited(SequenceNumber)
     case deleted
+    /// Only together with `deleted`.
+    case expired
+    case replies(Replies)
     case reactions([Reaction])
     /// Of the content as it was added.
     case bodyHash(UInt64)
@@ -45,6 +54,12 @@ extension EntryDetail: ByteCodable {
         case .source: Self.sourceTag
         case .replaces: 96
         case .by: 97
+        case .thread: 98
+        case .ciphertext: 99
+        case .streak: 100
+        case .lifetime: 101
+        case .expired: 102
+        case .replies: 103
         case .edited: 32
         case .deleted: 33
         case .reactions: 34
@@ -59,11 +74,15 @@ extension EntryDetail: ByteCodable {
         case .type(let bytes), .data(let bytes), .source(let bytes): writer.writeCounted(bytes)
         case .title(let title): writer.writeCounted(title)
         case .settings(let settings): writer.write(settings)
-        case .banned, .deleted: break
+        case .banned, .deleted, .expired: break
         case .silencedUntil(let time): writer.write(time)
         case .replaces(let fields): writer.write(fields)
         case .by(let user): writer.write(user)
-        case .edited(let seq): writer.write(seq)
+        case .edited(let seq), .thread(let seq): writer.write(seq)
+        case .ciphertext(let ciphertext): writer.write(ciphertext)
+        case .streak(let streak): writer.write(streak)
+        case .lifetime(let lifetime): writer.write(lifetime)
+        case .replies(let replies): writer.write(replies)
         case .reactions(let reactions): writer.write(list: reactions)
         case .bodyHash(let hash): writer.write(hash)
         }
@@ -81,6 +100,12 @@ extension EntryDetail: ByteCodable {
         case Self.sourceTag: self = .source(try reader.readCounted())
         case 96: self = .replaces(try reader.read())
         case 97: self = .by(try reader.read())
+        case 98: self = .thread(try reader.read())
+        case 99: self = .ciphertext(try reader.read())
+        case 100: self = .streak(try reader.read())
+        case 101: self = .lifetime(try reader.read())
+        case 102: self = .expired
+        case 103: self = .replies(try reader.read())
         case 32: self = .edited(try reader.read())
         case 33: self = .deleted
         case 34: self = .reactions(try reader.readList())
@@ -98,6 +123,13 @@ extension EntryDetail: ByteCodable {
         case .settings(let new): 24 + (new.avatar?.utf8.count ?? 0) + (new.about?.utf8.count ?? 0)
         case .reactions(let all): all.reduce(8) { $0 + 16 + $1.emoji.count + 8 * $1.users.count }
         case .banned, .silencedUntil, .replaces, .by, .edited, .deleted, .bodyHash: 9
+        case .thread, .expired: 9
+        case .streak, .lifetime: 32
+        case .replies(let replies): 24 + 8 * replies.users.count
+        case .ciphertext(let ciphertext):
+            ciphertext.welcomes.reduce(24 + ciphertext.bytes.count) {
+                $0 + 8 + $1.bytes.count + 16 * $1.recipients.count
+            }
         }
     }
 }
@@ -111,6 +143,19 @@ extension ChatEntry {
         for case .data(let data) in details { return data }
         return nil
     }
+
+    /// The first message of the thread in which this one is a reply.
+    var thread: SequenceNumber? {
+        for case .thread(let first) in details { return first }
+        return nil
+    }
+
+    var ciphertext: Ciphertext? {
+        for case .ciphertext(let ciphertext) in details { return ciphertext }
+        return nil
+    }
+
+    var isCommit: Bool { ciphertext?.epoch != nil }
 
     /// What an edit gives beside the text and `data`.
     public var editedFields: EditedFields {

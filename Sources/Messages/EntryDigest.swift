@@ -112,11 +112,18 @@ public enum EntryDigest {
                 add("about", text: settings.about)
                 add("post", text: settings.posting?.jsonName)
                 add("slow_s", text: settings.slowSeconds.map { "\($0)" })
+                add("expire_s", text: settings.expireSeconds.map { "\($0)" })
+                add("sealed", text: settings.isSealed ? "true" : nil)
             case .banned: add("banned", text: "true")
             case .silencedUntil(let time): add("silenced_until", text: "\(time.milliseconds)")
             case .replaces(let fields): add("replaces", text: "\(fields.rawValue)")
             case .by(let user): add("by", text: "\(user.rawValue)")
-            case .source, .edited, .deleted, .reactions: break
+            case .thread(let first): add("thread", text: "\(first.rawValue)")
+            case .ciphertext(let ciphertext):
+                add("sealed", ciphertext.bytes)
+                add("epoch", text: ciphertext.epoch.map { "\($0)" })
+            case .source, .edited, .deleted, .reactions, .streak, .lifetime, .expired, .replies:
+                break
             case .bodyHash(let hash): return hash
             }
         }

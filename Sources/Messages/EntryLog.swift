@@ -138,6 +138,20 @@ struct EntryLog: Sendable {
         treeBytes += trees[0].set(summary, of: target, at: place, knowing: sealed)
     }
 
+    /// Notes what the last entry has made of a thread. That gets a number like an amendment, since
+    /// each number names one path of the tree.
+    mutating func indexThread(
+        _ summary: AmendmentSummary, of first: SequenceNumber, knowing sealed: SealedAmendments?
+    ) {
+        beginTree()
+        end.amendments.count += 1
+        end.amendments.last = end.head
+        index(summary, of: first, knowing: sealed)
+    }
+
+    /// Whether these entries add to the chat's index.
+    var hasIndex: Bool { end.amendments.count > base.amendments.count }
+
     /// Writes nothing without a tree.
     func encodeTree(into writer: inout ByteWriter) {
         guard let tree else { return }
@@ -149,7 +163,12 @@ struct EntryLog: Sendable {
     mutating func restoreTree(
         at stored: AmendmentPosition, from reader: inout ByteReader
     ) throws(DecodeFailure) {
-        guard stored.hasTree, !amendments.isEmpty else { return }
+        guard stored.hasTree, stored.count > base.amendments.count else { return }
+        // The entries alone do not say which deletions have changed a thread.
+        try reader.expect(
+            (stored.recordedCount...stored.count).contains(end.amendments.count)
+                && stored.last >= end.amendments.last, "the end of an index")
+        (end.amendments.count, end.amendments.last) = (stored.count, stored.last)
         end.amendments.beginTree(as: stored)
         let before = base.amendments.recordedCount
         try reader.expect(

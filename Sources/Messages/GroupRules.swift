@@ -12,6 +12,8 @@ struct GroupRules: Sendable {
 
     var isSlow: Bool { settings.slowSeconds != nil }
 
+    var takesPlainMessages: Bool { settings.expireSeconds == nil && !settings.isSealed }
+
     private var slowMilliseconds: Int64 { Int64(settings.slowSeconds ?? 0) * 1_000 }
 
     mutating func follow(_ entry: ChatEntry) {
@@ -74,7 +76,7 @@ extension ChatState {
     mutating func followGroupRules(in entry: ChatEntry) {
         guard entry.kind != .message else { return noteMessage(by: entry.from) }
         for case .title(let new) in entry.details { title = new }
-        let isRule = entry.kind == .settings || entry.kind == .role && !entry.details.isEmpty
+        let isRule = [.settings, .role, .join].contains(entry.kind) && !entry.details.isEmpty
         if isRule, groupRules.isEmpty { groupRules = [GroupRules()] }
         if !groupRules.isEmpty { groupRules[0].follow(entry) }
     }

@@ -36,6 +36,8 @@ public enum MessageAnswer: Hashable, Sendable {
     /// In the order of the query; nil where nothing should ring. The last ones may be missing.
     case notices([NoticeMessage?])
     case authored(AuthoredPage)
+    /// The newest first.
+    case welcomes([ReceivedWelcome])
 }
 
 /// A chat as one user's chat list shows it.
@@ -126,6 +128,7 @@ extension MessageAnswer: ByteCodable {
             writer.write(tag: 98)
             writer.writeList(messages) { $0.write(optional: $1) }
         case .authored(let page): writer.write(tag: 115, page)
+        case .welcomes(let welcomes): writer.write(tag: 99, welcomes)
         case .surveyed(let chats): writer.write(tag: 96, chats)
         case .updates(let updates, let isDone): writer.write(tag: 8, updates, isDone)
         case .recipients(let users): writer.write(tag: 9, users)
@@ -161,6 +164,7 @@ extension MessageAnswer: ByteCodable {
                 try reader.readList { (reader) throws(DecodeFailure) in
                     try reader.readOptional(NoticeMessage.self)
                 })
+        case 99: self = .welcomes(try reader.readList())
         case 115: self = .authored(try reader.read())
         case 96: self = .surveyed(try reader.read())
         case 8: self = try reader.readCase(Self.updates)

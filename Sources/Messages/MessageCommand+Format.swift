@@ -9,13 +9,14 @@ extension MessageCommand {
         if case .post(let post) = self, post.extras?.needsThirdFormat == true { return false }
         if case .importEntries(let batch) = self, batch.needsThirdFormat { return false }
         if case .attachment(let command) = self, command.needsThirdFormat { return false }
+        if case .expiry = self { return false }
         return format >= .rules || isOfFirstFormat
     }
 
     private var isOfFirstFormat: Bool {
         switch self {
         case .post(let post): post.follows == nil && !post.body.mentionsAll && post.extras == nil
-        case .importEntries, .attachment, .erase, .purge: false
+        case .importEntries, .attachment, .erase, .purge, .expiry: false
         case .change, .mark, .moveHook: true
         }
     }

@@ -18,6 +18,7 @@ public enum MessageCommand: Hashable, Sendable {
     case erase(UserID)
     /// Takes deleted and withheld texts out of the runs.
     case purge
+    indirect case expiry(ExpiryCommand)
 }
 
 extension MessageCommand {
@@ -29,7 +30,7 @@ extension MessageCommand {
         case .mark(let marks): marks.first?.chat
         case .importEntries(let batch): batch.chat
         case .attachment(let command): command.attachment?.route
-        case .moveHook, .erase, .purge: nil
+        case .moveHook, .erase, .purge, .expiry: nil
         }
     }
 }
@@ -45,7 +46,8 @@ extension MessageCommand: ByteCodable {
                 writer.write(tag: extras.needsThirdFormat ? 96 : 7, post, post.follows, extras)
                 guard extras.needsThirdFormat else { return }
                 return writer.write(
-                    extras.editedFields, extras.reactor, extras.key, extras.blockers)
+                    extras.editedFields, extras.reactor, extras.key, extras.blockers,
+                    extras.ciphertext)
             }
             writer.write(post.follows == nil ? Self.postTag : Self.followingPostTag)
             writer.write(post)
@@ -59,6 +61,7 @@ extension MessageCommand: ByteCodable {
         case .attachment(let command): writer.write(tag: 9, command)
         case .erase(let user): writer.write(tag: 10, user)
         case .purge: writer.write(tag: 11)
+        case .expiry(let command): writer.write(tag: 99, command)
         }
     }
 
@@ -79,6 +82,7 @@ extension MessageCommand: ByteCodable {
             if tag == 96 {
                 (extras.editedFields, extras.reactor, extras.key, extras.blockers) =
                     try reader.readFields()
+                extras.ciphertext = try reader.readOptional()
                 try reader.expect(extras.needsThirdFormat, "a post without fields of format 3")
             }
             post.extras = extras
@@ -87,6 +91,7 @@ extension MessageCommand: ByteCodable {
         case 9: self = .attachment(try reader.read())
         case 10: self = .erase(try reader.read())
         case 11: self = .purge
+        case 99: self = .expiry(try reader.read())
         case 98:
             var batch: EntryImport = try reader.read()
             batch.formerMembers = try reader.readList()

@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 internal import Settings
 
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
@@ -58,10 +59,11 @@ extension MessageMachine {
         switch query {
         case .page(let chat, let user, let anchor, let limit):
             return page(chat, of: user, anchor, limit: limit).map { .reading($0) }
-        case .messages(let chat, let user, let anchor, let limit):
-            var reading = page(chat, of: user, anchor, limit: limit)
-            reading?.isOnlyMessages = true
-            return reading.map { .reading($0) }
+        case .filtered(let chat, let user, let anchor, let limit, let filter):
+            guard var reading = page(chat, of: user, anchor, limit: limit) else { return nil }
+            (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
+            return .reading(reading)
+        case .welcomes(let chat, let recipient): return welcomes(in: chat, for: recipient)
         case .start(let chat, let user):
             return source(chat, of: user).map {
                 .reading(StartReading(history: $0.history, first: $0.first))
@@ -121,6 +123,15 @@ extension MessageMachine {
         source(chat, of: user).map {
             PageReading(
                 history: $0.history, first: $0.first, user: user, anchor: anchor, limit: limit)
+        }
+    }
+
+    private func welcomes(in chat: ChatID, for recipient: CommitWelcome.Recipient) -> Response? {
+        withChat(chat, of: recipient.user) { state, _ in
+            .reading(
+                WelcomesReading(
+                    history: chats.history(of: state), recipient: recipient,
+                    commits: state.rare.commits.welcoming(recipient)))
         }
     }
 

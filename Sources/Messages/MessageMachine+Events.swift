@@ -18,9 +18,9 @@ extension MessageMachine {
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard !here.isEmpty || removedHere != nil else { return }
             // A closure that uses `self` would copy the whole machine for each entry.
-            let erased = chats.erasures.users
+            let (erased, isRetained) = (chats.erasures.users, chats.retentionSeconds > 0)
             let stored: ChatEntry?? = chats.withChat(chat) { state, _ in
-                Self.isPushedAsStored(seq, of: state.entries, erased)
+                !isRetained && Self.isPushedAsStored(seq, of: state.entries, erased)
                     ? .some(state.entries.entry(at: seq)) : .some(nil)
             }
             guard let entry = stored ?? nil else {
@@ -58,6 +58,7 @@ extension MessageMachine {
             for reader in readers where isHere(reader) { count += 1 }
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard count > 0 || removedHere != nil else { return 0 }
+            guard chats.retentionSeconds == 0 else { break }
             let erased = chats.erasures.users
             let isWritten: Bool? = chats.withChat(chat) { state, _ in
                 guard Self.isPushedAsStored(seq, of: state.entries, erased) else { return false }
@@ -86,13 +87,26 @@ extension MessageMachine {
     private func event(
         of mark: Mark, left: UnreadCounts, where isHere: (UserID) -> Bool
     ) -> DeliveryEvent? {
+        let left = left.mentions == 0 ? left : withoutExpiredMentions(left, of: mark)
         let audience = chats.withChat(mark.chat) { state, _ in state.audience } ?? []
         let others = audience.filter { $0 != mark.user && isHere($0) }
         guard !others.isEmpty else { return isHere(mark.user) ? .marked(mark, left: left) : nil }
         return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
     }
 
+    private func withoutExpiredMentions(_ left: UnreadCounts, of mark: Mark) -> UnreadCounts {
+        let expiry = chats.expiry
+        guard expiry.isUsed else { return left }
+        let expiredCount: Int? = withChat(mark.chat, of: mark.user) { state, member in
+            let all = state.members[member].mentions
+            return all.count - state.unexpired(all, expiry).count
+        }
+        let mentions = UInt8(clamping: Int(left.mentions) - (expiredCount ?? 0))
+        return UnreadCounts(messages: left.messages, mentions: mentions)
+    }
+
     /// Whether the chat's newest log shows that the entry is its own present state for everybody.
+    /// Gateways check its lifetime when they send it.
     private static func isPushedAsStored(
         _ seq: SequenceNumber, of log: borrowing EntryLog, _ erased: SortedMap<UserID, UInt64>
     ) -> Bool {
@@ -143,6 +157,7 @@ extension MessageMachine {
     /// - Precondition: the entry was added after `forgottenThrough`.
     private func presentEntry(at seq: SequenceNumber, in history: ChatHistory) -> ChatEntry {
         var (cursor, present) = (EntryCursor(history), PresentEntries(history))
+        present.isMemoryOnly = true
         do throws(SealedPlace) {
             let stored = try cursor.entry(at: seq, ChatHistory.loadNothing)
             return try present.show(stored, ChatHistory.loadNothing)

@@ -41,6 +41,8 @@ public struct MessageMachine: ReplicatedMachine {
     /// lookups, so they are no replicated state.
     private var newestID = WallTime.zero
     private(set) var newestSealedID = WallTime.zero
+    /// Of all chats.
+    private(set) var newestEntryTime = WallTime.distantPast
 
     public init(group: ReplicaGroupID) {
         self.group = group
@@ -68,6 +70,7 @@ public struct MessageMachine: ReplicatedMachine {
     /// Collects what follows from a restored chat.
     private mutating func note(_ chat: ChatState) {
         totals.chats += 1
+        newestEntryTime = max(newestEntryTime, chat.entries.end.time)
         totals.entries &+= Int(chat.head.rawValue)
         totals.openMessages += Int(chat.entries.ord - chat.entries.base.ord)
         totals.openBytes += chat.entries.memoryBytes
@@ -78,6 +81,12 @@ public struct MessageMachine: ReplicatedMachine {
     public mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
+        let retention = position.rules.limits.retentionSeconds
+        if retention > 0 || chats.erasures.schedule.isActive {
+            chats.retentionSeconds = retention
+            chats.erasures.schedule.follow(
+                from: applied.time, to: position.time, retentionSeconds: retention)
+        }
         (applied.index, applied.time) = (max(applied.index, position.index), position.time)
         rules.limits = position.rules.limits
         rules.isThirdFormat = position.rules.format >= .third
@@ -96,6 +105,7 @@ public struct MessageMachine: ReplicatedMachine {
         timeline = rules.timelines.current
         // A leader needs it for lookups before it has applied a command.
         self.rules.isThirdFormat = rules.format >= .third
+        chats.retentionSeconds = rules.limits.retentionSeconds
         descent = rules.descent
         guard let partitions = rules.partitions(of: group) else { return }
         (hasLoggedRules, ownPartitions) = (true, partitions)
@@ -141,7 +151,11 @@ public struct MessageMachine: ReplicatedMachine {
         max(totals.openBytes + attachments.openBytes, chats.openChatsBytes / 4)
     }
 
-    public var wantsSeal: Bool { chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty }
+    public var wantsSeal: Bool {
+        // A leader makes no lookups before the first seal.
+        chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty
+            || lastSeal.number == 0 && needsDates
+    }
 
     public var sealedContents: SealedContents {
         var contents = SealedContents()
@@ -189,6 +203,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     private mutating func seal(stamp: UInt64) -> MessageOutcome {
         let seal = lastSeal.next(stamp: stamp)
+        expire(bySeal: seal.number)
         chats.erasures.seal(seal.number)
         var changes = attachments.seal(seal.number)
         changes.purge = purge
@@ -216,7 +231,9 @@ public struct MessageMachine: ReplicatedMachine {
     ) -> MessageOutcome? {
         let number = PartitionID.of(chat: post.chat).rawValue
         let partition = Int(number)
+        let now = applied.time
         guard ownPartitions.contains(number),
+            chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
             let slot = chats.openSlot(of: post.chat, in: partition)
         else { return nil }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
@@ -256,6 +273,8 @@ public struct MessageMachine: ReplicatedMachine {
         } catch {
             return .refused(.undecodable)
         }
+        rules.expiry = chats.expiry
+        rules.expiry.now = applied.time
         return carryOut(decoded, knowing: findings, into: &effects)
     }
 
@@ -293,6 +312,7 @@ public struct MessageMachine: ReplicatedMachine {
             erase(user)
             rules.erased = chats.erasures.users
         case .purge: chats.erasures.orderPurge()
+        case .expiry(let command): carryOut(command)
         }
         return MessageOutcome(.marked)
     }
@@ -310,9 +330,7 @@ public struct MessageMachine: ReplicatedMachine {
         if noteGrowth(from: before, partition, slot) {
             if post.extras?.amendment == nil { totals.openMessages += 1 }
             newestID = max(newestID, post.clientID.time)
-            if post.extras != nil || !post.body.attachments.isEmpty {
-                noteContent(of: post, at: chats.open[partition].chats[slot].head)
-            }
+            noteContent(of: chats.open[partition].chats[slot].head, partition, slot)
         }
         return outcome
     }
@@ -337,7 +355,10 @@ public struct MessageMachine: ReplicatedMachine {
         totals.entries &+= Int(end.head.rawValue - start.head.rawValue)
         totals.openMessages += Int(end.ord - start.ord)
         if end.head > start.head { newestID = max(newestID, end.time) }
-        if case .imported(let results, _) = reply { uses.add(batch, results, after: start.head) }
+        newestEntryTime = max(newestEntryTime, end.time)
+        for seq in start.head.rawValue..<end.head.rawValue {
+            noteContent(of: SequenceNumber(seq + 1), partition, slot)
+        }
         return reply
     }
 
@@ -346,8 +367,10 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func noteGrowth(from bytes: Int, _ partition: Int, _ slot: Int) -> Bool {
         let growth = chats.open[partition].chats[slot].entries.memoryBytes - bytes
         totals.openBytes += growth
-        if growth > 0 { totals.entries &+= 1 }
-        return growth > 0
+        guard growth > 0 else { return false }
+        totals.entries &+= 1
+        newestEntryTime = max(newestEntryTime, chats.open[partition].chats[slot].entries.end.time)
+        return true
     }
 
     mutating func carryOut(
@@ -391,7 +414,7 @@ public struct MessageMachine: ReplicatedMachine {
         _ change: MembershipChange, in partition: Int, into effects: inout [AppliedChange]
     ) -> MessageReply {
         guard change.version == 1 else { return .refused(.outOfOrder(expected: 1)) }
-        guard case .create(let kind, let history, let title, _, _) = change.action else {
+        guard case .create(let kind, let history, let title, _, _, _) = change.action else {
             return .refused(.invalidField("action"))
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
@@ -438,7 +461,7 @@ extension MembershipChange.Action {
     /// The users who may come or go by it.
     fileprivate var users: [UserID] {
         switch self {
-        case .create(_, _, _, let members, _), .join(let members): members.map(\.user)
+        case .create(_, _, _, let members, _, _), .join(let members): members.map(\.user)
         case .leave(let user), .ban(let user): [user]
         case .role, .mayWrite, .title, .settings, .silence, .repair: []
         }

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A question to a message group. Queries with a `user` return only what this user may read.
 public enum MessageQuery: Hashable, Sendable {
@@ -45,11 +46,12 @@ public enum MessageQuery: Hashable, Sendable {
     case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber)
     /// The same for `totals`.
     case shownTotals([ShownChats])
-    /// A `page` without the entries that are no messages.
-    case messages(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16)
     case notices([WantedNotice])
     /// For operators.
     case authored(AuthoredEntries)
+    /// A `page` that leaves some entries out.
+    case filtered(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
+    case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
 }
 
 extension MessageQuery {
@@ -58,7 +60,8 @@ extension MessageQuery {
         switch self {
         case .page(let chat, _, _, _), .members(let chat, _), .positions(let chat, _),
             .describe(let chat), .recipients(let chat, _, _, _), .row(let chat, _),
-            .start(let chat, _), .shownRow(let chat, _, _), .messages(let chat, _, _, _):
+            .start(let chat, _), .shownRow(let chat, _, _),
+            .filtered(let chat, _, _, _, _), .welcomes(let chat, _):
             chat
         case .search(let search): search.chat
         case .attachment(let query): query.chat
@@ -79,6 +82,23 @@ extension MessageQuery {
         guard case .row(let chat, let user) = self else { return nil }
         return .heads(user: user, chats: [chat], since: .zero)
     }
+}
+
+/// Which entries a page leaves out.
+public struct PageFilter: Hashable, Sendable, ByteCodable {
+    public var isOnlyMessages: Bool
+    public var threads: ThreadFilter
+
+    public init(isOnlyMessages: Bool = false, threads: ThreadFilter = .everything) {
+        self.isOnlyMessages = isOnlyMessages
+        self.threads = threads
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (isOnlyMessages, threads) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) { writer.write(isOnlyMessages, threads) }
 }
 
 public enum PageAnchor: Hashable, Sendable {
@@ -118,10 +138,11 @@ extension MessageQuery: ByteCodable {
             writer.write(tag: 97, chats, since, before, limit)
         case .shownRow(let chat, let user, let cleared): writer.write(tag: 98, chat, user, cleared)
         case .shownTotals(let users): writer.write(tag: 99, users)
-        case .messages(let chat, let user, let anchor, let limit):
-            writer.write(tag: 100, chat, user, anchor, limit)
         case .notices(let wanted): writer.write(tag: 101, wanted)
         case .authored(let query): writer.write(tag: 115, query)
+        case .filtered(let chat, let user, let anchor, let limit, let filter):
+            writer.write(tag: 102, chat, user, anchor, limit, filter)
+        case .welcomes(let chat, let recipient): writer.write(tag: 103, chat, recipient)
         }
     }
 
@@ -148,8 +169,9 @@ extension MessageQuery: ByteCodable {
         case 97: self = try reader.readCase(Self.shownList)
         case 98: self = try reader.readCase(Self.shownRow)
         case 99: self = .shownTotals(try reader.readList())
-        case 100: self = try reader.readCase(Self.messages)
         case 101: self = .notices(try reader.readList())
+        case 102: self = try reader.readCase(Self.filtered)
+        case 103: self = try reader.readCase(Self.welcomes)
         case 115: self = .authored(try reader.read())
         case let tag: throw reader.unknown("message query", tag: tag)
         }

@@ -36,7 +36,7 @@ public struct Posted: Hashable, Sendable {
 }
 
 /// Why a command or a query was refused.
-public enum MessageRefusal: Hashable, Sendable {
+public enum MessageRefusal: Hashable, Error {
     /// The chat does not exist, or the user is no member. Users cannot tell these apart.
     case notFound
     case notAllowed
@@ -72,6 +72,10 @@ public enum MessageRefusal: Hashable, Sendable {
     /// It ends after the attachment.
     case chunkTooLong
     case chunkTooShort
+    /// Since format 3, like `wrongEpoch`.
+    case tooManyReplies
+    /// A commit names another epoch than this one.
+    case wrongEpoch(commitsCount: UInt64)
 }
 
 extension MessageReply: ByteCodable {
@@ -167,6 +171,8 @@ extension MessageRefusal: ByteCodable {
         case .silenced(let time): writer.write(tag: 64, time)
         case .adminsOnly: writer.write(tag: 65)
         case .tooSoon(let milliseconds): writer.write(tag: 66, milliseconds)
+        case .tooManyReplies: writer.write(tag: 96)
+        case .wrongEpoch(let count): writer.write(tag: 97, count)
         }
     }
 
@@ -195,6 +201,8 @@ extension MessageRefusal: ByteCodable {
         case 64: self = .silenced(until: try reader.read())
         case 65: self = .adminsOnly
         case 66: self = .tooSoon(afterMilliseconds: try reader.read())
+        case 96: self = .tooManyReplies
+        case 97: self = .wrongEpoch(commitsCount: try reader.read())
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

@@ -8,6 +8,8 @@ struct MessageRules: Sendable {
     var isThirdFormat = false
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()
+    /// At log time. The path of plain messages does not need it, and leaves it as it was.
+    var expiry = Expiry()
 
     /// Always false in normal builds.
     func ignoresMentions(in body: MessageBody) -> Bool {

@@ -41,6 +41,8 @@ public struct Post: Hashable, Sendable {
     /// Whether a server key moderates with it, for which the sender need not be a member.
     var isByKey: Bool { extras?.key != nil && isRemoval }
 
+    var isCommit: Bool { extras?.ciphertext?.epoch != nil }
+
     /// Without its position.
     func entry(at time: WallTime) -> ChatEntry {
         var entry = ChatEntry(
@@ -58,6 +60,14 @@ public struct Post: Hashable, Sendable {
         if entry.kind == .edit, !extras.editedFields.isEmpty {
             entry.details.append(.replaces(extras.editedFields))
         }
+        if entry.kind == .message, let first = extras.thread {
+            // Clients that know no threads show a reply to the first message.
+            entry.body?.replyTo = body.replyTo ?? first
+            entry.details.append(.thread(first))
+        }
+        if entry.kind.hasBody, let ciphertext = extras.ciphertext {
+            entry.details.append(.ciphertext(ciphertext))
+        }
         if let reactor {
             // Clients of format 2 take the reaction away from `from`.
             entry.from = reactor
@@ -65,6 +75,11 @@ public struct Post: Hashable, Sendable {
         }
         return entry
     }
+}
+
+extension MessageExtras {
+    /// The earlier message that the index must find: the amended one, or the first of the thread.
+    var target: SequenceNumber? { amendment?.target ?? thread }
 }
 
 /// The content of a message.

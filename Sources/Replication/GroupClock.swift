@@ -2,6 +2,9 @@ public import Base
 
 /// What the wall clocks of a group's voters show, as far as its leader knows.
 public struct GroupClock: Hashable, Sendable {
+    /// Log time that is further ahead of the voters' clocks than this is corrected.
+    private static let aheadMillisecondsMaximum: Int64 = 60_000
+
     /// The time that the leader may put into the log.
     public var time: WallTime
     /// The clocks of a majority show this time or an earlier one; nil if too few are known.
@@ -10,5 +13,12 @@ public struct GroupClock: Hashable, Sendable {
     public init(time: WallTime, majority: WallTime?) {
         self.time = time
         self.majority = majority
+    }
+
+    /// The time to which log time must be set back; nil if it is not too far ahead.
+    func correction(of logTime: WallTime) -> WallTime? {
+        guard let majority else { return nil }
+        let ahead = logTime.milliseconds - majority.milliseconds
+        return ahead > Self.aheadMillisecondsMaximum ? majority : nil
     }
 }

@@ -13,9 +13,6 @@ import Settings
 /// - A replica that does not know the rules at an index applies nothing from there on and neither
 ///   sends nor accepts anything, until a newer program opens its log.
 extension ReplicaInstance {
-    /// Log time that is further ahead of the voters' clocks than this is corrected.
-    private static var aheadMillisecondsMaximum: Int64 { 60_000 }
-
     /// What `apply` follows at the next index.
     var rules: MachineRules {
         if isPlanted(.limitsTakenFromFile) { return MachineRules(limits: limits) }
@@ -129,8 +126,7 @@ extension ReplicaInstance {
     /// clocks have caught up. So an entry sets it back when the clocks of a majority are behind it.
     mutating func stamp(_ clock: GroupClock, at now: Instant) -> WallTime {
         if isPlanted(.logTimeNeverSetBack) { return max(stamped, clock.time) }
-        if let majority = clock.majority, let loggedRules,
-            stamped.milliseconds - majority.milliseconds > Self.aheadMillisecondsMaximum,
+        if let majority = clock.correction(of: stamped), let loggedRules,
             propose(RulesEntry(loggedRules, time: majority), at: now)
         {
             stamped = majority

@@ -155,6 +155,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         refuseCommandsIfEnded(into: &directives)
+        machine.setQueryTime(max(clock.correction(of: stamped) ?? stamped, clock.time))
         if awaitsTimeline {
             proposeTimeline(clock: clock, at: now, into: &directives)
             return rejectExcess(into: &directives)

@@ -387,6 +387,21 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// Notes are sent during a backup's hold.
     case notesSentInHold
 
+    // MARK: Expiry, threads and sealed chats
+
+    /// Queries judge expiry by log time, which stands still without commands.
+    case expiryJudgedByLogTime
+    /// An edit does not expire with its message.
+    case editOutlivesMessage
+    /// A leader trusts its own clock after a jump, and orders a purge by it.
+    case purgeTrustsOneClock
+    /// A thread still counts a reply that was deleted.
+    case deletedReplyCounts
+    /// A commit is accepted for the epoch before.
+    case staleCommitAccepted
+    /// A one-time key package stays after it was given.
+    case keyPackageGivenTwice
+
     // MARK: Reports to operators
 
     /// A node whose disk hangs reports no problem.

@@ -88,7 +88,9 @@ extension FormatValues {
     static let presentQueries: [MessageQuery] = [
         .shownList(shown, since: index, before: ListPlace(time: time, chat: chat), limit: 65),
         .shownRow(chat: chat, user: anna, cleared: seq), .shownTotals([shown]),
-        .messages(chat: chat, user: anna, anchor: .before(seq), limit: 66),
+        .filtered(
+            chat: chat, user: anna, anchor: .before(seq), limit: 66,
+            PageFilter(isOnlyMessages: true)),
         .notices([
             WantedNotice(chat: chat, user: anna, after: seq, isMentionsOnly: true, blocked: [ben])
         ]),

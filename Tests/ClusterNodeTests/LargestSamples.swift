@@ -319,7 +319,8 @@ enum LargestSamples {
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max),
         .shownRow(chat: chat, user: user, cleared: seq),
         .shownTotals([ShownChats](repeating: shown, count: PushRecipient.usersMaximum)),
-        .messages(chat: chat, user: user, anchor: .at(seq), limit: .max),
+        .filtered(
+            chat: chat, user: user, anchor: .at(seq), limit: .max, PageFilter(isOnlyMessages: true)),
         .notices(
             [WantedNotice](
                 repeating: WantedNotice(

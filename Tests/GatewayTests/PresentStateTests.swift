@@ -106,7 +106,8 @@ struct PresentStateTests {
 
     @Test mutating func `only messages can be asked for, from format 3 on`() throws {
         _ = try call("/v1/chats/4/messages?only=messages&limit=7")
-        let query = MessageQuery.messages(chat: chat, user: ada, anchor: .newest, limit: 7)
+        let query = MessageQuery.filtered(
+            chat: chat, user: ada, anchor: .newest, limit: 7, PageFilter(isOnlyMessages: true))
         #expect(rig.asked.map(\.question) == [.query(query, chat: chat)])
         let other = try body(on: try call("/v1/chats/4/messages?only=edits"))
         rig.gateway.format = .rules

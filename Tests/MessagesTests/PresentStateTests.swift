@@ -210,7 +210,9 @@ struct PresentStateTests {
             let (chat, user) = (TestGroup.chat, UserID(1))
             let queries: [MessageQuery] = [
                 .shownRow(chat: chat, user: user, cleared: .zero),
-                .messages(chat: chat, user: user, anchor: .newest, limit: 50),
+                .filtered(
+                    chat: chat, user: user, anchor: .newest, limit: 50,
+                    PageFilter(isOnlyMessages: true)),
             ]
             loads.append(queries.map(group.loadsCount))
         }

@@ -7,6 +7,8 @@ public enum Limits {
     public static let arcsCount: UInt16 = 16_384
     /// Unicode scalars in the text of a message. One more leads to the error `too_long`.
     public static let textScalarsMaximum = 100_000
+    /// Of a chat's expiry and of the operator's retention: ten years.
+    public static let lifetimeSecondsMaximum: UInt32 = 3_653 * 86_400
     /// Bytes of a WebSocket message or an HTTP body.
     public static let clientMessageBytesMaximum = 2 << 20
     /// Voters of one replica group.

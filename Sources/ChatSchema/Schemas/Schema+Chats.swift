@@ -1,3 +1,4 @@
+import Base
 import ChatTypes
 import ChatWire
 
@@ -9,6 +10,10 @@ extension Schema {
     public static let limit: Schema = number(from: 1).noting(
         "A value above the page's maximum counts as that maximum.")
     private static let title: Schema = text(bytes: 0...1_024)
+    private static let sealed: Schema = flag.noting("The group takes only ciphertext.")
+    public static let expireSeconds: Schema = number(
+        from: 0, through: numericCast(Limits.lifetimeSecondsMaximum)
+    ).noting("Later messages expire after so many seconds; 0 keeps them.")
 
     private static let origin: Schema = object(
         "Origin", ["external?": externalID, "time?": time.noting("When an imported chat began.")])
@@ -22,20 +27,23 @@ extension Schema {
                 with: [
                     "kind": word("group"), "title?": title,
                     "members": list(id, atMost: GroupRequest.membersMaximum),
-                    "history?": choice(HistoryAccess.self), "reuse?": flag,
+                    "history?": choice(HistoryAccess.self), "reuse?": flag, "sealed?": sealed,
                 ]),
         ])
 
     public static let conversationAnswer: Schema = object(
-        "ConversationAnswer", ["chat": id, "seq": number])
+        "ConversationAnswer", ["chat": id, "seq": number, "sealed?": sealed])
 
     static let groupSettings: Schema = object(
         "GroupSettings",
         [
             "avatar?": pictureID, "about?": text(bytes: 0...1_024),
             "post?": choice(GroupSettings.Posting.self),
-            "slow_s?": number(from: 0, through: 86_400),
+            "slow_s?": number(from: 0, through: 86_400), "expire_s?": expireSeconds,
         ])
+
+    static let chatSettings: Schema = object(
+        "ChatSettings", extending: groupSettings, with: ["sealed?": sealed])
 
     public static let groupEditRequest: Schema = object(
         "GroupEditRequest", extending: groupSettings, with: ["title?": title])
@@ -52,7 +60,7 @@ extension Schema {
         with: ["request?": flag, "requested_by?": id, "declined?": flag])
 
     public static let conversationHead: Schema = object(
-        "ConversationHead", extending: groupSettings, conversationSettings,
+        "ConversationHead", extending: chatSettings, conversationSettings,
         with: [
             "chat": id, "kind": choice(ChatKind.self), "title?": text, "head": head, "ord": ord,
             "read": number, "unread": number, "mentions?": number, "users?": list(id),

@@ -33,7 +33,8 @@ extension Schema {
         "GetFrame",
         [
             "op": word("get"), "id": frameID, "chat": id, "after?": number, "before?": number,
-            "at?": number, "limit?": limit, "only?": word("messages"),
+            "at?": number, "limit?": limit, "only?": word("messages"), "thread?": thread,
+            "threads?": threads,
         ])
 
     private static let syncFrame: Schema = object(

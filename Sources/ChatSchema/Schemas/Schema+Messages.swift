@@ -19,6 +19,29 @@ extension Schema {
         text(bytes: 0...MessageDraft.attachmentBytesMaximum),
         atMost: MessageDraft.attachmentsMaximum)
 
+    private static let ciphertext: Schema = base64(bytesMaximum: Ciphertext.bytesMaximum)
+    private static let epoch: Schema = number.noting("Of a commit: how many the chat had before.")
+    public static let thread: Schema = number.noting("The `seq` of a thread's first message.")
+    public static let threads: Schema = flag.noting("False leaves out the replies of threads.")
+
+    static func base64(bytesMaximum: Int) -> Schema {
+        text(matching: "^[A-Za-z0-9+/]{2,}={0,2}$").noting("Base64 of 1 to \(bytesMaximum) bytes.")
+    }
+
+    private static let commitWelcome: Schema = object(
+        "CommitWelcome",
+        ["sealed": ciphertext, "to": list(object("WelcomeRecipient", ["user": id, "device": id]))])
+
+    public static let receivedWelcome: Schema = object(
+        "ReceivedWelcome", ["seq": number, "epoch": epoch, "sealed": ciphertext])
+
+    private static let replies: Schema = object(
+        "Replies",
+        [
+            "count": number, "last": number.noting("The `seq` of the newest reply."),
+            "users": list(id, atMost: Replies.usersMaximum),
+        ])
+
     private static let draft: Schema = object(
         "Draft",
         [
@@ -30,12 +53,18 @@ extension Schema {
     private static let content: Schema = object(
         "Content",
         [
-            "text": messageText, "data?": anyJSON, "mentions?": mentions, "mention_all?": flag,
+            "text?": messageText.noting("Required, except in a sealed chat."),
+            "sealed?": ciphertext.noting("In place of `text`, `type` and `data` in a sealed chat."),
+            "data?": anyJSON, "mentions?": mentions, "mention_all?": flag,
             "attachments?": attachments,
         ])
 
     static let newMessage: Schema = object(
-        "NewMessage", extending: draft, content, with: ["reply_to?": number, "type?": messageType])
+        "NewMessage", extending: draft, content,
+        with: [
+            "reply_to?": number, "type?": messageType, "thread?": thread, "epoch?": epoch,
+            "welcomes?": list(commitWelcome, atMost: CommitWelcome.recipientsMaximum),
+        ])
 
     static let messageEdit: Schema = object(
         "MessageEdit", extending: draft, content, with: ["op": word("edit"), "seq": number])
@@ -73,12 +102,14 @@ extension Schema {
             "kind": choice(EntryKind.self), "digest": hash, "body_hash?": hash, "client_id?": text,
             "text?": text, "type?": text, "data?": anyJSON, "reply_to?": number,
             "mentions?": list(id), "mention_all?": flag, "attachments?": list(text),
-            "reactions?": list(reaction), "deleted?": flag,
+            "reactions?": list(reaction), "deleted?": flag, "expired?": flag,
+            "expires?": time.noting("Drop the content at this time, also offline."),
+            "thread?": thread, "replies?": replies, "sealed?": ciphertext, "epoch?": epoch,
             "more?": flag.noting("This is a preview. A page has the whole entry."),
             "edited?": number.noting("The `seq` of the message's newest edit."),
             "target?": number.noting("The `seq` of the message that this entry changes."),
             "emoji?": text, "on?": flag, "by?": id, "users?": list(id), "role?": role,
-            "title?": text, "settings?": groupSettings, "banned?": flag, "silenced_until?": time,
+            "title?": text, "settings?": chatSettings, "banned?": flag, "silenced_until?": time,
         ])
 
     public static let entryPage: Schema = object(
@@ -96,7 +127,7 @@ extension Schema {
                 with: [
                     "kind": word("message"), "text": messageText, "reply_to?": number,
                     "mentions?": mentions, "type?": messageType, "data?": anyJSON,
-                    "attachments?": attachments,
+                    "attachments?": attachments, "thread?": thread,
                 ]),
             object(
                 "ImportedReaction", extending: imported,

@@ -6,6 +6,7 @@ public struct GroupEdit: Hashable, Sendable {
     public static let avatarBytesMaximum = 64
     public static let aboutBytesMaximum = 1_024
     public static let slowSecondsMaximum: UInt32 = 86_400
+    public static let sealedRule: String = "is chosen when a group is created, and never changes"
 
     public var title: String?
     public var settings: GroupSettings
@@ -31,7 +32,16 @@ public struct GroupEdit: Hashable, Sendable {
         if let seconds = settings.slowSeconds, seconds > Self.slowSecondsMaximum {
             return ("slow_s", "must be \(Self.slowSecondsMaximum) at most")
         }
-        return nil
+        if let seconds = settings.expireSeconds, seconds > Limits.lifetimeSecondsMaximum {
+            return ("expire_s", "must be \(Limits.lifetimeSecondsMaximum) at most")
+        }
+        return settings.isSealed ? ("sealed", Self.sealedRule) : nil
+    }
+
+    /// Whether it sets the expiry and nothing else, as both members of a direct chat may.
+    public var isOnlyExpiry: Bool {
+        guard let seconds = settings.expireSeconds else { return false }
+        return title == nil && settings == GroupSettings(expireSeconds: seconds)
     }
 
     /// Clients put an avatar into the path of a URL.
@@ -76,6 +86,11 @@ extension GroupSettings {
             changed.slowSeconds = new
             slowSeconds = new == 0 ? nil : new
         }
+        if let new = change.expireSeconds, new != expireSeconds ?? 0 {
+            changed.expireSeconds = new
+            expireSeconds = new == 0 ? nil : new
+        }
+        if change.isSealed, !isSealed { (changed.isSealed, isSealed) = (true, true) }
         return changed
     }
 }

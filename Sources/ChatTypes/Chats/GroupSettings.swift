@@ -16,6 +16,13 @@ public struct GroupSettings: Hashable, Sendable {
     /// The least time between two messages of a member.
     public var slowSeconds: UInt32?
 
+    // Since format 3.
+
+    /// How long later messages last. A direct chat can have it too.
+    public var expireSeconds: UInt32?
+    /// Whether the group takes only ciphertext. It is chosen at the creation and never changes.
+    public var isSealed = false
+
     public init(
         avatar: String? = nil, about: String? = nil, posting: Posting? = nil,
         slowSeconds: UInt32? = nil
@@ -27,12 +34,29 @@ public struct GroupSettings: Hashable, Sendable {
     }
 }
 
+extension GroupSettings {
+    /// A change of the expiry alone. 0 turns it off.
+    public init(expireSeconds: UInt32?) {
+        self.init()
+        self.expireSeconds = expireSeconds
+    }
+
+    public init(isSealed: Bool) {
+        self.init()
+        self.isSealed = isSealed
+    }
+}
+
 extension GroupSettings: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
+        if expireSeconds != nil || isSealed {
+            writer.write(tag: ByteWriter.additionTag, expireSeconds, isSealed)
+        }
         writer.write(avatar, about, posting, slowSeconds)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        if try reader.skipAdditionTag() { (expireSeconds, isSealed) = try reader.readFields() }
         (avatar, about, posting, slowSeconds) = try reader.readFields()
     }
 }

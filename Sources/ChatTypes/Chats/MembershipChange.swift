@@ -11,7 +11,7 @@ public struct MembershipChange: Hashable, Sendable {
         /// earlier `time`.
         case create(
             kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember],
-            time: WallTime? = nil)
+            time: WallTime? = nil, isSealed: Bool = false)
         case join([ChatMember])
         case leave(UserID)
         case role(UserID, ChatRole)
@@ -73,11 +73,14 @@ extension MembershipChange.Action: ByteCodable {
         static let silence: UInt8 = 66
         static let ban: UInt8 = 67
         static let repair: UInt8 = 96
+        static let createSealed: UInt8 = 97
     }
 
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .create(let kind, let history, let title, let members, let time):
+        case .create(let kind, let history, let title, let members, let time, isSealed: true):
+            writer.write(tag: Tag.createSealed, kind, history, title, members, time)
+        case .create(let kind, let history, let title, let members, let time, isSealed: false):
             writer.write(time == nil ? Tag.create : Tag.createEarlier)
             writer.write(kind, history, title, members)
             if let time { writer.write(time) }
@@ -100,6 +103,10 @@ extension MembershipChange.Action: ByteCodable {
                 kind: try reader.read(), history: try reader.read(),
                 title: try reader.readCountedText(), members: try reader.readList(),
                 time: tag == Tag.create ? nil : try WallTime(from: &reader))
+        case Tag.createSealed:
+            self = try reader.readCase {
+                .create(kind: $0, history: $1, title: $2, members: $3, time: $4, isSealed: true)
+            }
         case Tag.join: self = .join(try reader.readList())
         case Tag.leave: self = .leave(try reader.read())
         case Tag.role: self = try reader.readCase(Self.role)

@@ -23,9 +23,14 @@ public struct MessageExtras: Hashable, Sendable {
     public var key: String?
     /// Mentioned users who have blocked the sender. The gateway sets it, and no entry shows it.
     public var blockers: [UserID] = []
+    /// The first message of the thread to which this one is a reply.
+    public var thread: SequenceNumber?
+    /// Stands in place of the text, `type` and `data` in a sealed chat.
+    public var ciphertext: Ciphertext?
 
     public var needsThirdFormat: Bool {
-        !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty
+        !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty || thread != nil
+            || ciphertext != nil
     }
 
     public init(amendment: Amendment? = nil, type: Bytes? = nil, data: Bytes? = nil) {
@@ -35,11 +40,15 @@ public struct MessageExtras: Hashable, Sendable {
     }
 }
 
-/// The fields of format 2. `MessageCommand` encodes the others.
+/// The fields that imports need too. `MessageCommand` encodes the others.
 extension MessageExtras: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(amendment, type, data) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(addition: thread)
+        writer.write(amendment, type, data)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        thread = try reader.readAddition()
         (amendment, type, data) = try reader.readFields()
     }
 }

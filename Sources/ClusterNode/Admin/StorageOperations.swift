@@ -85,7 +85,11 @@ struct Purge: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.run(TellEveryGroup(.purge, as: .purge, then: ShowStorage(input: input)))]
+        var command = MessageCommand.purge
+        if node.tables.format >= .third, let time = node.peers.reachedTime(at: moment) {
+            command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
+        }
+        return [.run(TellEveryGroup(command, as: .purge, then: ShowStorage(input: input)))]
     }
 }
 

@@ -5,7 +5,7 @@ import Placement
 import Settings
 
 /// Removes what nothing needs any more in the groups that this node leads: unused attachments, and
-/// deleted texts.
+/// deleted or expired texts.
 struct SweepRound: Sendable {
     enum Directive: Sendable {
         /// Report the response to `answered`.
@@ -25,15 +25,15 @@ struct SweepRound: Sendable {
 
     /// Call it about once a second, with the time on which the nodes agree.
     mutating func timeDidAdvance(
-        to now: Moment, _ replicas: ReplicaSet, _ partitions: PartitionMap,
+        to now: Moment, reached: WallTime?, _ replicas: ReplicaSet, _ partitions: PartitionMap,
         _ settings: HistorySettings
     ) -> [Directive] {
         let led = partitions.messageGroups.filter { replicas.isCaughtUpLeader(of: $0) }
-        let purges: [Directive] = led.compactMap { group in
-            guard let since = replicas.withMachine(of: group, { $0.unpurgedSince }) ?? nil,
-                since <= now.wall.earlier(by: settings.purgeDelay)
-            else { return nil }
-            return .propose(.purge, group)
+        let orders = PurgeOrders(
+            now: now.wall, reached: reached, purgeDelay: settings.purgeDelay, partitions: partitions
+        )
+        let purges = led.flatMap {
+            replicas.withMachine(of: $0) { orders.directives(for: $0) } ?? []
         }
         guard sweep == nil else { return purges }
         let interval = settings.unusedAttachmentLifetime / 24
@@ -90,7 +90,7 @@ struct SweepRound: Sendable {
 }
 
 extension WallTime {
-    fileprivate func earlier(by duration: Duration) -> WallTime {
+    func earlier(by duration: Duration) -> WallTime {
         WallTime(milliseconds: milliseconds &- duration.nanoseconds / 1_000_000)
     }
 }

@@ -86,7 +86,7 @@ extension HookEvent {
             json.member("name", name)
             if !message.chatTitle.isEmpty { json.member("title", message.chatTitle) }
             json.key("entry")
-            json.raw(FoundEntry(chat: chat, entry: message.entry).shortDocument)
+            json.raw(FoundEntry(chat: chat, entry: message.entry).notifyingDocument)
         }
     }
 

@@ -45,6 +45,7 @@ struct ImportEntries: Operation {
         batch = EntryImport(chat: try request.id(), isDryRun: body.isDryRun, entries: entries)
         batch.formerMembers = Set(body.formerMembers).sorted()
         needsFormerMembers = !body.formerMembers.isEmpty
+        if batch.hasThreads { try request.requireThirdFormat(field: "thread") }
         guard request.format >= .third || !batch.needsThirdFormat else {
             throw .invalidField(
                 needsFormerMembers ? "former_members" : "attachments",

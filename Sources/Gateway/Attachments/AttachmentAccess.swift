@@ -26,6 +26,8 @@ struct AttachmentAccess: Sendable {
         /// About the first place alone, in the words that programs of format 2 know.
         case firstPlace
         case profile
+        /// For the owner, who sees the attachment unless it has expired in all its places.
+        case expiry
     }
 
     /// With up to this many chats, it takes no longer to ask these than to find the user's.
@@ -49,6 +51,9 @@ struct AttachmentAccess: Sendable {
     mutating func next(_ answer: ClusterResponse) -> Progress {
         guard let upload else { return described(answer) }
         switch (asked, answer) {
+        case (.expiry, .page(.attachment(.notShown(let others)))): return askExpiry(in: others)
+        // Also if a chat's group fails, or its program knows no expiry.
+        case (.expiry, _): return .granted(upload)
         case (.partitions, .found(.chatList(let list))): keepPlaces(in: list.partitions)
         // The chats can answer without the membership group.
         case (.partitions, _): break
@@ -77,10 +82,12 @@ struct AttachmentAccess: Sendable {
             return isMissing ? .denied : .failed
         }
         guard isComplete else { return .denied }
-        guard found.owner != user else { return .granted(found) }
         upload = found
         places = claimed.reversed().filter { $0.chat != nil }
         mayBeOwnersPicture = claimed.contains(.userPicture(found.owner))
+        if found.owner == user {
+            return places.isEmpty || mayBeOwnersPicture ? .granted(found) : askExpiry(in: places)
+        }
         if isPlanted(.refusedCallClaimsFile), places.contains(where: \.isPicture) {
             return .granted(found)
         }
@@ -110,6 +117,12 @@ struct AttachmentAccess: Sendable {
         }
         asked = .profile
         return mayBeOwnersPicture ? .ask(.lookUp(.profiles([upload.owner]))) : .denied
+    }
+
+    private mutating func askExpiry(in places: [AttachmentPlace]) -> Progress {
+        guard let chat = places.first?.chat else { return .denied }
+        asked = .expiry
+        return .ask(.query(.attachment(.isUnexpired(id, in: places)), chat: chat))
     }
 
     private mutating func askFirstPlace() -> Progress {

@@ -61,9 +61,12 @@ extension GatewayInstance {
         _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
     ) -> ClientSession.Push {
         let tail = tail(of: entry, chat: chat, onlyFor: receiver)
-        return entry.kind == .edit
-            ? .edit(chat: chat, seq: entry.seq, tail: tail, target: entry.message)
-            : .entry(chat: chat, seq: entry.seq, tail: tail)
+        let expires = entry.details.isEmpty ? nil : entry.storedLifetime?.end
+        guard entry.kind == .edit || expires != nil else {
+            return .entry(chat: chat, seq: entry.seq, tail: tail)
+        }
+        let text = PushedEntry(chat: chat, seq: entry.seq, message: entry.message, expires: expires)
+        return .described(chat: chat, seq: entry.seq, tail: tail, text)
     }
 
     /// The encoded entry, which all receivers share.

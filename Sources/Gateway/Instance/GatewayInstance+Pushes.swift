@@ -76,8 +76,9 @@ extension GatewayInstance {
     mutating func sendNow(
         _ push: ClientSession.Push, _ number: UInt64, to connection: ConnectionID
     ) {
+        if let gap = push.replacement(at: now.wall) { return sendNow(gap, number, to: connection) }
         switch push {
-        case .entry(_, _, let tail), .edit(_, _, let tail, _):
+        case .entry(_, _, let tail), .described(_, _, let tail, _):
             if PollTable.owns(connection), let entry = push.pushedEntry {
                 polls.sessions[connection]?.note(entry, push: number)
             }
@@ -96,7 +97,7 @@ extension ClientSession.Push {
     func text(_ number: UInt64) -> Bytes {
         var writer = ByteWriter(reserving: 64 + ClientSession.size(of: self))
         switch self {
-        case .entry(_, _, let tail), .edit(_, _, let tail, _):
+        case .entry(_, _, let tail), .described(_, _, let tail, _):
             EntryFrame.write(push: number, tail: tail, into: &writer)
         case .gap(let chat, let head):
             ServerFrame.gap(push: number, chat: chat, head: head).encode(into: &writer)

@@ -17,13 +17,16 @@ struct EditGroup: Operation {
     static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
     static let contract = Contract(
         "editGroup", body: .groupEditRequest,
-        answers: [200: .object("GroupEditAnswer", ["seq": .number])])
+        answers: [200: .object("GroupEditAnswer", ["seq": .number, "expire_s?": .expireSeconds])])
     private let command: GroupCommand
+    private let expireSeconds: UInt32?
     private var claims: AttachmentClaims
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let chat: ChatID = try request.id()
         let edit = try request.body(GroupEditRequest.self).edit
+        expireSeconds = edit.settings.expireSeconds
+        if expireSeconds != nil { try request.requireThirdFormat(field: "expire_s") }
         command = GroupCommand(.edit(edit), in: chat, by: request.user)
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
     }
@@ -33,7 +36,9 @@ struct EditGroup: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard claims.isDone else { return claims.next(answer) ?? start() }
         guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
-        return .end(.body(status: 200, GroupEditAnswer(seq: seq).encoded()))
+        var body = GroupEditAnswer(seq: seq)
+        body.expireSeconds = expireSeconds
+        return .end(.body(status: 200, body.encoded()))
     }
 }
 

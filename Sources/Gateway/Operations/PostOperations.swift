@@ -92,6 +92,8 @@ extension MessageExtras {
         if editedFields.contains(.mentions) { return "mentions" }
         if editedFields.contains(.mentionsAll) { return "mention_all" }
         if editedFields.contains(.attachments) { return "attachments" }
+        if thread != nil { return "thread" }
+        if ciphertext != nil { return "sealed" }
         return reactor == nil ? nil : "user"
     }
 }

@@ -7,7 +7,7 @@ import Messages
 
 extension OperationTable {
     static let readOperations: [any Operation.Type] = [
-        ListChats.self, ShowChat.self, ReadPage.self, SearchMessages.self,
+        ListChats.self, ShowChat.self, ReadPage.self, SearchMessages.self, ListWelcomes.self,
     ]
 }
 
@@ -118,7 +118,7 @@ struct ReadPage: Operation {
         "readPage",
         query: [
             "after?": .number, "before?": .number, "at?": .number, "limit?": .limit,
-            "only?": .word("messages"),
+            "only?": .word("messages"), "thread?": .thread, "threads?": .threads,
         ], answers: [200: .entryPage])
     private let chat: ChatID
     private let user: UserID
@@ -132,14 +132,18 @@ struct ReadPage: Operation {
         let position = try Page.position(
             after: try query.sequence("after"), before: try query.sequence("before"),
             around: try query.sequence("at"))
+        let threads = try Page.filter(
+            thread: try query.sequence("thread"),
+            threads: query.has("threads") ? try query.flag("threads") : nil)
+        let filter = PageFilter(
+            isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
         self.init(
-            try request.id(), position, limit: try Page.clamped(try query.number("limit")),
-            isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), of: request.user,
-            in: request.format)
+            try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
+            of: request.user, in: request.format)
     }
 
     init(
-        _ chat: ChatID, _ position: PagePosition, limit: Int, isOnlyMessages: Bool, of user: UserID,
+        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter, of user: UserID,
         in format: ClusterFormat
     ) {
         self.format = format
@@ -147,14 +151,20 @@ struct ReadPage: Operation {
         self.user = user
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
         query =
-            isOnlyMessages
-            ? .messages(chat: chat, user: user, anchor: anchor, limit: limit)
+            filter != PageFilter()
+            ? .filtered(chat: chat, user: user, anchor: anchor, limit: limit, filter)
             : .page(chat: chat, user: user, anchor: anchor, limit: limit)
     }
 
     func start() -> Step {
-        if case .messages = query, format < .third {
-            return .end(.refused(.invalidField("only", "needs the cluster to finish its upgrade")))
+        if case .filtered(_, _, _, _, let filter) = query, format < .third {
+            let field =
+                switch filter.threads {
+                case .everything: "only"
+                case .withoutReplies: "threads"
+                case .replies: "thread"
+                }
+            return .end(.refused(.invalidField(field, "needs the cluster to finish its upgrade")))
         }
         return .ask(.query(query, chat: chat))
     }
@@ -190,6 +200,29 @@ struct ReadPage: Operation {
             }
         }
         return .end(.page(document))
+    }
+}
+
+/// The welcomes that commits in a sealed chat have for the caller's device.
+struct ListWelcomes: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}/welcomes", .user, onBehalf: .never)
+    static let contract = Contract(
+        "listWelcomes",
+        answers: [200: .object("WelcomesAnswer", ["welcomes": .list(.receivedWelcome)])])
+    private let chat: ChatID
+    private let recipient: CommitWelcome.Recipient
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireThirdFormat(for: Self.endpoint)
+        chat = try request.id()
+        recipient = CommitWelcome.Recipient(user: request.user, device: request.identity.device)
+    }
+
+    func start() -> Step { .ask(.query(.welcomes(chat: chat, for: recipient), chat: chat)) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .page(.welcomes(let found)) = answer else { return nil }
+        return .end(.body(status: 200, WelcomesAnswer(welcomes: found).encoded()))
     }
 }
 

@@ -113,7 +113,7 @@ extension GatewayInstance {
         (polls.replaced, polls.woken) = ([], [])
         for connection in woken {
             let state = connections[connection]
-            if let answer = polls.sessions[connection]?.takeAnswer(of: state) {
+            if let answer = polls.sessions[connection]?.takeAnswer(of: state, at: now.wall) {
                 polls.deadlines.cancel(connection)
                 answers.append(answer)
             }

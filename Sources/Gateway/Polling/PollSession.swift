@@ -79,7 +79,9 @@ struct PollSession: Sendable {
     /// The waiting request with its answer, if it is time for that.
     ///
     /// - Parameter connection: nil once it is closed.
-    mutating func takeAnswer(of connection: ClientConnection?) -> (PollCaller, OperationResult)? {
+    mutating func takeAnswer(of connection: ClientConnection?, at now: WallTime) -> (
+        PollCaller, OperationResult
+    )? {
         guard isWelcomed ? isDue || !frames.isEmpty : connection?.isOpen != false,
             let request = waiting.take()
         else { return nil }
@@ -90,7 +92,8 @@ struct PollSession: Sendable {
                 defer { bytes += frame.count }
                 return bytes < Self.answerBytes
             }
-            let answer = PolledFrames(ack: acknowledged + UInt64(some.count), frames: present(some))
+            let answer = PolledFrames(
+                ack: acknowledged + UInt64(some.count), frames: present(some, at: now))
             return (request, .body(status: 200, answer.encoded()))
         }
         // A stopping node may have sent `goaway` before it.
@@ -105,10 +108,12 @@ struct PollSession: Sendable {
     }
 
     /// - Parameter oldest: some frames from the first one on.
-    private func present(_ oldest: ArraySlice<Bytes>) -> [Bytes] {
+    private func present(_ oldest: ArraySlice<Bytes>, at now: WallTime) -> [Bytes] {
         var notes = entries[...]
         return oldest.map { frame in
-            guard Self.isEntry(frame), let note = notes.popFirst(), note.isOutdated else {
+            guard Self.isEntry(frame), let note = notes.popFirst(),
+                note.isOutdated || note.entry.hasExpired(at: now)
+            else {
                 return frame
             }
             return note.entry.gap.text(note.push)

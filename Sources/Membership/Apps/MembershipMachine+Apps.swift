@@ -10,7 +10,7 @@ extension MembershipMachine {
         case .logIn(let user, let device): return logIn(user, on: device, into: &effects)
         case .createUser(let user, let name, let hash): return create(user, name: name, hash: hash)
         case .createGroup(let group, let external, let time):
-            return reply(toKnownChat: external)
+            return reply(toKnownChat: external, isSealed: group.isSealed)
                 ?? name(createGroup(group, at: time, into: &effects), external)
         case .createDirect(let actor, let other, let external, let time):
             return reply(toKnownChat: external)
@@ -124,11 +124,12 @@ extension MembershipMachine {
     // MARK: Chats
 
     /// Nil if a chat may be created under this id.
-    private func reply(toKnownChat external: Bytes) -> MembershipReply? {
+    private func reply(toKnownChat external: Bytes, isSealed: Bool = false) -> MembershipReply? {
         guard Self.isValid(external: external) else { return .refused(.invalidField("external")) }
         guard let chat = apps.externalChats.id(of: external), let index = index(of: chat) else {
             return nil
         }
+        guard chats[index].isSealed == isSealed else { return .refused(.invalidField("sealed")) }
         return chats[index].reply(version: 1, isNew: false)
     }
 

@@ -139,11 +139,11 @@ struct CommandCall: Sendable {
 
     private mutating func search(_ candidates: [ChatID], _ shares: [GroupShare]) -> AccountCall.Next
     {
-        let members = command.wantedMembers
+        let (members, isSealed) = (command.creation?.allMembers ?? [], command.creation?.isSealed)
         stage = .search(candidates)
         return .send(
             shares.steps(for: candidates, by: PartitionID.inAccounts) {
-                .partition(.group(among: $0, of: members))
+                .partition(.group(among: $0, of: members, isSealed: isSealed == true))
             })
     }
 

@@ -86,12 +86,12 @@ extension MembershipCommand {
     }
 
     /// The members for which `reuses` looks; none for other commands.
-    var wantedMembers: [UserID] {
+    var creation: CreateGroup? {
         switch self {
         case .createGroup(let group), .app(.createGroup(let group, _, _)),
             .privacy(.createGroup(let group)):
-            group.allMembers
-        default: []
+            group
+        default: nil
         }
     }
 

@@ -8,7 +8,7 @@ public enum PartitionQuery: Hashable, Sendable {
     case progress([Consequence])
     case chats(of: UserID)
     /// The oldest of these chats that is a group of exactly these members, which ascend.
-    case group(among: [ChatID], of: [UserID])
+    case group(among: [ChatID], of: [UserID], isSealed: Bool = false)
     /// Those of these users who have blocked another one.
     case blockers(of: UserID, among: [UserID])
     /// Whether a valid key may act for this user.
@@ -34,8 +34,8 @@ extension MembershipMachine {
         case .facts(let questions): .partition(.facts(questions.map(facts(for:))))
         case .progress(let consequences): .partition(progress(of: consequences))
         case .chats(let user): .partition(.chats(index(of: user).map { users[$0].chats } ?? []))
-        case .group(let candidates, let members):
-            .partition(.group(group(among: candidates, of: members).map(found)))
+        case .group(let candidates, let members, let isSealed):
+            .partition(.group(group(among: candidates, of: members, isSealed: isSealed).map(found)))
         case .blockers(let user, let others):
             .users(others.filter { has(UserBlock(by: $0, user: user)) })
         case .subject(let user, let key): .app(.key(key, subject(user)))
@@ -77,7 +77,8 @@ extension PartitionQuery: ByteCodable {
         case .facts(let questions): writer.write(tag: 1, questions)
         case .progress(let consequences): writer.write(tag: 2, consequences)
         case .chats(let user): writer.write(tag: 3, user)
-        case .group(let chats, let members): writer.write(tag: 4, chats, members)
+        case .group(let chats, let members, let isSealed):
+            writer.write(tag: 4, chats, members, isSealed)
         case .blockers(let user, let others): writer.write(tag: 5, user, others)
         case .subject(let user, let key): writer.write(tag: 6, user, key)
         }

@@ -54,6 +54,10 @@ extension AmendedState: ByteCodable {
 struct AmendmentSummary: Hashable, Sendable {
     var state = AmendedState()
     var reactions = StandingReactions()
+    @Indirect var thread: MessageThread?
+
+    /// About what it takes in a run.
+    var bytesEstimate: Int { reactions.bytesEstimate + (thread?.bytesEstimate ?? 0) }
 
     /// Takes the next amendment of the message.
     mutating func follow(_ record: AmendmentRecord) {
@@ -67,9 +71,13 @@ struct AmendmentSummary: Hashable, Sendable {
 }
 
 extension AmendmentSummary: ByteCodable {
-    func encode(into writer: inout ByteWriter) { writer.write(state, reactions) }
+    func encode(into writer: inout ByteWriter) {
+        writer.write(addition: thread)
+        writer.write(state, reactions)
+    }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
+        thread = try reader.readAddition()
         (state, reactions) = try reader.readFields()
     }
 }

@@ -5,7 +5,7 @@ internal import Settings
 /// Finds what amendments have made of messages of a chat. It keeps the nodes that it has read, so
 /// neighbours share their path.
 struct AmendmentCursor {
-    private let history: ChatHistory
+    let history: ChatHistory
     private var records: RecordCursor
     private var block: [EntryChunk] = []
     /// Only used for look-ups.
@@ -37,6 +37,21 @@ struct AmendmentCursor {
             return summary.reactions.shown(to: reader)
         }
         return try records.summary(of: target, load).reactions.shown(to: reader)
+    }
+
+    mutating func thread(of first: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+        -> MessageThread?
+    {
+        hasAmendments(after: first) ? try summary(of: first, after: first, load)?.thread : nil
+    }
+
+    /// Whether the index has nothing about the message.
+    mutating func isUntouched(_ target: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+        -> Bool
+    {
+        guard hasAmendments(after: target) else { return true }
+        guard try summary(of: target, after: target, load) == nil else { return false }
+        return try records.records(of: target, after: target, load).isEmpty
     }
 
     private func hasAmendments(after seq: SequenceNumber) -> Bool {

@@ -25,7 +25,7 @@ extension AmendmentRecord {
 }
 
 /// What follows from a chat's amendments up to some position. They are numbered from 1, in the
-/// order of their entries.
+/// order of their entries. Each change of a thread counts as one more.
 struct AmendmentPosition: Hashable, Sendable {
     var count: UInt64 = 0
     /// The entry of the last one.
@@ -54,7 +54,7 @@ struct AmendmentPosition: Hashable, Sendable {
     }
 }
 
-/// In a `ChatPosition`. No chat has more amendments than entries, so a higher count says that there
+/// In a `ChatPosition`. No chat has more records than entries, so a higher count says that there
 /// is a tree, and other chats keep the bytes of format 2.
 extension AmendmentPosition {
     func encode(upTo head: SequenceNumber, into writer: inout ByteWriter) {
@@ -69,7 +69,7 @@ extension AmendmentPosition {
 
     init(upTo head: SequenceNumber, from reader: inout ByteReader) throws(DecodeFailure) {
         self.init()
-        count = try reader.readVarint(upTo: 2 * head.rawValue)
+        count = try reader.readVarint(upTo: 3 * head.rawValue)
         guard count > 0 else { return }
         last = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: head.rawValue)))
         seal = try reader.readVarint()

@@ -38,7 +38,7 @@ struct AmendmentTree: Hashable, Sendable {
 
     /// About what it takes in memory without the nodes below.
     var bytesEstimate: Int {
-        MemoryLayout<Self>.stride * children.count + (summary?.reactions.bytesEstimate ?? 0)
+        MemoryLayout<Self>.stride * children.count + (summary?.bytesEstimate ?? 0)
     }
 
     /// - Parameter level: of this node, at least 1.

@@ -19,6 +19,7 @@ struct Amending {
 
     /// Of the message, once the amendment is checked. There is no summary before format 3.
     fileprivate(set) var checked: (author: UserID, summary: AmendmentSummary?)?
+    fileprivate(set) var facts: TargetState.Facts?
 }
 
 extension ChatState {
@@ -48,7 +49,7 @@ extension ChatState {
             newestFormerID = max(newestFormerID, post.clientID.time)
         }
         let entry = post.entry(at: entryTime(at: position.time))
-        append(entry, as: amending, unmentioning: post.extras?.blockers ?? [])
+        append(entry, as: amending, unmentioning: post.extras?.blockers ?? [], rules.expiry)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
         if let seen, let member { effects.append(.marked(seen, left: unread(of: member))) }
@@ -90,6 +91,7 @@ extension ChatState {
         {
             return .adminsOnly
         }
+        if action == .edit, let refusal = refusalOfContent(in: post) { return refusal }
         return refusal(of: post.body, by: member, under: rules)
     }
 
@@ -99,9 +101,11 @@ extension ChatState {
     func check(_ amending: inout Amending, under rules: MessageRules) -> MessageReply? {
         let seq = amending.amendment.target
         guard seq >= amending.lowest, seq <= head else { return .refused(.targetMissing) }
-        let known = entries.contains(seq) ? TargetState(entries.entry(at: seq)) : nil
-        guard var target = known ?? amending.sealed.target else { return .refused(.unreadable) }
+        guard var target = openTarget(at: seq) ?? amending.sealed.target else {
+            return .refused(.unreadable)
+        }
         guard let author = target.author else { return .refused(.targetMissing) }
+        guard target.facts?.isCommit != true else { return .refused(.invalidField("seq")) }
         var summary: AmendmentSummary?
         if amending.isThirdFormat {
             guard let found = self.summary(of: seq, knowing: amending.sealed.index) else {
@@ -117,8 +121,13 @@ extension ChatState {
         } else {
             visitOpenRecords(of: seq) { target.follow($0, for: amending.user) }
         }
-        amending.checked = (author, summary)
+        (amending.checked, amending.facts) = ((author, summary), target.facts)
         return objection(to: amending, of: target, by: author, under: rules)
+    }
+
+    /// Nil if the entry is sealed.
+    func openTarget(at seq: SequenceNumber) -> TargetState? {
+        entries.contains(seq) ? TargetState(entries.entry(at: seq)) : nil
     }
 
     private func objection(
@@ -137,6 +146,11 @@ extension ChatState {
         if target.isDeleted {
             return amendment.action == .delete ? unchanged : .refused(.targetMissing)
         }
+        // An expired message returns if the retention ends before a purge. So it can be deleted.
+        let isRemoval = amendment.action == .delete || amendment.action == .pin(isOn: false)
+        if !isRemoval, rules.expiry.hasEnded(target.facts?.lifetime) {
+            return .refused(.targetMissing)
+        }
         switch amendment.action {
         case .edit, .delete: return nil
         case .react(let emoji, let isOn):
@@ -148,7 +162,8 @@ extension ChatState {
         case .pin(let isOn):
             if isOn, amending.isThirdFormat, rules.erased[author] != nil { return unchanged }
             guard pins.contains(amendment.target) != isOn else { return unchanged }
-            return isOn && pins.count >= Amendment.pinsMaximum ? .refused(.tooManyPins) : nil
+            let isFull = unexpired(pins, rules.expiry).count >= Amendment.pinsMaximum
+            return isOn && isFull ? .refused(.tooManyPins) : nil
         }
     }
 
@@ -159,7 +174,7 @@ extension ChatState {
     }
 
     /// Nil only if the leader has failed to look it up.
-    private func summary(
+    func summary(
         of target: SequenceNumber, knowing sealed: SealedAmendments?
     ) -> AmendmentSummary? {
         do throws(NodePlace) {
@@ -190,22 +205,36 @@ extension ChatState {
     /// Adds the entry of a checked amendment, and changes the index, the pins and the mentions.
     ///
     /// - Parameter blockers: those for whom the mentions of an edit do not count.
-    mutating func append(_ entry: ChatEntry, as amending: Amending, unmentioning blockers: [UserID])
-    {
+    mutating func append(
+        _ entry: ChatEntry, as amending: Amending, unmentioning blockers: [UserID], _ expiry: Expiry
+    ) {
         guard let author = amending.checked?.author, var summary = amending.checked?.summary else {
             return append(entry)
         }
         var entry = entry
         entry.details[0] = .amendment(amending.amendment)
+        let lifetime = amending.facts?.lifetime
+        if entry.kind == .edit, !isPlanted(.editOutlivesMessage) { entry.setLifetime(lifetime) }
+        if entry.kind == .pin, pins.count >= Amendment.pinsMaximum {
+            pins = unexpired(pins, expiry)
+        }
         entries.beginTree()
         append(entry)
         if let record = entries.amendments.last { summary.follow(record) }
         let (target, sealed) = (amending.amendment.target, amending.sealed.index)
         entries.index(summary, of: target, knowing: sealed)
         switch amending.amendment.action {
-        case .edit: followMentions(inEdit: entry, of: summary.state, except: blockers, sealed)
-        case .delete: if !isPlanted(.deletedMentionCounts) { forgetMentions(at: target) }
-        case .pin(isOn: true): authors.note(target, by: author)
+        case .edit:
+            followMentions(inEdit: entry, of: summary.state, except: blockers, sealed)
+            if entry.body?.hasMentions == true { note(lifetime, of: target, expiry) }
+        case .delete:
+            if !isPlanted(.deletedMentionCounts) { forgetMentions(at: target) }
+            if let first = amending.facts?.thread {
+                removeReply(target, from: first, knowing: sealed)
+            }
+        case .pin(isOn: true):
+            authors.note(target, by: author)
+            note(lifetime, of: target, expiry)
         case .pin, .react: break
         }
     }

@@ -10,8 +10,10 @@ struct PresentEntries {
     private let lastAmendment: SequenceNumber
     private let reader: UserID?
     private let first: SequenceNumber
+    /// For a caller that cannot load: it leaves the messages of edits from before format 3 unread.
+    var isMemoryOnly = false
 
-    /// - Parameter reader: nil to leave out the reactions.
+    /// - Parameter reader: nil to leave out the reactions and the replies.
     /// - Parameter first: the first entry that the reader may read.
     init(
         _ history: ChatHistory, to reader: UserID? = nil,
@@ -24,11 +26,37 @@ struct PresentEntries {
         self.first = isPlanted(.editShownToNewcomer) ? .zero : first
     }
 
-    /// Without a reader it loads nothing for an entry that is in memory.
+    /// Without a reader and with `isMemoryOnly`, it loads nothing for an entry that is in memory.
     ///
-    /// - Parameter entry: from an `EntryCursor`, which withholds the texts of erased users.
+    /// - Parameter entry: from an `EntryCursor`, which withholds erased and expired texts.
     mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace) -> ChatEntry {
-        guard entry.seq <= lastAmendment, entry.body != nil else { return entry }
+        guard entry.seq <= lastAmendment else { return entry }
+        var shown = try content(of: entry.kind == .edit ? try dated(entry, load) : entry, load)
+        guard entry.kind == .message, reader != nil,
+            let replies = try amendments.thread(of: entry.seq, load)?.shown(in: amendments.history)
+        else { return shown }
+        shown.details.append(.replies(replies))
+        return shown
+    }
+
+    /// The edit with the end of its message, if that has one.
+    private mutating func dated(_ edit: ChatEntry, _ load: ChunkLoader) throws(SealedPlace)
+        -> ChatEntry
+    {
+        var (dated, lifetime) = (edit, edit.storedLifetime)
+        if lifetime == nil, !edit.isExpired, edits.history.expiry.reachesAll, !isMemoryOnly {
+            let message = try edits.entry(at: edit.message, load)
+            if message.isExpired { return edit.expired }
+            lifetime = message.storedLifetime
+        }
+        dated.setLifetime(lifetime?.end == nil ? nil : lifetime)
+        return dated
+    }
+
+    private mutating func content(of entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace)
+        -> ChatEntry
+    {
+        guard entry.body != nil else { return entry }
         let message = entry.message
         let state = try amendments.state(of: message, after: entry.seq, load)
         if state.isDeleted { return entry.withoutContent }
@@ -47,18 +75,10 @@ struct PresentEntries {
         -> EncodedEntry
     {
         guard entry.seq <= lastAmendment else { return entry }
-        if entry.kind == .message, entry.seq >= first, try isUnchanged(entry.seq, load) {
+        if entry.kind == .message, entry.seq >= first, try amendments.isUntouched(entry.seq, load) {
             return entry
         }
         return EncodedEntry(try show(entry.decoded, load))
-    }
-
-    private mutating func isUnchanged(_ message: SequenceNumber, _ load: ChunkLoader)
-        throws(SealedPlace) -> Bool
-    {
-        guard try amendments.state(of: message, load) == AmendedState() else { return false }
-        guard let reader else { return true }
-        return try amendments.reactions(of: message, to: reader, load).isEmpty
     }
 
     /// A message or an edit with everything that later edits have replaced.
@@ -84,6 +104,7 @@ struct PresentEntries {
         shown.details.removeAll(where: \.followsEdits)
         if let data { shown.details.append(.data(data)) }
         if entry.kind == .edit, !fields.isEmpty { shown.details.append(.replaces(fields)) }
+        if let ciphertext = newest.ciphertext { shown.details.append(.ciphertext(ciphertext)) }
         shown.details += [.edited(newest.seq), .bodyHash(EntryDigest.bodyHash(of: entry))]
         return shown
     }
@@ -121,9 +142,9 @@ extension EntryDetail {
     /// Whether a later edit of the message can change it.
     fileprivate var followsEdits: Bool {
         switch self {
-        case .data, .replaces, .edited, .bodyHash: true
+        case .data, .ciphertext, .replaces, .edited, .bodyHash: true
         case .amendment, .type, .title, .settings, .banned, .silencedUntil, .source, .by, .deleted,
-            .reactions:
+            .reactions, .thread, .streak, .lifetime, .expired, .replies:
             false
         }
     }

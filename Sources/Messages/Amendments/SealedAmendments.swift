@@ -68,6 +68,8 @@ struct AmendmentLookup: Sendable {
     private let targets: [SequenceNumber]
     /// Whether the command needs the mentions of its targets.
     var needsMentions = false
+    /// Whether it also changes the threads in which its targets are replies.
+    var needsThreads = false
 
     /// - Parameter isOpen: whether the newest log of `history` is the open one.
     init(of targets: [SequenceNumber], in history: ChatHistory, isOpen: Bool) {
@@ -89,6 +91,11 @@ struct AmendmentLookup: Sendable {
         for target in targets where target > .zero && bytes < Self.bytesMaximum {
             let isInTree = try addPath(to: target, to: &found, counting: &bytes, &cursor, load)
             guard target <= sealed.head else { continue }
+            var entries = EntryCursor(history)
+            // The open log has the path to the thread of each open reply.
+            if needsThreads, let first = try entries.entry(at: target, load).thread {
+                _ = try addPath(to: first, to: &found, counting: &bytes, &cursor, load)
+            }
             if needsMentions { try addMentions(of: target, to: &found, &cursor, load) }
             guard !isInTree, sealed.amendments.lastRecorded > target,
                 !found.recorded.contains(where: { $0.target == target })

@@ -3,13 +3,28 @@ internal import ChatTypes
 
 /// What decides about one user's amendment of an entry.
 struct TargetState: Hashable, Sendable {
+    /// What expiry, threads and sealed chats need to know of a message.
+    struct Facts: Hashable, Sendable {
+        /// Nil for a commit.
+        let lifetime: Lifetime?
+        /// Of a reply.
+        let thread: SequenceNumber?
+
+        var isCommit: Bool { lifetime == nil }
+    }
+
     /// Nil if the entry is no message.
     let author: UserID?
     private(set) var isDeleted = false
     /// Those that the user has set.
     private(set) var emojis: [Bytes] = []
+    /// Nil in the findings of earlier formats.
+    var facts: Facts?
 
-    init(_ entry: ChatEntry) { author = entry.kind == .message ? entry.from : nil }
+    init(_ entry: ChatEntry) {
+        author = entry.kind == .message ? entry.from : nil
+        facts = Facts(lifetime: entry.lifetime, thread: entry.thread)
+    }
 
     mutating func adopt(_ summary: AmendmentSummary, for user: UserID) {
         (isDeleted, emojis) = (summary.state.isDeleted, summary.reactions.emojis(of: user))
@@ -28,9 +43,13 @@ struct TargetState: Hashable, Sendable {
 }
 
 extension TargetState: ByteCodable {
-    func encode(into writer: inout ByteWriter) { writer.write(author, isDeleted, emojis) }
+    func encode(into writer: inout ByteWriter) {
+        if let facts { writer.write(tag: ByteWriter.additionTag, facts.lifetime, facts.thread) }
+        writer.write(author, isDeleted, emojis)
+    }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
+        if try reader.skipAdditionTag() { facts = try reader.readCase(Facts.init) }
         (author, isDeleted, emojis) = try reader.readFields()
     }
 }
@@ -40,13 +59,16 @@ struct SealedTarget: Sendable {
     let seq: SequenceNumber
     let user: UserID
     let history: ChatHistory
-    /// The amendments that count: the sealed ones. None since format 3, which has a tree.
-    let end: AmendmentPosition
+    /// The amendments that count: the sealed ones. Nil since format 3, which has a tree.
+    let end: AmendmentPosition?
 
     func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
         var entries = EntryCursor(history)
+        var state = TargetState(try entries.stored(at: seq, load).decoded)
+        guard let end else { return state }
+        // Programs of format 2 could not read them.
+        state.facts = nil
         var amendments = RecordCursor(history, asOf: end)
-        var state = TargetState(try entries.entry(at: seq, load))
         for record in try amendments.records(of: seq, after: seq, load).reversed() {
             state.follow(record, for: user)
         }

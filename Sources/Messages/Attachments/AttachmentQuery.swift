@@ -13,12 +13,15 @@ public enum AttachmentQuery: Hashable, Sendable {
     /// first one answers for all that it has. Since format 3, like `uploads`.
     case isShown(AttachmentID, in: [AttachmentPlace], to: UserID)
     case uploads(of: UserID, before: UploadPlace?)
+    /// Answered like `isShown`, for the owner: a place shows the attachment unless it has expired
+    /// there.
+    case isUnexpired(AttachmentID, in: [AttachmentPlace])
 
     var chat: ChatID? {
         switch self {
         case .describe(let id), .bytes(let id, _, _): id.route
         case .isReadable(_, let chat, _): chat
-        case .isShown(_, let places, _): places.first?.chat
+        case .isShown(_, let places, _), .isUnexpired(_, let places): places.first?.chat
         case .uploads(let user, _): user.uploadsRoute
         case .unused: nil
         }
@@ -49,6 +52,7 @@ extension AttachmentQuery: ByteCodable {
         case .unused(let claims): writer.write(tag: 3, claims)
         case .isShown(let id, let places, let user): writer.write(tag: 96, id, places, user)
         case .uploads(let user, let place): writer.write(tag: 97, user, place)
+        case .isUnexpired(let id, let places): writer.write(tag: 98, id, places)
         }
     }
 
@@ -60,6 +64,7 @@ extension AttachmentQuery: ByteCodable {
         case 3: self = .unused(try reader.readList())
         case 96: self = try reader.readCase(Self.isShown)
         case 97: self = try reader.readCase(Self.uploads)
+        case 98: self = try reader.readCase(Self.isUnexpired)
         case let tag: throw reader.unknown("attachment query", tag: tag)
         }
     }

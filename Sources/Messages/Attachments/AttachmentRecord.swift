@@ -65,7 +65,7 @@ struct AttachmentRecord: Sendable {
         return true
     }
 
-    private func isHeld(_ place: AttachmentPlace) -> Bool { holds.contains { $0.place == place } }
+    func isHeld(_ place: AttachmentPlace) -> Bool { holds.contains { $0.place == place } }
 
     mutating func withdraw(_ ticket: HoldTicket) { holds.removeAll { $0.ticket == ticket } }
 

@@ -99,6 +99,15 @@ struct AttachmentTable: Sendable {
         }
     }
 
+    /// Also ends the claim of the upload, which would keep a file for a day. A place with a hold
+    /// stays: a message is on its way there.
+    mutating func release(_ files: ExpiredFiles, seal: UInt64) {
+        for claim in files.claims where records[claim.attachment]?.isHeld(claim.place) == false {
+            let upload = AttachmentClaim(claim.attachment, for: .upload)
+            release([claim, upload], madeBefore: files.order.through, seal: seal)
+        }
+    }
+
     func uploads(of user: UserID, before place: UploadPlace?) -> UploadList {
         let owner = owners[user] ?? Owner()
         let end = place.map(owner.uploads.position(of:)) ?? owner.uploads.count

@@ -2,14 +2,21 @@ internal import Base
 
 /// Which messages of a group have attachments in their present state.
 struct AttachmentUses: Sendable {
-    private struct Message: Sendable {
+    struct Message: Sendable {
         let sender: UserID
         let attachments: [AttachmentID]
+        /// Nil for a message from before format 3, until a retention needs it.
+        var lifetime: Lifetime?
     }
+
+    /// In the `seq` of a message with a lifetime, so that others keep the bytes of format 2.
+    private static let lifetimeBit: UInt64 = 1 << 63
 
     private var messages = BucketedMap<ChatID, SortedMap<SequenceNumber, Message>>()
     /// The same by attachment and chat, ascending.
     private var places = BucketedMap<AttachmentID, SortedMap<ChatID, [SequenceNumber]>>()
+    /// The messages without a lifetime.
+    private(set) var undatedCount = 0
 
     init() {}
 
@@ -21,28 +28,64 @@ struct AttachmentUses: Sendable {
         places[attachment]?[chat]?.last
     }
 
+    /// The same among the messages that have not expired.
+    func newest(of attachment: AttachmentID, in chat: ChatID, _ expiry: Expiry) -> SequenceNumber? {
+        places[attachment]?[chat]?.last { !expiry.hasEnded(messages[chat]?[$0]?.lifetime) }
+    }
+
     /// - Parameter seq: of the message, also if an edit gives it the attachments. So only those who
     ///   can read the message get them.
-    mutating func add(
-        _ attachments: [AttachmentID], by sender: UserID, in chat: ChatID, at seq: SequenceNumber
-    ) {
-        guard !attachments.isEmpty else { return }
+    mutating func add(_ message: Message, in chat: ChatID, at seq: SequenceNumber) {
+        guard !message.attachments.isEmpty else { return }
         if messages[chat] == nil { messages[chat] = SortedMap() }
-        messages.update(chat) { $0[seq] = Message(sender: sender, attachments: attachments) }
-        for attachment in attachments {
+        messages.update(chat) { $0[seq] = message }
+        if message.lifetime == nil { undatedCount += 1 }
+        for attachment in message.attachments {
             if places[attachment] == nil { places[attachment] = SortedMap() }
             places.update(attachment) { $0[chat, default: []].insertInOrder(seq) }
         }
     }
 
-    /// Adds the messages that an import has stored after `head`. The others are repeats.
-    mutating func add(_ batch: EntryImport, _ results: [ImportResult], after head: SequenceNumber) {
-        var newest = head
-        for case (let entry, .stored(let seq)) in zip(batch.entries, results) where seq > newest {
-            newest = seq
-            let ids = entry.body.attachments.compactMap(AttachmentID.init(text:))
-            add(ids, by: entry.from, in: batch.chat, at: seq)
+    /// Some messages without a lifetime, by chat.
+    func undated(limit: Int) -> [(ChatID, [SequenceNumber])] {
+        var (found, left) = ([(ChatID, [SequenceNumber])](), limit)
+        messages.visit { chat, all in
+            let own = Array(all.lazy.filter { $0.value.lifetime == nil }.map(\.key).prefix(left))
+            if !own.isEmpty { found.append((chat, own)) }
+            left -= own.count
+            return left > 0
         }
+        return found
+    }
+
+    mutating func date(_ place: EntryPlace) {
+        guard let message = messages[place.chat]?[place.seq], message.lifetime == nil else {
+            return
+        }
+        messages.update(place.chat) { $0[place.seq]?.lifetime = Lifetime(start: place.time) }
+        undatedCount -= 1
+    }
+
+    /// Returns the claims for which no message remains.
+    mutating func removeAll(where isOver: (Lifetime) -> Bool) -> [AttachmentClaim] {
+        var claims: [AttachmentClaim] = []
+        let before = messages
+        before.visitAll { chat, all in
+            guard all.values.contains(where: { $0.lifetime.map(isOver) == true }) else { return }
+            // Removing the oldest ones one by one would move all others each time.
+            var kept = SortedMap<SequenceNumber, Message>()
+            for (seq, message) in all {
+                guard message.lifetime.map(isOver) == true else {
+                    kept[seq] = message
+                    continue
+                }
+                removePlaces(of: message, in: chat, at: seq)
+                claims += message.attachments.filter { newest(of: $0, in: chat) == nil }
+                    .map { AttachmentClaim($0, for: .messages(of: chat)) }
+            }
+            messages[chat] = kept.isEmpty ? nil : kept
+        }
+        return claims
     }
 
     mutating func remove(_ seq: SequenceNumber, in chat: ChatID) {
@@ -50,6 +93,12 @@ struct AttachmentUses: Sendable {
             return
         }
         if messages[chat]?.isEmpty == true { messages[chat] = nil }
+        if message.lifetime == nil { undatedCount -= 1 }
+        removePlaces(of: message, in: chat, at: seq)
+    }
+
+    private mutating func removePlaces(of message: Message, in chat: ChatID, at seq: SequenceNumber)
+    {
         for attachment in message.attachments {
             places.update(attachment) { chats in
                 chats.update(chat) { $0.removeInOrder(seq) }
@@ -64,9 +113,7 @@ struct AttachmentUses: Sendable {
         var kept = AttachmentUses()
         messages.visitAll { chat, all in
             guard partitions.contains(.of(chat: chat)) else { return }
-            for (seq, message) in all {
-                kept.add(message.attachments, by: message.sender, in: chat, at: seq)
-            }
+            for (seq, message) in all { kept.add(message, in: chat, at: seq) }
         }
         return kept
     }
@@ -98,7 +145,11 @@ extension AttachmentUses: ByteCodable {
         messages.visitAll { chat, all in
             writer.write(chat)
             writer.writeVarint(count: all.count)
-            for (seq, message) in all { writer.write(seq, message.sender, message.attachments) }
+            for (seq, message) in all {
+                let word = seq.rawValue | (message.lifetime == nil ? 0 : Self.lifetimeBit)
+                writer.write(word, message.sender, message.attachments)
+                if let lifetime = message.lifetime { writer.write(lifetime) }
+            }
         }
     }
 
@@ -106,8 +157,10 @@ extension AttachmentUses: ByteCodable {
         for _ in 0..<(try reader.readVarintCount()) {
             let chat: ChatID = try reader.read()
             for _ in 0..<(try reader.readVarintCount()) {
-                let (seq, sender): (SequenceNumber, UserID) = (try reader.read(), try reader.read())
-                add(try reader.readList(), by: sender, in: chat, at: seq)
+                let word = try reader.read(UInt64.self)
+                var message = Message(sender: try reader.read(), attachments: try reader.readList())
+                if word & Self.lifetimeBit != 0 { message.lifetime = try Lifetime(from: &reader) }
+                add(message, in: chat, at: SequenceNumber(word & ~Self.lifetimeBit))
             }
         }
     }

@@ -87,11 +87,9 @@ extension MessageMachine {
             guard isShown(id, in: .messages(of: chat), to: user) else { break }
             return .now(.attachment(.readable))
         case .isShown(let id, let places, let user):
-            if places.contains(where: { isShown(id, in: $0, to: user) }) {
-                return .now(.attachment(.readable))
-            }
-            let others = places.filter { $0.chat.map(isHere) == false }
-            return .now(.attachment(.notShown(elsewhere: others)))
+            return response(about: places) { isShown(id, in: $0, to: user) }
+        case .isUnexpired(let id, let places):
+            return response(about: places) { isUnexpired(AttachmentClaim(id, for: $0)) }
         case .uploads(let user, let place):
             return .now(.attachment(.uploads(attachments.uploads(of: user, before: place))))
         case .unused(let claims): return .now(.attachment(.unused(claims.filter(isUnused))))
@@ -99,16 +97,33 @@ extension MessageMachine {
         return .now(.refused(.attachmentMissing))
     }
 
+    private func response(
+        about places: [AttachmentPlace], where shows: (AttachmentPlace) -> Bool
+    ) -> Response {
+        if places.contains(where: shows) { return .now(.attachment(.readable)) }
+        let others = places.filter { $0.chat.map(isHere) == false }
+        return .now(.attachment(.notShown(elsewhere: others)))
+    }
+
+    /// False for the places of other groups.
+    private func isUnexpired(_ claim: AttachmentClaim) -> Bool {
+        guard let chat = claim.place.chat, isHere(chat) else { return false }
+        guard !claim.place.isPicture, uses.newest(of: claim.attachment, in: chat) != nil else {
+            return chats.erasures.expiredFiles?.claims.contains(claim) != true
+        }
+        return uses.newest(of: claim.attachment, in: chat, chats.expiry) != nil
+    }
+
     /// False for the places of other groups.
     private func isShown(_ id: AttachmentID, in place: AttachmentPlace, to user: UserID) -> Bool {
         guard let chat = place.chat, isHere(chat) else { return false }
         guard !place.isPicture else { return isPicture(id, of: chat) }
-        guard let seq = uses.newest(of: id, in: chat) else { return false }
+        guard let seq = uses.newest(of: id, in: chat, chats.expiry) else { return false }
         return withChat(chat, of: user) { $0.lowestReadable(by: $1) <= seq } == true
     }
 
     /// False for the places of other groups.
-    private func isUnused(_ claim: AttachmentClaim) -> Bool {
+    func isUnused(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard claim.place.isPicture else {
             return uses.newest(of: claim.attachment, in: chat) == nil

@@ -16,18 +16,22 @@ struct Erasures: Sendable {
     /// Whether the next seal is that of a purge.
     private(set) var isPurgeOrdered = false
     private(set) var generation: UInt64 = 0
+    var schedule = ExpirySchedule()
+    /// The leader tells the groups that store them. It has one claim at least.
+    private(set) var expiredFiles: ExpiredFiles?
 
     init() {}
 
     var isEmpty: Bool {
         users.isEmpty && sealed.isEmpty && open.isEmpty && replaced.isEmpty && pendingSince == nil
-            && generation == 0
+            && generation == 0 && schedule.isEmpty
     }
 
     var purge: (any HistoryPurge)? {
         guard generation > 0 else { return nil }
         return MessagePurge(
-            generation: generation, users: users, deleted: sealed, edited: replaced.sealed)
+            generation: generation, users: users, deleted: sealed, edited: replaced.sealed,
+            expiry: Expiry(horizons: schedule.horizons))
     }
 
     /// The notes of all deleted messages in their order. They only grow at the end.
@@ -58,6 +62,18 @@ struct Erasures: Sendable {
     /// Something has ended that no run has, but the files of the log may.
     mutating func noteRemoval(at time: WallTime) { pendingSince = pendingSince ?? time }
 
+    mutating func noteExpired(_ files: ExpiredFiles) {
+        guard !files.claims.isEmpty else { return }
+        expiredFiles = ExpiredFiles((expiredFiles?.claims ?? []) + files.claims, by: files.order)
+    }
+
+    /// Does nothing unless the claims are the last of `expiredFiles`.
+    mutating func forgetFiles(_ claims: [AttachmentClaim]) {
+        guard expiredFiles?.claims.suffix(claims.count) == claims[...] else { return }
+        expiredFiles?.claims.removeLast(claims.count)
+        if expiredFiles?.claims.isEmpty == true { expiredFiles = nil }
+    }
+
     mutating func orderPurge() { isPurgeOrdered = pendingSince != nil }
 
     mutating func seal(_ number: UInt64) {
@@ -76,6 +92,7 @@ extension Erasures: ByteCodable {
         writer.writeList(Array(users)) { $0.write($1.key, $1.value) }
         writer.writeList(Array(sealed)) { $0.write($1.key, $1.value) }
         writer.writeCounted(Bytes(open))
+        if !schedule.isEmpty { writer.write(tag: ByteWriter.additionTag, schedule, expiredFiles) }
         let flags: UInt8 = (isPurgeOrdered ? 1 : 0) | (replaced.isEmpty ? 0 : Self.replacedBit)
         writer.write(pendingSince, flags, generation)
         if !replaced.isEmpty { writer.write(replaced) }
@@ -91,6 +108,7 @@ extension Erasures: ByteCodable {
             sealed[seal] = bytes.detached()
         }
         open = try reader.readCounted().array
+        if try reader.skipAdditionTag() { (schedule, expiredFiles) = try reader.readFields() }
         let flags: UInt8
         (pendingSince, flags, generation) = try reader.readFields()
         try reader.expect(flags <= Self.replacedBit | 1, "flags of erasures")
@@ -101,13 +119,14 @@ extension Erasures: ByteCodable {
 
 extension ChatEntry {
     /// What remains of a deleted message or its edits. The hash keeps the chat's digests right.
+    /// A commit stays whole, because no device could read the messages after it otherwise.
     var withoutContent: ChatEntry {
-        guard body != nil else { return self }
+        guard body != nil, !isCommit else { return self }
         var rest = self
         rest.body = nil
         rest.details.removeAll {
             switch $0 {
-            case .type, .data, .replaces, .bodyHash: true
+            case .type, .data, .ciphertext, .replaces, .bodyHash: true
             default: false
             }
         }

@@ -8,36 +8,45 @@ extension MessageMachine {
         chats.erasures.isPurgeOrdered ? nil : chats.erasures.pendingSince
     }
 
-    /// Notes what the entry of a post, which was just added, means for attachments and purges.
-    mutating func noteContent(of post: Post, at seq: SequenceNumber) {
-        guard let amendment = post.extras?.amendment else { return noteUses(in: post, at: seq) }
-        let target = amendment.target
-        switch amendment.action {
-        case .delete:
-            uses.remove(target, in: post.chat)
-            chats.erasures.noteDeletion(of: target, in: post.chat, at: applied.time)
-        case .edit:
-            if post.extras?.editedFields.contains(.attachments) == true {
-                if !isPlanted(.removedFileShown) { uses.remove(target, in: post.chat) }
-                noteUses(in: post, at: target)
+    /// Notes what an entry that was just added to an open chat means for attachments and purges.
+    mutating func noteContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
+        let (chat, stored) = chats.open[partition].withChat(at: slot) {
+            ($0.chat, $0.entries.encoded(at: seq))
+        }
+        guard stored.plainText == nil else { return }
+        let entry = stored.decoded
+        let target = entry.message
+        switch entry.amendment?.action {
+        case nil:
+            if let lifetime = entry.storedLifetime { noteEnd(of: lifetime) }
+            noteUses(of: entry, in: chat, lasting: entry.lifetime)
+        case .delete?:
+            uses.remove(target, in: chat)
+            chats.erasures.noteDeletion(of: target, in: chat, at: applied.time)
+        case .edit?:
+            if entry.editedFields.contains(.attachments) {
+                if !isPlanted(.removedFileShown) { uses.remove(target, in: chat) }
+                noteUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
             // There is no tree before format 3.
-            let summary = chats.withChat(post.chat) { state, _ in
-                state.entries.tree?.node(at: 0, toward: target)?.summary
-            }
-            guard let state = summary?.state else { return }
-            chats.erasures.noteEdit(of: target, in: post.chat, to: state, at: applied.time)
-        case .react, .pin: break
+            let tree = chats.open[partition].chats[slot].entries.tree
+            guard let state = tree?.node(at: 0, toward: target)?.summary?.state else { return }
+            chats.erasures.noteEdit(of: target, in: chat, to: state, at: applied.time)
+        case .react?, .pin?: break
         }
     }
 
-    /// The message at `seq` has the attachments of `post`.
-    private mutating func noteUses(in post: Post, at seq: SequenceNumber) {
+    /// The entry's message has its attachments.
+    private mutating func noteUses(
+        of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
+    ) {
         if isPlanted(.attachmentUseForgotten) { return }
         // Programs of format 1 keep no such state, and no group has rules while they run.
-        guard hasLoggedRules else { return }
-        let ids = post.body.attachments.compactMap(AttachmentID.init(text:))
-        uses.add(ids, by: post.sender, in: post.chat, at: seq)
+        guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
+        let message = AttachmentUses.Message(
+            sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),
+            lifetime: rules.isThirdFormat ? lifetime : nil)
+        uses.add(message, in: chat, at: entry.message)
     }
 
     mutating func erase(_ user: UserID) {

@@ -3,12 +3,13 @@ internal import ChatTypes
 internal import Settings
 
 /// Replaces the content of deleted messages, of their edits and of erased users by its hash, and
-/// likewise what edits have replaced.
+/// likewise expired messages and what edits have replaced.
 struct MessagePurge: HistoryPurge {
     let generation: UInt64
     let users: SortedMap<UserID, UInt64>
     let deleted: SortedMap<UInt64, Bytes>
     let edited: SortedMap<UInt64, Bytes>
+    let expiry: Expiry
     /// Of both lists; the worker unpacks them at its first step. Only used for look-ups.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
 
@@ -17,10 +18,15 @@ struct MessagePurge: HistoryPurge {
     ) throws(DecodeFailure) -> EntryChunk {
         if targets == nil { targets = try unpack(after: seal) }
         let own = targets?[chunk.chat] ?? [:]
-        guard chunk.chat != chunk.chat.amendmentIndex, !own.isEmpty || !users.isEmpty else {
+        guard chunk.chat != chunk.chat.amendmentIndex,
+            !own.isEmpty || !users.isEmpty || !expiry.horizons.isEmpty
+        else {
             return chunk
         }
         return try chunk.replacingEntries { entry in
+            guard let lifetime = entry.lifetime else { return nil }
+            if expiry.isPurged(lifetime) { return entry.expired }
+            guard entry.body != nil else { return nil }
             let state = own[entry.amendment?.target ?? entry.seq] ?? AmendedState()
             let isErased = users[entry.from].map { $0 <= generation } == true
             return state.isDeleted || isErased

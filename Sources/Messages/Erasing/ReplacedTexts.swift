@@ -72,6 +72,7 @@ extension ChatEntry {
         var rest = self
         rest.keepBodyHash()
         rest.body?.text = Bytes()
+        rest.details.removeAll { if case .ciphertext = $0 { true } else { false } }
         if isReplaced(by: state.mentionsEdit) { rest.body?.mentions = [] }
         if isReplaced(by: state.attachmentsEdit) { rest.body?.attachments = [] }
         if isReplaced(by: state.dataEdit) {

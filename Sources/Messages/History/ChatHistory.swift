@@ -8,6 +8,7 @@ struct ChatHistory: Sendable {
     let older: [EntryLog]
     /// Their texts are withheld.
     let erased: SortedMap<UserID, UInt64>
+    let expiry: Expiry
     /// Only for a planted fault.
     var hidesAmendments = false
 
@@ -44,7 +45,7 @@ struct EntryCursor {
     ) throws(SealedPlace) -> ChatEntry {
         var entry = try stored(at: seq, load).decoded
         if history.erased[entry.from] != nil { entry = entry.withoutContent }
-        return entry
+        return history.expiry.show(entry)
     }
 
     /// The same entry, not decoded.
@@ -52,11 +53,14 @@ struct EntryCursor {
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> EncodedEntry {
         let entry = try stored(at: seq, load)
-        guard !history.erased.isEmpty, history.erased[entry.from] != nil else { return entry }
-        return EncodedEntry(entry.decoded.withoutContent)
+        let isErased = !history.erased.isEmpty && history.erased[entry.from] != nil
+        guard isErased || history.expiry.mayChange(entry) else { return entry }
+        let decoded = entry.decoded
+        return EncodedEntry(history.expiry.show(isErased ? decoded.withoutContent : decoded))
     }
 
-    private mutating func stored(
+    /// Also with a text that is erased or has expired.
+    mutating func stored(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> EncodedEntry {
         if unpacked.contains(seq) { return unpacked.entry(at: seq) }

@@ -9,6 +9,8 @@ struct HeadsReading: EntryReading {
         /// The first entry that the user may read.
         let first: SequenceNumber
         let clearing: ClearingMember?
+        /// The unread mentions that she has not cleared, if some of them may have expired.
+        let mentions: [SequenceNumber]?
     }
 
     /// Clients get previews of long messages, so a page of them has several chats. Its answer must
@@ -51,17 +53,26 @@ struct HeadsReading: EntryReading {
         in chats: borrowing ChatTable, cleared: SequenceNumber = .zero
     ) {
         heads.append(head)
+        let expiry = chats.expiry
         let isClearing = cleared > head.read && head.unread > 0
         let endsWithOther = head.ord > 0 && state.entries.end.lastOther == head.head
         guard
             head.encodedLast == nil || endsWithOther || isClearing
-                || mayBeErased(head, chats.erasures)
+                || mayBeErased(head, chats.erasures) || mayHaveExpired(head, expiry)
         else { return }
+        let mentions = state.members[member].mentions
         sources.append(
             Source(
                 history: chats.history(of: state), first: state.lowestReadable(by: member),
                 clearing: isClearing
-                    ? ClearingMember(member: state.members[member], through: cleared) : nil))
+                    ? ClearingMember(member: state.members[member], through: cleared) : nil,
+                mentions: expiry.isUsed ? mentions.filter { $0 > cleared } : nil))
+    }
+
+    private func mayHaveExpired(_ head: ChatHead, _ expiry: Expiry) -> Bool {
+        guard expiry.isUsed else { return false }
+        return head.encodedLast.map { expiry.mayChange($0) } == true
+            || head.details.map { $0.mentions > 0 || !$0.pins.isEmpty } == true
     }
 
     private func mayBeErased(_ head: ChatHead, _ erasures: borrowing Erasures) -> Bool {
@@ -107,8 +118,13 @@ struct HeadsReading: EntryReading {
             row.unread = UInt64(left.messages)
             row.details?.mentions = left.mentions
         }
-        guard !source.history.erased.isEmpty else { return }
-        // An erasure before format 3 has left the pins of its user's messages in the state.
+        if let mentions = source.mentions {
+            var count: UInt8 = 0
+            for seq in mentions where try !cursor.entry(at: seq, load).isExpired { count += 1 }
+            row.details?.mentions = count
+        }
+        guard !source.history.erased.isEmpty || source.history.expiry.isUsed else { return }
+        // The state has the pins of expired messages, and of those erased before format 3.
         for seq in row.details?.pins ?? [] where try cursor.entry(at: seq, load).body == nil {
             row.details?.pins.removeAll { $0 == seq }
         }

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// One page of a chat's log.
 struct PageReading: EntryReading {
@@ -13,6 +14,7 @@ struct PageReading: EntryReading {
     let limit: UInt16
     /// Whether it passes over all entries that are no messages.
     var isOnlyMessages = false
+    var threads = ThreadFilter.everything
 
     /// Entries in memory are copied sooner than a worker wakes.
     var isQuick: Bool { bounds?.start ?? .max > history.sealedEnd.head.rawValue }
@@ -23,15 +25,18 @@ struct PageReading: EntryReading {
         // Each side has a cursor, so that neither makes the other one load its block again.
         var down = EntryCursor(history)
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
-        var nearest = try position(upTo: middle, in: range, &down, load)
-        if nearest == nil { nearest = try position(after: middle, in: range, &down, load) }
+        guard let order = try order(around: middle, in: range, load) else {
+            return .refused(.invalidField("thread"))
+        }
+        var nearest = try order.position(upTo: middle, &down, load)
+        if nearest == nil { nearest = try order.position(after: middle, &down, load) }
         guard let start = nearest else { return .page(entries: [], head: history.head) }
         var present = PresentEntries(history, to: user, from: first)
         var lower = [try present.show(try down.encoded(at: SequenceNumber(start), load), load)]
         var (up, upper) = (down, [EncodedEntry]())
         var bytesLeft = Self.pageBytesMaximum - Self.weight(of: lower[0])
-        var below = try position(upTo: start - 1, in: range, &down, load)
-        var above = try position(after: start, in: range, &up, load)
+        var below = try order.position(upTo: start - 1, &down, load)
+        var above = try order.position(after: start, &up, load)
         let limit = min(Int(limit), Self.pageEntriesMaximum)
         lower.reserveCapacity(limit)
         // The shorter side grows first, so that the anchor stays in the middle if possible.
@@ -48,10 +53,10 @@ struct PageReading: EntryReading {
             if fits { bytesLeft -= weight }
             if goesDown {
                 if fits { lower.append(entry) }
-                below = fits ? try position(upTo: seq - 1, in: range, &down, load) : nil
+                below = fits ? try order.position(upTo: seq - 1, &down, load) : nil
             } else {
                 if fits { upper.append(entry) }
-                above = fits ? try position(after: seq, in: range, &up, load) : nil
+                above = fits ? try order.position(after: seq, &up, load) : nil
             }
         }
         lower.reverse()
@@ -59,25 +64,22 @@ struct PageReading: EntryReading {
         return .page(entries: lower, head: history.head)
     }
 
-    /// The newest entry of the page's kind at or before `seq`.
-    private func position(
-        upTo seq: UInt64, in range: ClosedRange<UInt64>, _ cursor: inout EntryCursor,
-        _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64? {
-        guard seq >= range.lowerBound else { return nil }
-        guard isOnlyMessages else { return seq }
-        let found = try cursor.lastMessage(upTo: SequenceNumber(seq), load)?.rawValue
-        return found.flatMap { range.contains($0) ? $0 : nil }
-    }
-
-    /// The oldest entry of the page's kind after `seq`.
-    private func position(
-        after seq: UInt64, in range: ClosedRange<UInt64>, _ cursor: inout EntryCursor,
-        _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64? {
-        guard seq < range.upperBound else { return nil }
-        guard isOnlyMessages else { return seq + 1 }
-        return try cursor.firstMessage(after: SequenceNumber(seq), load)?.rawValue
+    /// Nil for a thread that the user cannot read.
+    private func order(
+        around middle: UInt64, in range: ClosedRange<UInt64>, _ load: ChunkLoader
+    ) throws(SealedPlace) -> PageOrder? {
+        var order = PageOrder(range: range, isOnlyMessages: isOnlyMessages)
+        switch threads {
+        case .everything: break
+        case .withoutReplies: order.skipsReplies = true
+        case .replies(let message):
+            guard (first...history.head).contains(message) else { return nil }
+            var index = AmendmentCursor(history)
+            let thread = try index.thread(of: message, load)
+            order.listed =
+                thread?.replies(around: middle, in: range, count: Int(limit), of: history) ?? []
+        }
+        return order
     }
 
     /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.

@@ -3,6 +3,7 @@ internal import Settings
 
 /// Asks for the message that a member's devices should show: the newest unread one after `after`
 /// that is not deleted, and is neither her own nor that of a user whom she has blocked.
+/// Commits do not count, nor replies in the threads of others unless they mention her.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
@@ -67,6 +68,7 @@ struct NoticeReading: EntryReading {
             _ cursor: inout EntryCursor, _ load: ChunkLoader
         ) throws(SealedPlace) -> ChatEntry? {
             var present = PresentEntries(history)
+            var index = AmendmentCursor(history)
             var end = history.head
             while end > wanted.after,
                 let seq = wanted.isMentionsOnly
@@ -75,7 +77,12 @@ struct NoticeReading: EntryReading {
             {
                 end = SequenceNumber(seq.rawValue - 1)
                 let stored = try cursor.entry(at: seq, load)
-                guard wanted.mayRing(stored.from) else { continue }
+                guard wanted.mayRing(stored.from), !stored.isCommit else { continue }
+                if let first = stored.thread, !mentions.contains(seq),
+                    try index.thread(of: first, load)?.hasMessage(of: wanted.user) != true
+                {
+                    continue
+                }
                 let shown =
                     isPlanted(.notificationOfStoredText) ? stored : try present.show(stored, load)
                 if shown.body != nil { return shown }

@@ -9,7 +9,9 @@ extension ChatState {
         knowing findings: Findings
     ) -> MessageReply {
         let before = head
-        var results: [ImportResult] = []
+        var (results, rules) = ([ImportResult](), rules)
+        // Replies and reactions came before their messages expired.
+        rules.expiry.isUsed = false
         for (place, entry) in batch.entries.enumerated() {
             let found = place < findings.imported.count ? findings.imported[place] : .init()
             results.append(
@@ -62,12 +64,20 @@ extension ChatState {
                 isAdmin: true, isThirdFormat: isThirdFormat(under: rules),
                 sealed: (found.target, sealed))
             switch check(&amending, under: rules) {
-            case nil: append(entry, as: amending, unmentioning: [])
+            case nil: append(entry, as: amending, unmentioning: [], rules.expiry)
             case .refused(let refusal)?: return .refused(refusal)
             default: return .refused(.invalidField("on"))
             }
         } else {
-            append(entry)
+            do throws(MessageRefusal) {
+                if let refusal = refusalOfContent(in: post) { throw refusal }
+                let thread = try openThread(
+                    of: imported.extras.thread, from: lowest, knowing: (found.target, sealed),
+                    under: rules)
+                append(message: entry, to: thread, rules.expiry)
+            } catch {
+                return .refused(error)
+            }
         }
         followGroupRules(in: entry)
         if let member {

@@ -28,14 +28,14 @@ struct ImportLookup: Sendable {
     let history: ChatHistory
     let sealed: ChatPosition
     /// As in `SealedTarget`.
-    let amendments: AmendmentPosition
+    let amendments: AmendmentPosition?
 
     var isNeeded: Bool {
         sealed.head > .zero && entries.contains { $0.time <= sealed.time || target(of: $0) != nil }
     }
 
     private func target(of entry: ImportedEntry) -> SequenceNumber? {
-        (entry.extras.amendment?.target).flatMap { $0 > .zero && $0 <= sealed.head ? $0 : nil }
+        entry.extras.target.flatMap { $0 > .zero && $0 <= sealed.head ? $0 : nil }
     }
 
     func run(_ load: ChunkLoader) throws(SealedPlace) -> [Findings.Imported] {

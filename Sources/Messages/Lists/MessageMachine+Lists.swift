@@ -18,10 +18,10 @@ extension MessageMachine {
         let found = list.chats(since: since, before: before, limit: limit + 1)
         var reading = HeadsReading(of: self, list: (found.count, totals(list.totals, as: chats)))
         reading.timeline = timeline?.cursorID ?? .unnamed
-        let rows = kept?.rows ?? HashTable()
+        let (rows, expiry) = (kept?.rows ?? HashTable(), self.chats.expiry)
         for chat in found.prefix(limit) {
             let cleared = chats.cleared.through(in: chat)
-            if let row = rows[chat], cleared <= row.read {
+            if let row = rows[chat], cleared <= row.read, expiry.spares(row) {
                 reading.add(kept: row)
                 continue
             }

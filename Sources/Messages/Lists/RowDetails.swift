@@ -11,7 +11,7 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var others: [UserID]
     /// Only in the answer about one chat.
     public var pins: [SequenceNumber] = []
-    /// Of a group. A list has only the avatar.
+    /// A list has only the avatar, the expiry, and whether the chat is sealed.
     @Indirect public var settings: GroupSettings?
 
     // Only the answer `listIn` carries these, since nodes of format 2 cannot read them.

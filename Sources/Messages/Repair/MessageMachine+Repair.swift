@@ -19,8 +19,9 @@ extension MessageMachine {
             var creation = change
             creation.version = 1
             creation.action = .create(
-                kind: image.kind, history: image.history, title: image.title, members: image.members
-            )
+                kind: image.kind, history: image.history, title: image.title,
+                members: image.members,
+                isSealed: image.settings.isSealed)
             _ = carryOut(creation, into: &effects)
         }
         let partition = ChatTable.partition(of: chat)
@@ -81,11 +82,12 @@ extension ChatState {
         for user in image.members.map(\.user) { steps += rights(of: user, in: image) }
         if !title.utf8.elementsEqual(image.title.utf8) { steps.append(.title(image.title)) }
         var settings = groupRules.first?.settings ?? GroupSettings()
-        let difference = settings.apply(
-            GroupSettings(
-                avatar: image.settings.avatar ?? "", about: image.settings.about ?? "",
-                posting: image.settings.posting ?? .all,
-                slowSeconds: image.settings.slowSeconds ?? 0))
+        var wanted = GroupSettings(
+            avatar: image.settings.avatar ?? "", about: image.settings.about ?? "",
+            posting: image.settings.posting ?? .all, slowSeconds: image.settings.slowSeconds ?? 0)
+        wanted.expireSeconds = image.settings.expireSeconds ?? 0
+        wanted.isSealed = image.settings.isSealed
+        let difference = settings.apply(wanted)
         if difference != GroupSettings() { steps.append(.settings(difference)) }
         return steps
     }

@@ -4,12 +4,13 @@ internal import ChatTypes
 /// A row is a chat without its entries, packed into varints.
 ///
 ///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids,
-///     former members, pins, authors
+///     former members, pins, authors, rare fields
 ///
 /// What a chat list needs comes first.
 extension ChatState {
     /// In the count of pins, so that chats without authors keep the bytes of format 2.
     private static let authorsBit: UInt64 = 1 << 7
+    private static let rareBit: UInt64 = 1 << 8
 
     /// What the totals and updates of a member need.
     struct Summary {
@@ -100,9 +101,11 @@ extension ChatState {
         writer.writeVarint(signed: newestFormerID.milliseconds)
         writer.writeVarint(count: formerMembers.count)
         for user in formerMembers { writer.writeVarint(user.rawValue) }
-        writer.writeVarint(UInt64(pins.count) | (authors.isEmpty ? 0 : Self.authorsBit))
+        let bits = (authors.isEmpty ? 0 : Self.authorsBit) | (storedRare.isEmpty ? 0 : Self.rareBit)
+        writer.writeVarint(UInt64(pins.count) | bits)
         for seq in pins { writer.writeVarint(seq.rawValue) }
         if !authors.isEmpty { writer.write(authors) }
+        if let rare = storedRare.first { writer.write(rare) }
     }
 
     init(row reader: inout ByteReader) throws(DecodeFailure) {
@@ -141,11 +144,13 @@ extension ChatState {
             formerMembers.append(UserID(try reader.readVarint()))
         }
         let word = try reader.readVarint()
-        try reader.expect(word & ~Self.authorsBit <= Amendment.pinsMaximum, "pins of \(chat)")
-        for _ in 0..<word & ~Self.authorsBit {
+        let pinsCount = word & ~(Self.authorsBit | Self.rareBit)
+        try reader.expect(pinsCount <= Amendment.pinsMaximum, "pins of \(chat)")
+        for _ in 0..<pinsCount {
             pins.append(try reader.readPosition(after: .zero, upTo: end.head))
         }
         if word & Self.authorsBit != 0 { authors = try reader.read() }
+        if word & Self.rareBit != 0 { storedRare = [try reader.read()] }
     }
 
     /// The chat after `seal` has taken its entries: what its row unpacks to.
@@ -153,12 +158,14 @@ extension ChatState {
         var chat = self
         var end = entries.end
         if entries.count > 0 { end.seal = seal }
-        if !entries.amendments.isEmpty { end.amendments.seal = seal }
+        if entries.hasIndex { end.amendments.seal = seal }
         chat.entries = EntryLog(after: end)
         chat.index = MessageIndex()
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }
         if !authors.isEmpty {
-            chat.authors = authors.keeping(Set(pins).union(members.lazy.flatMap(\.mentions)))
+            let kept = Set(pins).union(members.lazy.flatMap(\.mentions))
+            chat.authors = authors.keeping(kept)
+            chat.keepLifetimes(of: kept)
         }
         return chat
     }

@@ -20,6 +20,11 @@ struct ChatTable: Sendable {
     private(set) var lastSeal = Seal.none
     var erasures = Erasures()
     var lists = KeptLists()
+    /// What queries judge expiry by. Neither is replicated state.
+    var queryTime = WallTime.zero
+    var retentionSeconds = 0 {
+        didSet { if retentionSeconds != oldValue { lists = KeptLists() } }
+    }
     /// Entries that were added up to this log index are not in memory.
     private(set) var forgottenThrough = LogIndex.zero
     private(set) var rowBytes = 0
@@ -112,6 +117,13 @@ struct ChatTable: Sendable {
 
     // MARK: Reading
 
+    var expiry: Expiry {
+        Expiry(
+            now: queryTime, retentionSeconds: retentionSeconds,
+            horizons: erasures.schedule.horizons,
+            isUsed: retentionSeconds > 0 || !erasures.schedule.isEmpty)
+    }
+
     /// All chats of a partition, ascending.
     func ids(in partition: Int) -> [ChatID] {
         let unpacked = held.map { $0.partitions[partition] } + [open[partition]]
@@ -182,7 +194,8 @@ struct ChatTable: Sendable {
             return nil
         }
         let sealed = ChatHistory(
-            chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users)
+            chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users,
+            expiry: expiry)
         return ReadableChat(history: sealed, first: span.first)
     }
 
@@ -225,7 +238,8 @@ struct ChatTable: Sendable {
             }
         }
         return ChatHistory(
-            chat: state.chat, newest: state.entries, older: older, erased: erasures.users)
+            chat: state.chat, newest: state.entries, older: older, erased: erasures.users,
+            expiry: expiry)
     }
 
     /// Lends the log with an entry that was added after `forgottenThrough`.

@@ -17,6 +17,8 @@ struct ChunkScanner {
     private(set) var milliseconds: Int64 = 0
     private var sender = UserID(0)
     private var id = ClientMessageID(high: 0, low: 0)
+    /// Only of the expired forms.
+    private var bodyHash: UInt64 = 0
     /// Places in the chunk's bytes. Each is empty if the form lacks it.
     private(set) var text = 0..<0
     private(set) var rest = 0..<0
@@ -49,6 +51,10 @@ struct ChunkScanner {
             id = ClientMessageID(
                 high: time << 16 | UInt64(try reader.read(UInt16.self)), low: try reader.read())
         }
+        if form.isExpired {
+            (bodyHash, text, rest) = (try reader.read(), 0..<0, 0..<0)
+            return true
+        }
         text = form == .other ? 0..<0 : try skipCounted()
         rest = form == .plain ? 0..<0 : try skipCounted()
         return true
@@ -62,6 +68,7 @@ struct ChunkScanner {
 
     /// Writes the present entry as `ChatEntry.encodeContent` does, without checking `rest`.
     func writeContent(into writer: inout ByteWriter) {
+        if form.isExpired { return expiredEntry.encodeContent(into: &writer) }
         let maximum = ChatEntry.textOffset + text.count + rest.count + ChatEntry.emptyFieldsBytes
         chunk.bytes.withUnsafeBytes { bytes in
             writer.write(atMost: maximum) { pen in
@@ -80,12 +87,23 @@ struct ChunkScanner {
         }
     }
 
-    /// The present entry. `ord` and `digest` are 0 until the caller sets them.
-    func entry() throws(DecodeFailure) -> ChatEntry {
-        var entry = ChatEntry(
+    private var plainEntry: ChatEntry {
+        ChatEntry(
             seq: seq, ord: 0, time: WallTime(milliseconds: milliseconds), from: sender,
             kind: .message, clientID: id, body: MessageBody(text: chunk.bytes.slice(text)),
             digest: 0)
+    }
+
+    private var expiredEntry: ChatEntry {
+        var entry = plainEntry
+        entry.details = (form == .expiredImport ? [.source(Bytes())] : []) + [.bodyHash(bodyHash)]
+        return entry.expired
+    }
+
+    /// The present entry. `ord` and `digest` are 0 until the caller sets them.
+    func entry() throws(DecodeFailure) -> ChatEntry {
+        if form.isExpired { return expiredEntry }
+        var entry = plainEntry
         guard form != .plain else { return entry }
         var reader = ByteReader(chunk.bytes.slice(rest))
         if form == .other {

@@ -7,8 +7,15 @@ internal import Base
 ///     plain    the id's time less the entry's, the id's other 10 bytes, length, text
 ///     message  the same, then length and bytes of what follows the text in memory
 ///     other    length and bytes of what follows the sender in memory
+///     expired  the id as above, the hash of the content (8 bytes)
 extension EntryChunk {
-    enum Form: UInt8, ByteCodable { case plain = 0, message = 1, other = 2 }
+    enum Form: UInt8, ByteCodable {
+        case plain = 0, message = 1, other = 2
+        /// What a purge leaves of an expired message outside threads. Since format 3.
+        case expired = 3, expiredImport = 4
+
+        var isExpired: Bool { self == .expired || self == .expiredImport }
+    }
 
     /// A chunk ends with the entry that reaches this size. A page unpacks whole chunks.
     private static let bytesMaximum = 2 << 10
@@ -46,13 +53,35 @@ extension EntryChunk {
         previous = time
         writer.writeVarint(ChatEntry.sender(in: content).rawValue)
         guard let text else { return write(counted: ChatEntry.kindOffset...) }
-        let id = ChatEntry.clientID(in: content)
-        writer.writeVarint(signed: id.time.milliseconds &- time)
-        writer.write(UInt16(truncatingIfNeeded: id.high))
-        writer.write(id.low)
+        pack(ChatEntry.clientID(in: content), at: time, into: &writer)
         writer.writeVarint(count: text.count)
         writer.writeRaw(text)
         if form == .message { write(counted: rest) }
+    }
+
+    @inline(__always)
+    private static func pack(_ id: ClientMessageID, at time: Int64, into writer: inout ByteWriter) {
+        writer.writeVarint(signed: id.time.milliseconds &- time)
+        writer.write(UInt16(truncatingIfNeeded: id.high))
+        writer.write(id.low)
+    }
+
+    private static func pack(
+        purged entry: ChatEntry, after previous: Int64, into writer: inout ByteWriter
+    ) {
+        let isShort = entry.isExpired && entry.kind == .message && entry.thread == nil
+        let shortID = isShort ? entry.clientID : nil
+        writer.write(shortID == nil ? Form.other : entry.isImported ? .expiredImport : .expired)
+        writer.writeVarint(signed: entry.time.milliseconds &- previous)
+        writer.writeVarint(entry.from.rawValue)
+        if let shortID {
+            pack(shortID, at: entry.time.milliseconds, into: &writer)
+            return writer.write(EntryDigest.bodyHash(of: entry))
+        }
+        var content = ByteWriter()
+        entry.encodeContent(into: &content)
+        writer.writeVarint(count: content.count - ChatEntry.kindOffset)
+        writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
     }
 
     /// The entry at a known position. Those before it are neither decoded nor hashed.
@@ -68,7 +97,7 @@ extension EntryChunk {
 
     /// The same entries with the same digests, but some with less content.
     ///
-    /// - Parameter purged: what remains of an entry with a body; nil if all of it does.
+    /// - Parameter purged: what remains of an entry; nil if all of it does.
     func replacingEntries(by purged: (ChatEntry) -> ChatEntry?) throws(DecodeFailure) -> EntryChunk
     {
         var (scanner, writer) = (try ChunkScanner(self), ByteWriter(reserving: bytes.count))
@@ -76,18 +105,11 @@ extension EntryChunk {
         while true {
             let (start, before) = (scanner.offset, scanner.milliseconds)
             guard try scanner.advance() else { break }
-            let entry = try scanner.entry()
-            guard entry.body != nil, let rest = purged(entry) else {
+            guard !scanner.form.isExpired, let rest = purged(try scanner.entry()) else {
                 writer.writeRaw(bytes.slice(start..<scanner.offset))
                 continue
             }
-            var content = ByteWriter()
-            rest.encodeContent(into: &content)
-            writer.write(Form.other)
-            writer.writeVarint(signed: scanner.milliseconds &- before)
-            writer.writeVarint(entry.from.rawValue)
-            writer.writeVarint(count: content.count - ChatEntry.kindOffset)
-            writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
+            Self.pack(purged: rest, after: before, into: &writer)
         }
         return EntryChunk(
             chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()

@@ -27,7 +27,7 @@ struct Findings: Sendable {
     var original: Original?
     /// Whether the message that a post follows is sealed.
     var hasPrevious = false
-    /// The message of an amendment, if it is sealed.
+    /// The message of an amendment, or the first one of a thread, if it is sealed.
     @Indirect var target: TargetState?
     @Indirect var amendments: SealedAmendments?
     /// For each entry of an import, or none.
@@ -79,10 +79,16 @@ extension ChatEntry {
         return hasSameBody && from == sent.from && unspelledDetails == sent.unspelledDetails
     }
 
-    /// An entry can have another spelling of its emoji than its post.
+    /// An entry can have another spelling of its emoji than its post, and details that the chat
+    /// has added.
     private var unspelledDetails: [EntryDetail] {
         guard let amendment, case .react(let emoji, let isOn) = amendment.action else {
-            return details
+            return details.filter { detail in
+                switch detail {
+                case .streak, .lifetime: false
+                default: true
+                }
+            }
         }
         let action = Amendment.Action.react(emoji: emoji.withoutVariationSelectors, isOn: isOn)
         return [.amendment(Amendment(action, of: amendment.target))] + Array(details.dropFirst())

@@ -11,7 +11,7 @@ extension MessageMachine {
         switch Self.decode(command) {
         case .post(let post): post.chat
         case .importEntries(let batch): batch.chat
-        case .mark, .change, .moveHook, .attachment, .erase, .purge, nil: nil
+        case .mark, .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: nil
         }
     }
 
@@ -32,7 +32,7 @@ extension MessageMachine {
         case .post(let post):
             plan(post.clientID, of: post, at: now, in: &lookup)
             if let previous = post.follows { plan(previous, of: post, at: now, in: &lookup) }
-            if let target = post.extras?.amendment?.target {
+            if let target = post.extras?.target {
                 plan(target: target, of: post, in: &lookup)
             }
             if let seen = post.seen {
@@ -45,7 +45,8 @@ extension MessageMachine {
                 }
             }
         case .importEntries(let batch): plan(batch, in: &lookup)
-        case .change, .moveHook, .attachment, .erase, .purge, nil: break
+        case .expiry(.tick): return dateLookup
+        case .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: break
         }
         guard lookup.isNeeded else { return nil }
         guard lookup.searches.isEmpty, lookup.imported == nil else { return .reading(lookup) }
@@ -96,12 +97,12 @@ extension MessageMachine {
         chats.withChat(batch.chat) { state, isOpen -> Void? in
             let history = chats.history(of: state)
             let sealed = isOpen ? state.entries.base : state.entries.end
-            let hasTree = state.isThirdFormat(under: rules)
+            let hasTree = state.isThirdFormat(under: rules) || batch.hasThreads
             let search = ImportLookup(
                 entries: batch.entries, history: history, sealed: sealed,
-                amendments: hasTree ? AmendmentPosition() : sealed.amendments)
+                amendments: hasTree ? nil : sealed.amendments)
             if search.isNeeded { lookup.imported = search }
-            let targets = batch.entries.compactMap(\.extras.amendment?.target)
+            let targets = batch.entries.compactMap(\.extras.target)
             let paths = AmendmentLookup(of: targets, in: history, isOpen: isOpen)
             if hasTree, paths.isNeeded { lookup.amendments = [paths] }
             return ()
@@ -118,14 +119,16 @@ extension MessageMachine {
             let history = chats.history(of: state)
             let hasTree = state.isThirdFormat(under: rules) || post.extras?.needsThirdFormat == true
             if target <= sealed.head {
-                let skipsRecords = hasTree || isPlanted(.sealedAmendmentsIgnored)
+                let records = isPlanted(.sealedAmendmentsIgnored) ? .init() : sealed.amendments
                 lookup.target = SealedTarget(
                     seq: target, user: post.sender, history: history,
-                    end: skipsRecords ? AmendmentPosition() : sealed.amendments)
+                    end: hasTree ? nil : records)
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
             let given = post.extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
+            let hasThreads = state.rare.lastReply != nil
+            path.needsThreads = hasThreads && post.extras?.amendment?.action == .delete
             if hasTree, path.isNeeded { lookup.amendments = [path] }
             return ()
         }

@@ -65,7 +65,7 @@ struct MessageSealing: MachineSealing {
             for slot in partition.chats.indices where partition.chats[slot].entries.count > 0 {
                 let chat = partition.chats[slot].chat
                 places.append((chat, number, slot))
-                guard !partition.chats[slot].entries.amendments.isEmpty else { continue }
+                guard partition.chats[slot].entries.hasIndex else { continue }
                 places.append((chat.amendmentIndex, number, slot))
             }
         }

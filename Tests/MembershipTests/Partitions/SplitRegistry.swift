@@ -239,7 +239,7 @@ struct SplitRegistry {
 extension SplitRegistry.DeliveredChat {
     fileprivate mutating func apply(_ change: MembershipChange) {
         state.apply(change)
-        if case .create(let kind, _, _, _, _) = change.action {
+        if case .create(let kind, _, _, _, _, _) = change.action {
             (isDirect, creator) = (kind == .direct, change.actor)
         }
         guard case .mayWrite(let user, let mayWrite) = change.action else { return }

@@ -1,0 +1,28 @@
+import Base
+
+// Bytes that the cluster passes on without reading them. They are never empty.
+extension Fields {
+    func optionalBase64(_ name: StaticString, bytesMaximum: Int = .max) throws(ErrorReport)
+        -> Bytes?
+    {
+        guard let text = try optionalBytes(name) else { return nil }
+        return try Self.decode(base64: text, of: name, bytesMaximum: bytesMaximum)
+    }
+
+    func base64(_ name: StaticString, bytesMaximum: Int = .max) throws(ErrorReport) -> Bytes {
+        try require(name, try optionalBase64(name, bytesMaximum: bytesMaximum))
+    }
+
+    static func decode(
+        base64 text: Bytes, of name: StaticString, bytesMaximum: Int
+    ) throws(ErrorReport) -> Bytes {
+        guard let bytes = Base64.decode(text), !bytes.isEmpty else {
+            throw .invalidField(
+                "\(name)", "must be base64 of at least one byte: with + and /, padded, on one line")
+        }
+        guard bytes.count <= bytesMaximum else {
+            throw .tooLarge("\(name)", bytesCount: bytes.count, maximum: bytesMaximum)
+        }
+        return bytes
+    }
+}

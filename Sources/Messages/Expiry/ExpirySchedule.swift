@@ -1,0 +1,99 @@
+internal import Base
+
+/// When a group must purge expired messages, and how far it has. It keeps nothing for a message.
+struct ExpirySchedule: Sendable {
+    static let dayMilliseconds: Int64 = 86_400_000
+
+    /// For each day on which messages expire that no purge covers: the first and the last time.
+    private var days = SortedMap<Int64, ClosedRange<WallTime>>()
+    /// The oldest first. One that a later horizon includes is dropped, so one or two remain.
+    private(set) var horizons: [ExpiryHorizon] = []
+    /// The retention at the last command, and since when it has had this value.
+    private(set) var retentionSeconds = 0
+    private var retentionSince = WallTime.zero
+    /// The log time before a jump of more than a day. Purges wait while it is set.
+    private(set) var jumpedFrom: WallTime?
+    /// For the next seal.
+    private var order: ExpiryOrder?
+
+    init() {}
+
+    /// Whether messages will expire, or have expired and wait for a purge.
+    var isActive: Bool { !days.isEmpty || retentionSeconds > 0 }
+
+    var isEmpty: Bool { !isActive && horizons.isEmpty && order == nil }
+
+    /// Call it before each command while the schedule is active or there is a retention.
+    mutating func follow(from before: WallTime, to now: WallTime, retentionSeconds seconds: Int) {
+        let start = jumpedFrom ?? before
+        let isFar = now > start.advanced(byMilliseconds: Self.dayMilliseconds)
+        // A correction of log time ends the wait.
+        jumpedFrom = isActive && isFar ? start : nil
+        if seconds != retentionSeconds { (retentionSeconds, retentionSince) = (seconds, now) }
+        if !isActive { jumpedFrom = nil }
+    }
+
+    /// The operator says that the clocks are right.
+    mutating func acceptTime() { jumpedFrom = nil }
+
+    /// Something expires at this time.
+    mutating func note(end: WallTime) {
+        let day = end.milliseconds / Self.dayMilliseconds
+        let known = days[day] ?? end...end
+        days[day] = min(known.lowerBound, end)...max(known.upperBound, end)
+    }
+
+    /// No message that needs a purge expires before this time; nil if there is none.
+    ///
+    /// - Parameter newest: no message of the group is younger.
+    func firstEnd(upTo newest: WallTime) -> WallTime? {
+        let own = days.first?.value.lowerBound
+        let purged = horizons.last?.sentThrough ?? .distantPast
+        guard retentionSeconds > 0, purged < newest else { return own }
+        let retained = max(purged.advanced(bySeconds: retentionSeconds), retentionSince)
+        return min(own ?? retained, retained)
+    }
+
+    /// Returns false if the next seal has no expired messages to destroy, or must not do so.
+    mutating func take(_ wanted: ExpiryOrder, at now: WallTime) -> Bool {
+        let isDue = days.first.map { $0.value.lowerBound <= min(wanted.through, now) } == true
+        guard jumpedFrom == nil, isDue || retentionSeconds > 0 else { return false }
+        if order?.isByOperator != true || wanted.isByOperator { order = wanted }
+        return true
+    }
+
+    /// Makes a horizon of the order, if there is one, and returns that order.
+    mutating func seal(_ number: UInt64, at now: WallTime) -> ExpiryOrder? {
+        guard var order = order.take(), jumpedFrom == nil else { return nil }
+        order.through = min(order.through, now)
+        let time = order.through
+        let isSettled =
+            order.graceSeconds.map { retentionSince.advanced(bySeconds: Int($0)) <= time } ?? true
+        let sent: WallTime =
+            retentionSeconds > 0 && isSettled
+            ? time.advanced(bySeconds: -retentionSeconds) : .distantPast
+        horizons.removeAll { $0.endedThrough <= time && $0.sentThrough <= sent }
+        horizons.append(ExpiryHorizon(seal: number, endedThrough: time, sentThrough: sent))
+        days.removePrefix { _, ends in ends.upperBound <= time }
+        if let (day, ends) = days.first, ends.lowerBound <= time {
+            days[day] = time.advanced(byMilliseconds: 1)...ends.upperBound
+        }
+        return order
+    }
+}
+
+extension ExpirySchedule: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(list: days.values.flatMap { [$0.lowerBound, $0.upperBound] })
+        writer.write(horizons, jumpedFrom, order)
+        writer.writeVarint(count: retentionSeconds)
+        if retentionSeconds > 0 { writer.write(retentionSince) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        for end in try reader.readList() as [WallTime] { note(end: end) }
+        (horizons, jumpedFrom, order) = try reader.readFields()
+        retentionSeconds = Int(try reader.readVarint(upTo: UInt64(Int.max)))
+        if retentionSeconds > 0 { retentionSince = try reader.read() }
+    }
+}

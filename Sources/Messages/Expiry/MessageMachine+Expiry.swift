@@ -1,0 +1,121 @@
+public import Base
+internal import Settings
+
+extension MessageMachine {
+    /// Of files, or of messages with files, in one command.
+    private static let expiryBatchMaximum = 2_048
+
+    public mutating func setQueryTime(_ time: WallTime) {
+        chats.queryTime = isPlanted(.expiryJudgedByLogTime) ? applied.time : time
+    }
+
+    // MARK: What the leader and the operator must know
+
+    /// The log time before a jump, while purges of expired messages wait for the operator.
+    public var timeBeforeJump: WallTime? { chats.erasures.schedule.jumpedFrom }
+
+    /// The earliest time at which a message expires that no ordered purge covers. Nil while such
+    /// purges wait.
+    public var firstUnpurgedExpiry: WallTime? {
+        guard timeBeforeJump == nil, !chats.erasures.isPurgeOrdered else { return nil }
+        return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
+    }
+
+    /// Whether the group needs `ExpiryCommand.tick`.
+    public func wantsTick(at now: WallTime) -> Bool {
+        let schedule = chats.erasures.schedule
+        guard schedule.retentionSeconds == chats.retentionSeconds, !needsDates else { return true }
+        let hour = now.advanced(bySeconds: -3_600)...now.advanced(bySeconds: 3_600)
+        return schedule.isActive && !hour.contains(applied.time)
+    }
+
+    /// Some of the files whose messages a purge has destroyed, and those of them that their chats
+    /// have not used again since.
+    public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
+        guard let files = chats.erasures.expiredFiles else { return nil }
+        let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
+        return (listed, ExpiredFiles(listed.filter(isUnused), by: files.order))
+    }
+
+    // MARK: Commands
+
+    mutating func carryOut(_ command: ExpiryCommand) {
+        switch command {
+        case .tick: break
+        case .purge(let order):
+            if chats.erasures.schedule.take(order, at: applied.time) {
+                chats.erasures.noteRemoval(at: applied.time)
+            }
+            chats.erasures.orderPurge()
+        case .acceptTime: chats.erasures.schedule.acceptTime()
+        case .date(let messages):
+            for message in messages {
+                uses.date(message)
+                // A purge may have passed the message while its files had no date.
+                noteEnd(of: Lifetime(start: message.time))
+            }
+        case .releaseFiles(let files): release(files)
+        case .forgetFiles(let claims): chats.erasures.forgetFiles(claims)
+        }
+    }
+
+    /// Plans the purge of a message. Those that only the retention ends need no note, unless they
+    /// are older than the last purge.
+    mutating func noteEnd(of lifetime: Lifetime) {
+        if let end = lifetime.end { chats.erasures.schedule.note(end: end) }
+        if chats.erasures.schedule.horizons.contains(where: { lifetime.start <= $0.sentThrough }) {
+            chats.erasures.schedule.note(end: applied.time)
+        }
+    }
+
+    /// Makes the seal the purge of expired messages that was ordered, if one was.
+    mutating func expire(bySeal number: UInt64) {
+        guard let order = chats.erasures.schedule.seal(number, at: applied.time) else { return }
+        let claims = uses.removeAll(where: chats.expiry.isPurged)
+        chats.erasures.noteExpired(ExpiredFiles(claims, by: order))
+    }
+
+    private mutating func release(_ files: ExpiredFiles) {
+        let before = attachments.records.count
+        attachments.release(files, seal: lastSeal.number + 1)
+        guard attachments.records.count < before else { return }
+        // The files of the log may still have the bytes, and only a purge replaces those.
+        guard files.order.isByOperator else {
+            return chats.erasures.schedule.note(end: applied.time)
+        }
+        chats.erasures.noteRemoval(at: applied.time)
+        chats.erasures.orderPurge()
+    }
+
+    // MARK: Files from before format 3
+
+    var needsDates: Bool { chats.retentionSeconds > 0 && uses.undatedCount > 0 }
+
+    /// Nil unless a `tick` should become `date`.
+    var dateLookup: MachineResponse? {
+        guard needsDates else { return nil }
+        let sources = uses.undated(limit: Self.expiryBatchMaximum).compactMap { chat, messages in
+            chats.withChat(chat) { state, _ in (chats.history(of: state), messages) }
+        }
+        return .reading(DateLookup(sources: sources))
+    }
+}
+
+/// Reads the times of messages, and makes the command that gives them to all replicas.
+private struct DateLookup: HistoryReading {
+    let sources: [(history: ChatHistory, messages: [SequenceNumber])]
+
+    var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
+
+    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+        var found: [EntryPlace] = []
+        for (history, messages) in sources {
+            var cursor = EntryCursor(history)
+            for seq in messages {
+                let time = try cursor.time(at: seq, load)
+                found.append(EntryPlace(time: time, chat: history.chat, seq: seq))
+            }
+        }
+        return MessageCommand.expiry(.date(found)).encoded()
+    }
+}

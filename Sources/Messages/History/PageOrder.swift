@@ -1,0 +1,63 @@
+internal import Base
+
+/// Steps from one entry of a page to the next, past those that the page leaves out.
+struct PageOrder {
+    let range: ClosedRange<UInt64>
+    let isOnlyMessages: Bool
+    var skipsReplies = false
+    /// For the page of a thread: all entries that it may have, ascending.
+    var listed: [UInt64]?
+
+    /// The newest entry of the page's kind at or before `seq`.
+    @inline(__always)
+    func position(
+        upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> UInt64? {
+        guard seq >= range.lowerBound else { return nil }
+        if let listed { return listed[..<listed.indices.lowerBound { listed[$0] <= seq }].last }
+        guard isOnlyMessages || skipsReplies else { return seq }
+        let found = try last(upTo: seq, &cursor, load)
+        return range.contains(found) ? found : nil
+    }
+
+    /// The oldest entry of the page's kind after `seq`.
+    @inline(__always)
+    func position(
+        after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> UInt64? {
+        guard seq < range.upperBound else { return nil }
+        if let listed { return listed[listed.indices.lowerBound { listed[$0] <= seq }...].first }
+        if skipsReplies { return try firstOutsideThreads(after: seq, &cursor, load) }
+        guard isOnlyMessages else { return seq + 1 }
+        return try cursor.firstMessage(after: SequenceNumber(seq), load)?.rawValue
+    }
+
+    /// 0 if there is none. It ignores `range`.
+    private func last(
+        upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> UInt64 {
+        var found = SequenceNumber(seq)
+        if isOnlyMessages { found = try cursor.lastMessage(upTo: found, load) ?? .zero }
+        guard skipsReplies, found > .zero, let streak = try cursor.stored(at: found, load).streak
+        else { return found.rawValue }
+        let start = min(found, isOnlyMessages ? streak.ofMessages : streak.ofEntries).rawValue
+        guard start > 1 else { return 0 }
+        guard isOnlyMessages else { return start - 1 }
+        return try cursor.lastMessage(upTo: SequenceNumber(start - 1), load)?.rawValue ?? 0
+    }
+
+    /// Streaks point only backwards. So it looks back from places that lie ever further ahead, and
+    /// passes n replies in about 2 log n steps.
+    private func firstOutsideThreads(
+        after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> UInt64? {
+        // No entry of the page lies after `seq` up to `low`.
+        var (low, step, nearest): (UInt64, UInt64, UInt64?) = (seq, 1, nil)
+        while low < nearest.map({ $0 - 1 }) ?? range.upperBound {
+            let probe = nearest.map { low + ($0 - low) / 2 } ?? min(low + step, range.upperBound)
+            let found = try last(upTo: probe, &cursor, load)
+            if found > low { nearest = found } else { (low, step) = (probe, step &* 2) }
+        }
+        return nearest
+    }
+}

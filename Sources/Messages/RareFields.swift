@@ -1,0 +1,54 @@
+internal import Base
+
+/// The parts of a row that only chats with threads, commits or expiry have. Since format 3.
+struct RareFields: Sendable {
+    var lastReply: LastReply?
+    var commits = Commits()
+    /// Of the messages that will expire, and are pinned or count as mentions. It can have further
+    /// messages until the next seal.
+    var lifetimes = SortedMap<SequenceNumber, Lifetime>()
+
+    init() {}
+}
+
+extension RareFields: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(lastReply, commits)
+        writer.writeList(Array(lifetimes)) { $0.write($1.key, $1.value) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (lastReply, commits) = try reader.readFields()
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            let (seq, lifetime): (SequenceNumber, Lifetime) = try reader.readFields()
+            lifetimes[seq] = lifetime
+        }
+    }
+}
+
+extension ChatState {
+    var rare: RareFields {
+        get { storedRare.first ?? RareFields() }
+        _modify {
+            if storedRare.isEmpty { storedRare = [RareFields()] }
+            yield &storedRare[0]
+        }
+    }
+
+    /// The message at `seq` was pinned, or mentions somebody.
+    mutating func note(_ lifetime: Lifetime?, of seq: SequenceNumber, _ expiry: Expiry) {
+        if let lifetime, expiry.end(of: lifetime) != nil { rare.lifetimes[seq] = lifetime }
+    }
+
+    /// Those of some pins or mentions that are not known to have expired. It reads no entry.
+    func unexpired(_ messages: [SequenceNumber], _ expiry: Expiry) -> [SequenceNumber] {
+        guard let lifetimes = storedRare.first?.lifetimes else { return messages }
+        return messages.filter { !expiry.hasEnded(lifetimes[$0]) }
+    }
+
+    mutating func keepLifetimes(of kept: Set<SequenceNumber>) {
+        guard let all = storedRare.first?.lifetimes, !all.isEmpty else { return }
+        rare.lifetimes = SortedMap()
+        for (seq, lifetime) in all where kept.contains(seq) { rare.lifetimes[seq] = lifetime }
+    }
+}

@@ -1,0 +1,204 @@
+internal import Base
+internal import ChatTypes
+internal import Settings
+
+/// The replies to one message that are not deleted. The index has it in that message's summary.
+///
+/// It knows the author and the lifetime of each reply, at some 8 bytes. So it counts them in their
+/// present state without reading one.
+struct MessageThread: Hashable, Sendable {
+    struct Reply: Sendable {
+        let seq: SequenceNumber
+        let author: UserID
+        let lifetime: Lifetime
+    }
+
+    /// Consecutive replies. Adding one or reading a page unpacks only the pieces concerned.
+    private struct Piece: Hashable, Sendable {
+        static let repliesMaximum = 32
+
+        let last: SequenceNumber
+        let bytes: Bytes
+    }
+
+    private struct Author: Hashable, Sendable {
+        let user: UserID
+        var count = 0
+    }
+
+    /// The author of the first message.
+    private let starter: UserID
+    /// In the order of their first replies. They stay when these are deleted.
+    private var authors: [Author] = []
+    /// Ascending.
+    private var pieces: [Piece] = []
+    /// Whether a reply has had more of a lifetime than its time.
+    private var hasLifetimes = false
+
+    init(startedBy starter: UserID) { self.starter = starter }
+
+    var count: Int { authors.reduce(0) { $0 + $1.count } }
+
+    var isFull: Bool { max(count, authors.count) >= Replies.countMaximum }
+
+    var bytesEstimate: Int { pieces.reduce(16 * authors.count) { $0 + $1.bytes.count } }
+
+    func hasMessage(of user: UserID) -> Bool {
+        user == starter || authors.contains { $0.user == user }
+    }
+
+    // MARK: Changing
+
+    mutating func add(_ reply: Reply) {
+        let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
+        if author == authors.count { authors.append(Author(user: reply.author)) }
+        authors[author].count += 1
+        if reply.lifetime != Lifetime(start: reply.lifetime.start) { hasLifetimes = true }
+        var replies = pieces.last.map(Self.unpack) ?? []
+        if replies.count < Piece.repliesMaximum { _ = pieces.popLast() } else { replies = [] }
+        pieces += Self.pack(replies + [reply])
+    }
+
+    mutating func remove(_ seq: SequenceNumber) {
+        let piece = pieces.indices.lowerBound { pieces[$0].last < seq }
+        var replies = piece < pieces.count ? Self.unpack(pieces[piece]) : []
+        guard let place = replies.firstIndex(where: { $0.seq == seq }) else { return }
+        let user = replies.remove(at: place).author
+        pieces.replaceSubrange(piece...piece, with: Self.pack(replies))
+        guard !isPlanted(.deletedReplyCounts),
+            let author = authors.firstIndex(where: { $0.user == user && $0.count > 0 })
+        else { return }
+        authors[author].count -= 1
+    }
+
+    // MARK: Reading
+
+    /// Nil if no reply is left.
+    func shown(in history: ChatHistory) -> Replies? {
+        var (users, count, last) = (
+            authors.filter { $0.count > 0 }.map(\.user), count, pieces.last?.last
+        )
+        let oldest = history.expiry.reachesAll ? pieces.first.map(Self.unpack)?.first : nil
+        if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
+            || users.contains(where: { history.erased[$0] != nil })
+        {
+            let present = pieces.flatMap(Self.unpack).filter(history.isPresent)
+            // Only used for look-ups.
+            let remaining = Set(present.lazy.map(\.author))
+            (users, count, last) = (
+                users.filter(remaining.contains), present.count, present.last?.seq
+            )
+        }
+        return last.map {
+            Replies(
+                count: UInt64(count), last: $0, users: Array(users.prefix(Replies.usersMaximum)))
+        }
+    }
+
+    /// The present replies in `range`, ascending: at least the `count` nearest on each side of
+    /// `middle`, as far as there are so many.
+    func replies(
+        around middle: UInt64, in range: ClosedRange<UInt64>, count: Int, of history: ChatHistory
+    ) -> [UInt64] {
+        func present(in piece: Int) -> [UInt64] {
+            Self.unpack(pieces[piece]).compactMap {
+                range.contains($0.seq.rawValue) && history.isPresent($0) ? $0.seq.rawValue : nil
+            }
+        }
+        let center = pieces.indices.lowerBound { pieces[$0].last.rawValue < middle }
+        var (lower, upper) = ([UInt64](), [UInt64]())
+        for piece in (0..<center).reversed() {
+            guard lower.count < count, range.contains(pieces[piece].last.rawValue) else { break }
+            lower = present(in: piece) + lower
+        }
+        for piece in center..<pieces.count {
+            upper += present(in: piece)
+            guard upper.count < count + Piece.repliesMaximum,
+                pieces[piece].last.rawValue < range.upperBound
+            else { break }
+        }
+        return lower + upper
+    }
+}
+
+extension ChatHistory {
+    fileprivate func isPresent(_ reply: MessageThread.Reply) -> Bool {
+        erased[reply.author] == nil && !expiry.hasEnded(reply.lifetime)
+    }
+}
+
+/// A piece has five varints for each reply: its `seq` and its time less those of the reply before,
+/// its author, and the other two numbers of its lifetime.
+extension MessageThread: ByteCodable {
+    /// One piece, or none for no replies.
+    private static func pack(_ replies: [Reply]) -> [Piece] {
+        var writer = ByteWriter(reserving: 12 * replies.count)
+        var (seq, time): (UInt64, Int64) = (0, 0)
+        for reply in replies {
+            writer.writeVarint(reply.seq.rawValue &- seq)
+            writer.writeVarint(signed: reply.lifetime.start.milliseconds &- time)
+            writer.writeVarint(reply.author.rawValue)
+            writer.writeVarint(reply.lifetime.packedEnd)
+            writer.writeVarint(reply.lifetime.sparedThrough)
+            (seq, time) = (reply.seq.rawValue, reply.lifetime.start.milliseconds)
+        }
+        return replies.isEmpty ? [] : [Piece(last: SequenceNumber(seq), bytes: writer.take())]
+    }
+
+    private static func unpack(_ piece: Piece) -> [Reply] {
+        var (reader, replies) = (ByteReader(piece.bytes), [Reply]())
+        var (seq, time): (UInt64, Int64) = (0, 0)
+        replies.reserveCapacity(Piece.repliesMaximum)
+        do throws(DecodeFailure) {
+            while !reader.isAtEnd {
+                seq &+= try reader.readVarint()
+                time &+= try reader.readSignedVarint()
+                let author = UserID(try reader.readVarint())
+                let lifetime = Lifetime(
+                    start: WallTime(milliseconds: time), packedEnd: try reader.readVarint(),
+                    sparedThrough: try reader.readVarint())
+                replies.append(Reply(seq: SequenceNumber(seq), author: author, lifetime: lifetime))
+            }
+        } catch {
+            unreachable("the replies up to \(piece.last) match their hash, but: \(error)")
+        }
+        return replies
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.writeVarint(starter.rawValue)
+        writer.write(hasLifetimes)
+        writer.writeVarint(count: authors.count)
+        for author in authors {
+            writer.writeVarint(author.user.rawValue)
+            writer.writeVarint(count: author.count)
+        }
+        var list = ByteWriter()
+        for piece in pieces {
+            list.writeVarint(piece.last.rawValue)
+            list.writeVarint(count: piece.bytes.count)
+            list.writeRaw(piece.bytes)
+        }
+        // The hash lets a reader trust the pieces without unpacking them all.
+        let bytes = list.take()
+        writer.write(bytes, XXH64.hash(bytes))
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        starter = UserID(try reader.readVarint())
+        hasLifetimes = try reader.readBool()
+        for _ in 0..<(try reader.readVarintCount()) {
+            let user = UserID(try reader.readVarint())
+            let count = try reader.readVarint(upTo: UInt64(Replies.countMaximum))
+            authors.append(Author(user: user, count: Int(count)))
+        }
+        let (bytes, hash): (Bytes, UInt64) = try reader.readFields()
+        try reader.expect(XXH64.hash(bytes) == hash, "the replies of a thread")
+        // The bytes are a part of a snapshot or a block, which this must not keep alive.
+        var list = ByteReader(bytes.detached())
+        while !list.isAtEnd {
+            let last = SequenceNumber(try list.readVarint())
+            pieces.append(Piece(last: last, bytes: try list.readRaw(try list.readVarintCount())))
+        }
+    }
+}
