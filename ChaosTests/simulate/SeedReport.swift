@@ -9,9 +9,11 @@ struct SeedReport {
     let numbers: String
     let tail: [String]
     var growth: [GrowthCase] = []
+    var checked: [CheckedCase: Int] = [:]
 
     init(_ result: SimulationResult) {
         growth = result.growth
+        checked = result.checked
         violations = result.violations
         traceHash = result.traceHash
         tail = result.tail

@@ -27,6 +27,8 @@ struct Supervisor {
     private var eventsCount: Int64 = 0
     /// How often the seeds that passed reached each case of growth, by its name; only for lookups.
     private var reached: [String: Int] = [:]
+    /// The same for each `CheckedCase`.
+    private var checked: [String: Int] = [:]
     private let began: timespec
     private let workersCount: UInt64
 
@@ -95,6 +97,10 @@ struct Supervisor {
             workers[index].isSeedDone = true
             count(line.split(separator: " ").dropFirst(2).compactMap { Int64($0) })
         case "reached": reached[String(words[words.count - 1]), default: 0] += 1
+        case "checked":
+            for pair in line.split(separator: " ").dropFirst(2).map({ $0.split(separator: "=") }) {
+                checked[String(pair[0]), default: 0] += Int(pair[1]) ?? 0
+            }
         case "bad": note(seed, words.count > 2 ? String(words[2]) : "")
         case "tail": note(seed, "  | " + (words.count > 2 ? String(words[2]) : ""))
         case "end": workers[index].isSeedDone = true
@@ -146,6 +152,10 @@ struct Supervisor {
         if !reached.isEmpty {
             let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
             print("reached: " + counts.joined(separator: ", "))
+        }
+        if !checked.isEmpty {
+            let counts = CheckedCase.allCases.map { "\($0) \(checked[$0.rawValue] ?? 0)" }
+            print("checked: " + counts.joined(separator: ", "))
         }
         let seconds = max(0.001, Self.seconds(from: began, to: Self.now()))
         let runs = options.isOnce ? "once" : "twice"

@@ -41,6 +41,10 @@ struct Worker {
             return false
         }
         for reached in result.growth { report("reached \(seed) \(reached.name)") }
+        if !result.checked.isEmpty {
+            let counts = CheckedCase.allCases.map { "\($0)=\(result.checked[$0] ?? 0)" }
+            report("checked \(seed) " + counts.joined(separator: " "))
+        }
         report("good \(seed) \(result.numbers) \(result.traceHash)")
         return true
     }

@@ -29,6 +29,8 @@ public struct FaultPlan: Sendable {
     public var accountSplits = 0
     /// Further users, who act one after the other and check the effect of each answered call.
     public var acquaintances = 0
+    /// Whether three further users try expiry, threads and a sealed chat.
+    public var hasCorrespondents = false
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0

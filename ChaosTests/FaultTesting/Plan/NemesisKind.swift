@@ -102,6 +102,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case largeFramesLost
     /// One node stays away, and must then catch up over slow links while clients write.
     case fallBehind
+    /// One wall clock is seconds to days ahead for a while. It is the same one throughout a run.
+    case oneClockAhead
 
     // MARK: Only on real processes
 
@@ -161,7 +163,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
             .logStall, .stayAway, .loseQuorum, .logInWithoutQuorum, .crashTwice, .secondProcess,
             .backUp, .harmRun,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
-            .fallBehind,
+            .fallBehind, .oneClockAhead,
         ].contains($0)
     }
 }

@@ -40,6 +40,9 @@ public struct PlanKey: Sendable {
         PlanKey(
             "acquaintances", .count(\.acquaintances, 0...16),
             "further users, who check the effect of each call"),
+        PlanKey(
+            "correspondents", .flag(\.hasCorrespondents),
+            "further users, who try expiry, threads and a sealed chat"),
         PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
         PlanKey(
             "nodeChanges", .count(\.nodeChanges, 0...200),

@@ -51,7 +51,7 @@ public struct Workload: Sendable {
 
     public init(plan: FaultPlan, nemeses: [NemesisKind], chance: Chance) {
         hasSteadyClocks = !(nemeses + plan.steps.map(\.kind)).contains {
-            $0 == .wallJump || $0 == .weekPasses || $0 == .clocksAhead
+            $0 == .wallJump || $0 == .weekPasses || $0 == .clocksAhead || $0 == .oneClockAhead
         }
         history.hasEarlierNodes = (nemeses + plan.steps.map(\.kind)).contains(.upgrade)
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond

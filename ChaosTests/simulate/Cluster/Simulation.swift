@@ -20,8 +20,10 @@ public struct Simulation: Sendable {
     var nemesis: Nemesis
     private var growth: GrowthOperator
     var phase = Phase.faults
-    /// Keeps the run from reading and checking while acquaintances are in a call.
+    /// Keeps the run from reading and checking while a `Caller` is at work.
     var isHeld = false
+    /// Only for lookups.
+    var checked: [CheckedCase: Int] = [:]
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
     private var phaseBegan = WorldTime.start
@@ -78,6 +80,7 @@ public struct Simulation: Sendable {
             let circle = perform(Acquaintances(self))
             (people, gone) = (circle.people, circle.gone)
         }
+        if plan.hasCorrespondents { perform(Correspondents(self)) }
         while phase != .done, !hasViolations, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }
@@ -288,7 +291,7 @@ public struct Simulation: Sendable {
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
             electionsCount: cluster.raft.elections.electionsCount,
-            coordination: coordination.counts, growth: cluster.growth.cases,
+            coordination: coordination.counts, growth: cluster.growth.cases, checked: checked,
             tail: cluster.transcript.tail)
     }
 }
@@ -308,6 +311,7 @@ public struct SimulationResult: Sendable {
     public let electionsCount: Int
     public let coordination: CoordinationCounters
     public let growth: [GrowthCase]
+    public let checked: [CheckedCase: Int]
     /// The last lines of the transcript, if any were kept.
     public let tail: [String]
 

@@ -63,14 +63,7 @@ struct Acquaintances: Caller {
         }
     }
 
-    /// Prefers nodes that serve, since each failed attempt leaves something uncertain.
-    mutating func chooseNode() -> Int {
-        let serving = cluster.nodes.indices.filter { node in
-            cluster.nodes[node].status == .running
-                && cluster.nodes[node].process.readFirst { $0.acceptsClients } == true
-        }
-        return serving.isEmpty ? random.below(cluster.nodes.count) : random.choice(of: serving)
-    }
+    mutating func chooseNode() -> Int { chooseServingNode() }
 
     private mutating func aimAtNotes() {
         guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,

@@ -40,6 +40,15 @@ extension Caller {
 
     mutating func chooseNode() -> Int { random.below(cluster.nodes.count) }
 
+    /// Prefers nodes that serve, since each failed attempt leaves something uncertain.
+    mutating func chooseServingNode() -> Int {
+        let serving = cluster.nodes.indices.filter { node in
+            cluster.nodes[node].status == .running
+                && cluster.nodes[node].process.readFirst { $0.acceptsClients } == true
+        }
+        return serving.isEmpty ? random.below(cluster.nodes.count) : random.choice(of: serving)
+    }
+
     /// Returns false if the run is stuck or has failed. After a loss of data its checkers are void.
     mutating func step() -> Bool {
         (cluster.isRestored || !simulation.hasViolations) && simulation.step()

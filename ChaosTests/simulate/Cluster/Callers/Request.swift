@@ -15,6 +15,10 @@ struct Request {
         self.body = body
     }
 
+    init(_ method: String, _ target: String, _ body: JSONValue? = nil) {
+        self.init(APIRoute(method, Bytes(target)), body: body?.encoded() ?? Bytes())
+    }
+
     /// - Parameter name: of the account, for a registration or a log-in.
     init(_ request: ChatRequest, name: String = "") {
         self.init(request.route, body: request.body(name: name, password: Person.password))

@@ -108,6 +108,20 @@ extension Nemesis {
         }
     }
 
+    /// Prefers the leader of a message group. Nodes remember a peer's clock for some seconds, so
+    /// a second node would make two wrong clocks.
+    mutating func moveOneClockAhead(_ cluster: inout SimulatedCluster) {
+        let order = random.shuffled(Array(cluster.nodes.indices))
+        let groups = cluster.growth.messageGroups
+        let leader = order.first { node in groups.contains { cluster.leads(node, $0) } }
+        let node = wrongClockNode ?? leader ?? order[0]
+        wrongClockNode = node
+        let seconds: Int64 = random.choice(of: [4, 40, 600, 3_600, 3 * 86_400])
+        cluster.transcript.note(cluster.now, "n\(node + 1): the clock is \(seconds) s ahead")
+        cluster.nodes[node].clock.setWall(offsetMilliseconds: weekOffset + seconds * 1_000)
+        endLater(.wall(node: node), milliseconds: 500...8_000, &cluster)
+    }
+
     mutating func stallDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
         let span = random.within(100...3_000 as ClosedRange<Int64>)
         let end = cluster.now.advanced(by: stepLength ?? span * Nanoseconds.millisecond)

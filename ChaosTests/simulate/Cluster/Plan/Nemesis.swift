@@ -28,6 +28,8 @@ struct Nemesis: Sendable {
     private var activeFaults: [ActiveFault] = []
     /// The offset that all wall clocks share.
     var weekOffset: Int64 = 0
+    /// The node whose clock `oneClockAhead` moves.
+    var wrongClockNode: Int?
     var count = 0
     /// The step of the plan that is being taken.
     var step: PlanStep?
@@ -112,6 +114,7 @@ struct Nemesis: Sendable {
         case .wallJump: jump(node, &cluster)
         case .weekPasses: passWeek(&cluster)
         case .clocksAhead: moveClocksAhead(&cluster)
+        case .oneClockAhead: moveOneClockAhead(&cluster)
         case .setLimit: setLimit(node, &cluster)
         case .otherLimits: restartWithOtherLimits(node, &cluster)
         case .otherShards: cluster.startWithOtherShards(node)

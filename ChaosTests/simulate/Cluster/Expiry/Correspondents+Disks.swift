@@ -1,0 +1,85 @@
+import Base
+import FaultTesting
+import LogStorage
+
+/// Searches all files of all nodes for texts and attachments.
+extension Correspondents {
+    /// Where each marker is; only for lookups.
+    private typealias Places = [Marker: (node: Int, file: FileName)]
+
+    private static let purgeSecondsMaximum = 30
+
+    /// Nobody orders these purges.
+    mutating func checkDisks() throws(Violation) {
+        pass(seconds: 2)
+        let time = wall
+        try awaitPurge(through: time) { !$0.text.hasPrefix("wal-") }
+        // A node that has restarted during a purge keeps old bytes in its log until the next one.
+        try setExpiry(of: Self.changingChat, to: 1)
+        try sendMessage(to: Self.changingChat)
+        count(.goneFromDisks, try awaitPurge(through: time) { _ in true })
+        if let violation = destruction() { throw violation }
+        try readEverything()
+    }
+
+    mutating func destructionAfterFaults() -> Violation? {
+        while simulation.phase == .faults, step() {}
+        pass(seconds: 10)
+        return destruction()
+    }
+
+    /// Returns how many texts and files had to go.
+    @discardableResult
+    private mutating func awaitPurge(
+        through time: WallTime, in isWanted: (FileName) -> Bool
+    ) throws(Violation) -> Int {
+        let expired = messages(with: .hide, at: time).flatMap { name, message in
+            message.markers.map { (name: name, marker: $0, isText: message.texts.contains($0)) }
+        }
+        var problem = ""
+        for _ in 0..<Self.purgeSecondsMaximum {
+            let places = places(in: isWanted)
+            guard let left = expired.first(where: { places[$0.marker] != nil }),
+                let (node, file) = places[left.marker]
+            else { return expired.count }
+            problem = "n\(node + 1) has a \(left.isText ? "text" : "file") of \(left.name) in \(file)"
+            pass(seconds: 1)
+        }
+        throw Violation("ExpiredLeavesDisks", "after \(Self.purgeSecondsMaximum) s, \(problem)")
+    }
+
+    /// This also shows that the search finds what is there.
+    private mutating func destruction() -> Violation? {
+        let places = places { _ in true }
+        for (name, message) in messages(with: .show, at: wall) where !message.isDeleted {
+            // A purge takes the texts that edits have replaced.
+            let kept = message.markers.dropFirst(message.texts.count - 1)
+            guard kept.allSatisfy({ places[$0] != nil }) else {
+                return Violation("NothingIsDestroyedEarly", "no disk has the content of \(name)")
+            }
+            count(.keptOnDisks, kept.count)
+        }
+        return nil
+    }
+
+    private func messages(
+        with duty: KnownChat.Duty, at time: WallTime
+    ) -> [(name: String, message: KnownChat.Message)] {
+        chats.flatMap { chat in
+            chat.messages.values.filter { chat.duty(for: $0, during: time...time) == duty }
+                .map { (chat.describe($0, during: time...time), $0) }
+        }
+    }
+
+    /// Leaves out the files that a node has set aside for the operator.
+    private func places(in isWanted: (FileName) -> Bool) -> Places {
+        var places = Places()
+        for node in cluster.nodes where node.mayRun {
+            for (file, bytes) in node.disk.contents(where: isWanted)
+            where !["left-", "damaged-"].contains(where: file.text.hasPrefix) {
+                for marker in Marker.all(in: bytes) { places[marker] = (node.index, file) }
+            }
+        }
+        return places
+    }
+}

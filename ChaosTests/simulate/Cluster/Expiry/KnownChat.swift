@@ -1,0 +1,126 @@
+import Base
+import ChatTypes
+import ChatWire
+import FaultTesting
+
+/// The model of one chat of the correspondents. It takes the order and the times of entries from
+/// the log, and their content from the requests.
+struct KnownChat {
+    /// What a request asks to add.
+    struct Draft {
+        var kind = EntryKind.message
+        let author: Int
+        var text: Marker?
+        var target: SequenceNumber?
+        var thread: SequenceNumber?
+        var file: (id: String, content: Marker)?
+        var epoch: UInt64?
+        var welcome: (person: Int, content: Marker)?
+    }
+
+    struct Message {
+        let seq: SequenceNumber
+        let draft: Draft
+        let time: WallTime
+        /// By the chat's setting.
+        let ownEnd: WallTime?
+        /// Whether the retention was known to be in force before it was sent.
+        let isSentUnderRetention: Bool
+        /// The present one is the last.
+        var texts: [Marker]
+        var isDeleted = false
+
+        var isCommit: Bool { draft.epoch != nil }
+        var markers: [Marker] { texts + (draft.file.map { [$0.content] } ?? []) }
+    }
+
+    /// What an answer must do with a message that nobody has deleted.
+    enum Duty { case show, either, hide }
+
+    /// A leader's time may be a second ahead of the median clock. Right clocks are 20 ms off.
+    static let earlyMilliseconds: Int64 = 1_050
+    /// For the right clocks alone.
+    static let lateMilliseconds: Int64 = 50
+
+    let id: ChatID
+    /// The first so many correspondents.
+    let membersCount: Int
+    let isSealed: Bool
+    /// The values that its `expire_s` takes.
+    let expiryChoices: [Int64]
+    /// From the operator's first attempt on.
+    var retentionSeconds: Int64?
+    /// Groups learn of a retention one by one. Set once an answer has shown that this one knows.
+    var isRetentionInForce = false
+    /// Those that are not in the log. Only for lookups.
+    var drafts: [ClientMessageID: Draft] = [:]
+    private(set) var head = SequenceNumber.zero
+    private(set) var messages = SortedMap<SequenceNumber, Message>()
+    private(set) var expireSeconds: Int64 = 0
+
+    var path: String { "/v1/chats/\(id.rawValue)" }
+    var commits: [Message] { messages.values.filter(\.isCommit) }
+
+    /// Also the deleted and the expired ones.
+    func replies(to first: SequenceNumber) -> [Message] {
+        messages.values.filter { $0.draft.thread == first }
+    }
+
+    /// Takes the next entry of the log.
+    mutating func append(_ entry: EntryFrame) throws(Violation) {
+        guard entry.seq == head.next else {
+            throw Violation("SequenceIsGapless", "\(id):\(entry.seq) follows \(head)")
+        }
+        head = entry.seq
+        if let seconds = entry.settings?.expireSeconds { expireSeconds = Int64(seconds) }
+        guard [.message, .edit, .delete].contains(entry.kind) else { return }
+        guard let draft = entry.clientID.flatMap({ drafts.removeValue(forKey: $0) }) else {
+            throw Violation("NoDuplicate", "no request is left for \(id):\(head)")
+        }
+        let texts = draft.text.map { [$0] } ?? []
+        if let target = draft.target {
+            messages[target]?.texts += texts
+            if draft.kind == .delete { messages[target]?.isDeleted = true }
+            return
+        }
+        if let epoch = draft.epoch, epoch != commits.count {
+            throw Violation(
+                "OneCommitPerEpoch", "\(id):\(head) has epoch \(epoch) after \(commits.count) commits")
+        }
+        let expires = expireSeconds > 0 && draft.epoch == nil
+        messages[head] = Message(
+            seq: head, draft: draft, time: entry.time,
+            ownEnd: expires ? entry.time.advanced(byMilliseconds: expireSeconds * 1_000) : nil,
+            isSentUnderRetention: isRetentionInForce, texts: texts)
+    }
+
+    // MARK: Expiry
+
+    /// With the retention, even if it may not be in force yet.
+    func earliestEnd(of message: Message) -> WallTime? {
+        guard let retentionSeconds, !message.isCommit else { return message.ownEnd }
+        let end = message.time.advanced(byMilliseconds: retentionSeconds * 1_000)
+        return min(message.ownEnd ?? end, end)
+    }
+
+    func latestEnd(of message: Message) -> WallTime? {
+        isRetentionInForce ? earliestEnd(of: message) : message.ownEnd
+    }
+
+    /// - Parameter times: the right times of a request and of its answer.
+    func duty(for message: Message, during times: ClosedRange<WallTime>) -> Duty {
+        let first = times.lowerBound.advanced(byMilliseconds: -Self.lateMilliseconds)
+        let last = times.upperBound.advanced(byMilliseconds: Self.earlyMilliseconds)
+        if let end = latestEnd(of: message), end <= first { return .hide }
+        if let end = earliestEnd(of: message), end <= last { return .either }
+        return .show
+    }
+
+    /// For the report of a violation.
+    func describe(_ message: Message, during times: ClosedRange<WallTime>) -> String {
+        let ms = { (time: WallTime) in "\(time.milliseconds - VirtualClock.wallAtStart) ms" }
+        return "\(id):\(message.seq) (sent at \(ms(message.time)),"
+            + " expires \(earliestEnd(of: message).map { "at \(ms($0))" } ?? "never"),"
+            + " asked for from \(ms(times.lowerBound)) to \(ms(times.upperBound)))"
+    }
+}
