@@ -45,8 +45,9 @@ extension TestGroup {
     fileprivate func messages(
         of user: UInt64, _ anchor: PageAnchor, limit: UInt16
     ) throws -> [UInt64]? {
-        let query = MessageQuery.messages(
-            chat: Self.chat, user: UserID(user), anchor: anchor, limit: limit)
+        let query = MessageQuery.filtered(
+            chat: Self.chat, user: UserID(user), anchor: anchor, limit: limit,
+            PageFilter(isOnlyMessages: true))
         guard case .page(let entries, _) = try ask(query) else { return nil }
         return entries.map(\.seq.rawValue)
     }

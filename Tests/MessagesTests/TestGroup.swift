@@ -7,7 +7,7 @@ struct TestGroup {
     static let start: Int64 = 1_700_000_000_000
     static let chat = ChatID(7)
 
-    let rules: MachineRules
+    var rules: MachineRules
     var machine: MessageMachine
     var index: UInt64 = 0
     /// Log time, in milliseconds since 1970.

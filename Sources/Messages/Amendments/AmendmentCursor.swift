@@ -84,13 +84,38 @@ struct AmendmentCursor {
         if let known = nodes[place] { return known }
         let log = history.log(withAmendment: place.number)
         if let held = log?.tree?.node(at: place.level, toward: target) { return held }
+        let node = try read(at: place, load) { (bytes) throws(DecodeFailure) in
+            var reader = ByteReader(bytes)
+            return try AmendmentTree(at: place, from: &reader)
+        }
+        guard let node else { throw history.place(ofAmendment: place.number) }
+        nodes[place] = node
+        return node
+    }
+
+    /// The copies of those replies that only runs have, and of their neighbours. Both ascend.
+    mutating func copies(of replies: [MessageThread.Reply], _ load: ChunkLoader) throws(SealedPlace)
+        -> [EncodedEntry]
+    {
+        var (copies, last) = ([EncodedEntry](), UInt64(0))
+        let sealedHead = history.sealedEnd.head
+        for reply in replies where reply.seq <= sealedHead && reply.bundle != last {
+            last = reply.bundle
+            let place = NodePlace(number: last, level: ReplyCopies.level)
+            copies += try read(at: place, load, as: ReplyCopies.unpack) ?? []
+        }
+        return copies
+    }
+
+    /// Nil if the run has no item there.
+    private mutating func read<Value>(
+        at place: NodePlace, _ load: ChunkLoader, as decode: (Bytes) throws(DecodeFailure) -> Value
+    ) throws(SealedPlace) -> Value? {
         let sealed = history.place(ofAmendment: place.number)
         if !block.contains(where: { $0.contains(sealed.seq) }) { block = try load(sealed) }
         guard let chunk = block.first(where: { $0.contains(sealed.seq) }) else { throw sealed }
         do throws(DecodeFailure) {
-            let node = try chunk.node(at: place)
-            nodes[place] = node
-            return node
+            return try chunk.item(at: place).map(decode)
         } catch {
             throw sealed
         }

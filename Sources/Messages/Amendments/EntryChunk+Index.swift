@@ -1,6 +1,20 @@
 internal import Base
 internal import ChatTypes
 
+/// A node of the tree, or a bundle of `ReplyCopies`, as a run stores it.
+struct IndexItem {
+    let place: NodePlace
+    var bytes: Bytes
+
+    /// - Parameter first: the first number of its chunk.
+    fileprivate func encode(from first: UInt64, into writer: inout ByteWriter) {
+        writer.writeVarint(place.number &- first)
+        writer.writeVarint(count: place.level)
+        writer.writeVarint(count: bytes.count)
+        writer.writeRaw(bytes)
+    }
+}
+
 /// The bytes of a sealed index. Runs store it like the entries of a further chat, with the numbers
 /// of the amendments as positions, so merges, transfers and repairs know nothing of it.
 ///
@@ -28,12 +42,26 @@ extension EntryChunk {
             let range = Int(first - base.count) - 1..<Int(last - base.count)
             add(through: last, pack(log.amendments[range]))
         }
-        var nodes = (log.tree?.loadedNodes ?? [])[...]
+        var nodes = items(in: copy log)[...]
         while !nodes.isEmpty {
             let (last, bytes) = pack(&nodes, from: first)
             add(through: last, bytes)
         }
         return chunks
+    }
+
+    /// Ascending by place.
+    private static func items(in log: EntryLog) -> [IndexItem] {
+        var items: [IndexItem] = []
+        for (place, node) in log.tree?.loadedNodes ?? [] {
+            var content = ByteWriter()
+            node.encode(at: place.level, into: &content)
+            items.append(IndexItem(place: place, bytes: content.take()))
+            if let thread = node.summary?.thread {
+                items += ReplyCopies.bundles(of: thread, in: log)
+            }
+        }
+        return items.sorted { $0.place < $1.place }
     }
 
     private static func pack(_ records: [AmendmentRecord]) -> Bytes {
@@ -52,20 +80,13 @@ extension EntryChunk {
 
     /// Takes the nodes of one chunk. Returns also the number of the last.
     private static func pack(
-        _ nodes: inout ArraySlice<(place: NodePlace, node: AmendmentTree)>, from first: UInt64
+        _ nodes: inout ArraySlice<IndexItem>, from first: UInt64
     ) -> (last: UInt64, bytes: Bytes) {
         var (writer, last) = (ByteWriter(), first)
         writer.writeVarint(0)
-        while let (place, node) = nodes.first,
-            writer.count < nodeBytesMaximum || place.number == last
-        {
-            var content = ByteWriter()
-            node.encode(at: place.level, into: &content)
-            writer.writeVarint(place.number - first)
-            writer.writeVarint(count: place.level)
-            writer.writeVarint(count: content.count)
-            writer.writeRaw(content.take())
-            last = place.number
+        while let item = nodes.first, writer.count < nodeBytesMaximum || item.place.number == last {
+            item.encode(from: first, into: &writer)
+            last = item.place.number
             nodes.removeFirst()
         }
         return (last, writer.take())
@@ -90,17 +111,38 @@ extension EntryChunk {
         return records
     }
 
-    /// Decodes no other node.
-    func node(at place: NodePlace) throws(DecodeFailure) -> AmendmentTree {
+    /// The bytes of one item; nil if the chunk lacks it.
+    func item(at place: NodePlace) throws(DecodeFailure) -> Bytes? {
         var reader = ByteReader(bytes)
         try reader.expect(try reader.readVarint() == 0, "records instead of nodes")
-        while true {
-            let number = first.rawValue &+ (try reader.readVarint())
-            let (level, length) = (try reader.readVarint(), try reader.readVarintCount())
-            if number == place.number, level == place.level {
-                return try AmendmentTree(at: place, from: &reader)
-            }
-            try reader.skip(length)
+        while !reader.isAtEnd {
+            let item = try readItem(from: &reader)
+            if item.place == place { return item.bytes }
         }
+        return nil
+    }
+
+    /// The same index without the copies of some replies.
+    func removingCopies(where isGone: (ChatEntry) -> Bool) throws(DecodeFailure) -> EntryChunk {
+        var (reader, writer) = (ByteReader(bytes), ByteWriter(reserving: bytes.count))
+        guard try reader.readVarint() == 0 else { return self }
+        writer.writeVarint(0)
+        while !reader.isAtEnd {
+            var item = try readItem(from: &reader)
+            if item.place.level == ReplyCopies.level {
+                item.bytes = try ReplyCopies.bundle(item.bytes, without: isGone)
+            }
+            item.encode(from: first.rawValue, into: &writer)
+        }
+        return EntryChunk(
+            chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()
+        )
+    }
+
+    private func readItem(from reader: inout ByteReader) throws(DecodeFailure) -> IndexItem {
+        let place = NodePlace(
+            number: first.rawValue &+ (try reader.readVarint()),
+            level: Int(try reader.readVarint(upTo: UInt64(ReplyCopies.level))))
+        return IndexItem(place: place, bytes: try reader.readRaw(try reader.readVarintCount()))
     }
 }

@@ -5,7 +5,7 @@ internal import Settings
 /// Gives the entries of one chat their present state for one reader. Whatever shows, counts or
 /// passes on a message calls `show`.
 struct PresentEntries {
-    private var amendments: AmendmentCursor
+    var amendments: AmendmentCursor
     private var edits: EntryCursor
     private let lastAmendment: SequenceNumber
     private let reader: UserID?

@@ -17,21 +17,22 @@ struct MessagePurge: HistoryPurge {
         _ chunk: EntryChunk, cleanThrough seal: UInt64
     ) throws(DecodeFailure) -> EntryChunk {
         if targets == nil { targets = try unpack(after: seal) }
-        let own = targets?[chunk.chat] ?? [:]
-        guard chunk.chat != chunk.chat.amendmentIndex,
-            !own.isEmpty || !users.isEmpty || !expiry.horizons.isEmpty
-        else {
-            return chunk
+        let own = targets?[chunk.chat.storedChat] ?? [:]
+        guard !own.isEmpty || !users.isEmpty || !expiry.horizons.isEmpty else { return chunk }
+        guard chunk.chat == chunk.chat.storedChat else {
+            return try chunk.removingCopies { rest(of: $0, own[$0.message]) != nil }
         }
-        return try chunk.replacingEntries { entry in
-            guard let lifetime = entry.lifetime else { return nil }
-            if expiry.isPurged(lifetime) { return entry.expired }
-            guard entry.body != nil else { return nil }
-            let state = own[entry.amendment?.target ?? entry.seq] ?? AmendedState()
-            let isErased = users[entry.from].map { $0 <= generation } == true
-            return state.isDeleted || isErased
-                ? entry.withoutContent : entry.withoutContent(replacedIn: state)
-        }
+        return try chunk.replacingEntries { rest(of: $0, own[$0.message]) }
+    }
+
+    /// Nil if all of the entry remains.
+    private func rest(of entry: ChatEntry, _ state: AmendedState?) -> ChatEntry? {
+        guard let lifetime = entry.lifetime else { return nil }
+        if expiry.isPurged(lifetime) { return entry.expired }
+        guard entry.body != nil else { return nil }
+        let isErased = users[entry.from].map { $0 <= generation } == true
+        if isErased || state?.isDeleted == true { return entry.withoutContent }
+        return state.flatMap(entry.withoutContent(replacedIn:))
     }
 
     private func unpack(

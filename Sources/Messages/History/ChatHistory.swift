@@ -36,6 +36,8 @@ struct EntryCursor {
     private var block: [EntryChunk] = []
     /// One of its chunks.
     private var unpacked = UnpackedChunk()
+    /// Sealed entries that need no block, ascending.
+    var copies: [EncodedEntry] = []
 
     init(_ history: ChatHistory) { self.history = history }
 
@@ -68,6 +70,8 @@ struct EntryCursor {
         for log in history.older.indices where history.older[log].contains(seq) {
             return history.older[log].encoded(at: seq)
         }
+        let copy = copies.indices.lowerBound { copies[$0].seq < seq }
+        if copy < copies.count, copies[copy].seq == seq { return copies[copy] }
         let place = SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
         if !block.contains(where: { $0.contains(seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place }

@@ -4,7 +4,7 @@ internal import Base
 struct PageOrder {
     let range: ClosedRange<UInt64>
     let isOnlyMessages: Bool
-    var skipsReplies = false
+    let skipsReplies: Bool
     /// For the page of a thread: all entries that it may have, ascending.
     var listed: [UInt64]?
 

@@ -22,22 +22,38 @@ struct PageReading: EntryReading {
     /// Entries around `anchor`, in ascending order, up to the limits of a page. A page has at least
     /// one entry if there is one to show.
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
-        // Each side has a cursor, so that neither makes the other one load its block again.
-        var down = EntryCursor(history)
+        var cursor = EntryCursor(history)
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
-        guard let order = try order(around: middle, in: range, load) else {
-            return .refused(.invalidField("thread"))
+        var present = PresentEntries(history, to: user, from: first)
+        let limit = min(max(Int(limit), 1), Self.pageEntriesMaximum)
+        var order = PageOrder(
+            range: range, isOnlyMessages: isOnlyMessages, skipsReplies: threads == .withoutReplies)
+        if case .replies(let message) = threads {
+            guard (first...history.head).contains(message) else {
+                return .refused(.invalidField("thread"))
+            }
+            let thread = try present.amendments.thread(of: message, load)
+            let near = thread?.replies(around: middle, in: range, count: limit, of: history) ?? []
+            order.listed = near.map(\.seq.rawValue)
+            cursor.copies = try present.amendments.copies(of: near, load)
         }
+        return try entries(around: middle, limit: limit, in: order, cursor, &present, load)
+    }
+
+    private func entries(
+        around middle: UInt64, limit: Int, in order: PageOrder, _ cursor: consuming EntryCursor,
+        _ present: inout PresentEntries, _ load: ChunkLoader
+    ) throws(SealedPlace) -> MessageAnswer {
+        // Each side has a cursor, so that neither makes the other one load its block again.
+        var down = cursor
         var nearest = try order.position(upTo: middle, &down, load)
         if nearest == nil { nearest = try order.position(after: middle, &down, load) }
         guard let start = nearest else { return .page(entries: [], head: history.head) }
-        var present = PresentEntries(history, to: user, from: first)
         var lower = [try present.show(try down.encoded(at: SequenceNumber(start), load), load)]
         var (up, upper) = (down, [EncodedEntry]())
         var bytesLeft = Self.pageBytesMaximum - Self.weight(of: lower[0])
         var below = try order.position(upTo: start - 1, &down, load)
         var above = try order.position(after: start, &up, load)
-        let limit = min(Int(limit), Self.pageEntriesMaximum)
         lower.reserveCapacity(limit)
         // The shorter side grows first, so that the anchor stays in the middle if possible.
         while lower.count + upper.count < limit {
@@ -62,24 +78,6 @@ struct PageReading: EntryReading {
         lower.reverse()
         lower += upper
         return .page(entries: lower, head: history.head)
-    }
-
-    /// Nil for a thread that the user cannot read.
-    private func order(
-        around middle: UInt64, in range: ClosedRange<UInt64>, _ load: ChunkLoader
-    ) throws(SealedPlace) -> PageOrder? {
-        var order = PageOrder(range: range, isOnlyMessages: isOnlyMessages)
-        switch threads {
-        case .everything: break
-        case .withoutReplies: order.skipsReplies = true
-        case .replies(let message):
-            guard (first...history.head).contains(message) else { return nil }
-            var index = AmendmentCursor(history)
-            let thread = try index.thread(of: message, load)
-            order.listed =
-                thread?.replies(around: middle, in: range, count: Int(limit), of: history) ?? []
-        }
-        return order
     }
 
     /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.

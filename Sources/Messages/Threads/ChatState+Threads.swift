@@ -43,7 +43,10 @@ extension ChatState {
         append(entry)
         rare.lastReply = last
         let lifetime = entry.storedLifetime ?? Lifetime(start: entry.time)
-        summary.thread?.add(MessageThread.Reply(seq: head, author: entry.from, lifetime: lifetime))
+        let reply = MessageThread.Reply(
+            seq: head, author: entry.from, lifetime: lifetime,
+            bundle: entries.end.amendments.count + 1)
+        summary.thread?.add(reply, sealedCount: entries.base.amendments.count)
         entries.indexThread(summary, of: thread.first, knowing: thread.sealed)
     }
 

@@ -4,13 +4,15 @@ internal import Settings
 
 /// The replies to one message that are not deleted. The index has it in that message's summary.
 ///
-/// It knows the author and the lifetime of each reply, at some 8 bytes. So it counts them in their
+/// It knows the author and the lifetime of each reply, at some 10 bytes. So it counts them in their
 /// present state without reading one.
 struct MessageThread: Hashable, Sendable {
     struct Reply: Sendable {
         let seq: SequenceNumber
         let author: UserID
         let lifetime: Lifetime
+        /// The number under which the sealed index has its `ReplyCopies`.
+        var bundle: UInt64
     }
 
     /// Consecutive replies. Adding one or reading a page unpacks only the pieces concerned.
@@ -49,13 +51,18 @@ struct MessageThread: Hashable, Sendable {
 
     // MARK: Changing
 
-    mutating func add(_ reply: Reply) {
+    /// - Parameter reply: with its own number in the index as `bundle`. It joins the bundle of the
+    ///   reply before if that is open and in the same piece.
+    /// - Parameter sealedCount: the last number that is sealed.
+    mutating func add(_ reply: Reply, sealedCount: UInt64) {
+        var reply = reply
         let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
         if author == authors.count { authors.append(Author(user: reply.author)) }
         authors[author].count += 1
         if reply.lifetime != Lifetime(start: reply.lifetime.start) { hasLifetimes = true }
         var replies = pieces.last.map(Self.unpack) ?? []
         if replies.count < Piece.repliesMaximum { _ = pieces.popLast() } else { replies = [] }
+        if let open = replies.last?.bundle, open > sealedCount { reply.bundle = open }
         pieces += Self.pack(replies + [reply])
     }
 
@@ -95,18 +102,23 @@ struct MessageThread: Hashable, Sendable {
         }
     }
 
-    /// The present replies in `range`, ascending: at least the `count` nearest on each side of
-    /// `middle`, as far as there are so many.
+    /// Ascending.
+    func replies(after seq: SequenceNumber) -> [Reply] {
+        pieces[pieces.indices.lowerBound { pieces[$0].last <= seq }...].flatMap(Self.unpack)
+            .filter { $0.seq > seq }
+    }
+
+    /// The present replies in `range`, ascending: the `count` nearest on each side of `middle`.
     func replies(
         around middle: UInt64, in range: ClosedRange<UInt64>, count: Int, of history: ChatHistory
-    ) -> [UInt64] {
-        func present(in piece: Int) -> [UInt64] {
-            Self.unpack(pieces[piece]).compactMap {
-                range.contains($0.seq.rawValue) && history.isPresent($0) ? $0.seq.rawValue : nil
-            }
+    ) -> [Reply] {
+        func present(in piece: Int) -> [Reply] {
+            var replies = Self.unpack(pieces[piece])
+            replies.removeAll { !range.contains($0.seq.rawValue) || !history.isPresent($0) }
+            return replies
         }
         let center = pieces.indices.lowerBound { pieces[$0].last.rawValue < middle }
-        var (lower, upper) = ([UInt64](), [UInt64]())
+        var (lower, upper) = ([Reply](), [Reply]())
         for piece in (0..<center).reversed() {
             guard lower.count < count, range.contains(pieces[piece].last.rawValue) else { break }
             lower = present(in: piece) + lower
@@ -117,7 +129,9 @@ struct MessageThread: Hashable, Sendable {
                 pieces[piece].last.rawValue < range.upperBound
             else { break }
         }
-        return lower + upper
+        let near = lower + upper
+        let border = near.indices.lowerBound { near[$0].seq.rawValue <= middle }
+        return Array(near[..<border].suffix(count) + near[border...].prefix(count))
     }
 }
 
@@ -127,16 +141,17 @@ extension ChatHistory {
     }
 }
 
-/// A piece has five varints for each reply: its `seq` and its time less those of the reply before,
-/// its author, and the other two numbers of its lifetime.
+/// A piece has six varints for each reply: its `seq`, time and bundle less those of the reply
+/// before, its author, and the other two numbers of its lifetime.
 extension MessageThread: ByteCodable {
     /// One piece, or none for no replies.
     private static func pack(_ replies: [Reply]) -> [Piece] {
         var writer = ByteWriter(reserving: 12 * replies.count)
-        var (seq, time): (UInt64, Int64) = (0, 0)
+        var (seq, time, bundle): (UInt64, Int64, UInt64) = (0, 0, 0)
         for reply in replies {
             writer.writeVarint(reply.seq.rawValue &- seq)
             writer.writeVarint(signed: reply.lifetime.start.milliseconds &- time)
+            writer.writeVarint(reply.bundle &- exchange(&bundle, with: reply.bundle))
             writer.writeVarint(reply.author.rawValue)
             writer.writeVarint(reply.lifetime.packedEnd)
             writer.writeVarint(reply.lifetime.sparedThrough)
@@ -147,17 +162,21 @@ extension MessageThread: ByteCodable {
 
     private static func unpack(_ piece: Piece) -> [Reply] {
         var (reader, replies) = (ByteReader(piece.bytes), [Reply]())
-        var (seq, time): (UInt64, Int64) = (0, 0)
+        var (seq, time, bundle): (UInt64, Int64, UInt64) = (0, 0, 0)
         replies.reserveCapacity(Piece.repliesMaximum)
         do throws(DecodeFailure) {
             while !reader.isAtEnd {
                 seq &+= try reader.readVarint()
                 time &+= try reader.readSignedVarint()
+                bundle &+= try reader.readVarint()
                 let author = UserID(try reader.readVarint())
                 let lifetime = Lifetime(
                     start: WallTime(milliseconds: time), packedEnd: try reader.readVarint(),
                     sparedThrough: try reader.readVarint())
-                replies.append(Reply(seq: SequenceNumber(seq), author: author, lifetime: lifetime))
+                replies.append(
+                    Reply(
+                        seq: SequenceNumber(seq), author: author, lifetime: lifetime, bundle: bundle
+                    ))
             }
         } catch {
             unreachable("the replies up to \(piece.last) match their hash, but: \(error)")

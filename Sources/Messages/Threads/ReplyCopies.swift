@@ -1,0 +1,45 @@
+internal import Base
+
+/// Copies of a thread's short replies, side by side in the sealed index.
+///
+/// The replies of a thread can lie far apart in the chat's log, and then each costs a block. Copies
+/// only save these reads. A reader takes from the log what has no copy, so a purge simply drops the
+/// copies of all entries that it changes.
+enum ReplyCopies {
+    /// The index stores a bundle of copies like a node of this level, which the tree does not have.
+    static let level = AmendmentTree.rootLevel + 1
+    private static let entryBytesMaximum = 1 << 10
+
+    /// The bundles of the thread's replies in `log`.
+    static func bundles(of thread: MessageThread, in log: EntryLog) -> [IndexItem] {
+        var bundles = SortedMap<UInt64, [EncodedEntry]>()
+        for reply in thread.replies(after: log.base.head) {
+            let entry = log.encoded(at: reply.seq)
+            if entry.bytesCount <= entryBytesMaximum {
+                bundles[reply.bundle, default: []].append(entry)
+            }
+        }
+        return bundles.map {
+            IndexItem(place: NodePlace(number: $0, level: level), bytes: pack($1))
+        }
+    }
+
+    /// The bundle without some entries.
+    static func bundle(_ bytes: Bytes, without isGone: (ChatEntry) -> Bool) throws(DecodeFailure)
+        -> Bytes
+    {
+        pack(try unpack(bytes).filter { !isGone($0.decoded) })
+    }
+
+    private static func pack(_ entries: [EncodedEntry]) -> Bytes {
+        var writer = ByteWriter()
+        writer.write(list: entries)
+        return writer.take()
+    }
+
+    /// Ascending.
+    static func unpack(_ bundle: Bytes) throws(DecodeFailure) -> [EncodedEntry] {
+        var reader = ByteReader(bundle)
+        return try reader.readList()
+    }
+}
