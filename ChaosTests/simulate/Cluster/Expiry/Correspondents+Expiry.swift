@@ -21,7 +21,7 @@ extension Correspondents {
             let name = chat.describe(message, during: answer.times)
             throw Violation(checker, "the \(entry.kind) \(entry.seq) of \(name) \(problem)")
         }
-        let latest = answer.times.upperBound.advanced(byMilliseconds: KnownChat.earlyMilliseconds)
+        let latest = answer.times.upperBound.adding(milliseconds: KnownChat.earlyMilliseconds)
         try require(message.time <= latest, Self.servedLate, "has a time in the future")
         try require(duty != .show || !entry.isExpired, Self.hiddenEarly, "has expired")
         try require(duty != .hide || !hasContent, Self.servedLate, "has its content")

@@ -40,7 +40,7 @@ extension Correspondents {
         // A push knows only the retention that was in force when it was made.
         let end = message.isSentUnderRetention ? chat.latestEnd(of: message) : message.ownEnd
         let hasContent = frame["text"] != nil || frame["sealed"] != nil
-        guard let end, end.advanced(byMilliseconds: Self.pushLateMilliseconds) <= times.lowerBound
+        guard let end, end.adding(milliseconds: Self.pushLateMilliseconds) <= times.lowerBound
         else { return count(.liveInPushes, hasContent ? 1 : 0) }
         guard hasContent else { return count(.expiredInPushes, frame["op"] == "gap" ? 1 : 0) }
         throw Violation(

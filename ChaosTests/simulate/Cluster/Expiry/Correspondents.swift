@@ -24,7 +24,7 @@ struct Correspondents: Caller {
     var keys = KeyLedger()
     var poll: Poll?
     private var markersCount = 0
-    private var attemptBegan = WallTime.zero
+    private var attemptBegan = VirtualClock.wall(at: .start)
 
     /// Shorter than that of other clients: all correspondents wait for one call.
     let answerTimeout = Nanoseconds.second

@@ -90,7 +90,7 @@ struct KnownChat {
         let expires = expireSeconds > 0 && draft.epoch == nil
         messages[head] = Message(
             seq: head, draft: draft, time: entry.time,
-            ownEnd: expires ? entry.time.advanced(byMilliseconds: expireSeconds * 1_000) : nil,
+            ownEnd: expires ? entry.time.adding(milliseconds: expireSeconds * 1_000) : nil,
             isSentUnderRetention: isRetentionInForce, texts: texts)
     }
 
@@ -99,7 +99,7 @@ struct KnownChat {
     /// With the retention, even if it may not be in force yet.
     func earliestEnd(of message: Message) -> WallTime? {
         guard let retentionSeconds, !message.isCommit else { return message.ownEnd }
-        let end = message.time.advanced(byMilliseconds: retentionSeconds * 1_000)
+        let end = message.time.adding(milliseconds: retentionSeconds * 1_000)
         return min(message.ownEnd ?? end, end)
     }
 
@@ -109,8 +109,8 @@ struct KnownChat {
 
     /// - Parameter times: the right times of a request and of its answer.
     func duty(for message: Message, during times: ClosedRange<WallTime>) -> Duty {
-        let first = times.lowerBound.advanced(byMilliseconds: -Self.lateMilliseconds)
-        let last = times.upperBound.advanced(byMilliseconds: Self.earlyMilliseconds)
+        let first = times.lowerBound.adding(milliseconds: -Self.lateMilliseconds)
+        let last = times.upperBound.adding(milliseconds: Self.earlyMilliseconds)
         if let end = latestEnd(of: message), end <= first { return .hide }
         if let end = earliestEnd(of: message), end <= last { return .either }
         return .show
@@ -123,4 +123,8 @@ struct KnownChat {
             + " expires \(earliestEnd(of: message).map { "at \(ms($0))" } ?? "never"),"
             + " asked for from \(ms(times.lowerBound)) to \(ms(times.upperBound)))"
     }
+}
+
+extension WallTime {
+    func adding(milliseconds span: Int64) -> WallTime { WallTime(milliseconds: milliseconds + span) }
 }
