@@ -47,10 +47,7 @@ public struct PasswordHasher: Sendable {
         if areEqual(Array(hash.utf8), Array(found.utf8)) { return true }
         // Rocket.Chat hashes the SHA-256 of a password, and its hashes do not say so.
         guard hash.hasPrefix("$2") else { return false }
-        let digits = Array("0123456789abcdef".utf8)
-        let digest = SHA256.hash(password).array.flatMap {
-            [digits[Int($0 >> 4)], digits[Int($0 & 15)]]
-        }
+        let digest = HexDigits.encode(SHA256.hash(password))
         let second = try crypt(Bytes(digest), setting: hash) ?? ""
         return areEqual(Array(hash.utf8), Array(second.utf8))
     }
