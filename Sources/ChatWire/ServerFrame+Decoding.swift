@@ -80,6 +80,7 @@ extension Welcome {
         isBehind = try fields.optionalFlag("behind")
         version = try fields.optionalText("version")
         others = try fields.texts("others")
+        keyPackagesCount = try fields.optionalCount("key_packages")
         if let given = try fields.optionalFields("limits") { limits = try ClientLimits(given) }
     }
 }

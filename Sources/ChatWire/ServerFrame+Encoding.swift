@@ -144,6 +144,7 @@ extension Welcome {
         if let isBehind { json.member("behind", isBehind) }
         json.member("version", ifAny: version)
         json.members("others", others)
+        json.member("key_packages", ifAny: keyPackagesCount.map(Int64.init))
         json.key("limits")
         json.beginObject()
         json.member("text_scalars", Int64(limits.textScalars))

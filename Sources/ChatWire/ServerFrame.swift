@@ -62,6 +62,9 @@ public struct Welcome: Hashable, Sendable {
     public var version: String?
     /// Addresses of other nodes.
     public var others: [String] = []
+    /// The one-time key packages that the device has left. Nil if it has never stored any, or if
+    /// the node has not compared a cursor of the `hello`.
+    public var keyPackagesCount: Int?
 
     public init(
         session: ClientSessionID, user: UserID, device: DeviceID, node: NodeID, time: WallTime,

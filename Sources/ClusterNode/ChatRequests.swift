@@ -377,7 +377,7 @@ extension ChatRequests.PendingList {
                     group: accountsGroup, index: account.updates.through,
                     timeline: account.timeline))
             if unanswered.isEmpty { page.totals = totals }
-            page.updates = account.updates.updates
+            (page.updates, page.keyPackages) = (account.updates.updates, account.keyPackages)
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)
             for (chat, settings) in zip(account.settings, account.values) {

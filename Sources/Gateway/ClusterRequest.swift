@@ -76,6 +76,8 @@ public struct ListedChats: Hashable, Sendable {
     public var isOutdated = false
     /// Nil if a group is missing, and in format 1.
     public var totals: UnreadTotals?
+    /// Of the user's devices that have stored some.
+    public var keyPackages: [KeyPackageCount] = []
 
     public init(
         user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [ChatHead], isDone: Bool

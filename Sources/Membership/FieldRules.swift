@@ -1,3 +1,5 @@
+internal import ChatTypes
+
 /// The rules of the fields that `MembershipRefusal.invalidField` names, in words.
 public enum FieldRules {
     private typealias Bounds = MembershipBounds
@@ -32,6 +34,9 @@ public enum FieldRules {
             "must have 1 to \(AppBounds.externalBytesMaximum) bytes, and cannot be a second id of"
                 + " an existing chat"
         case "sealed": "must be as in the chat that has this external id"
+        case "packages": "must be \(KeyPackageBounds.oneTimeMaximum) at most, of \(packageBytes)"
+        case "last_resort": "must have \(packageBytes), and differ from all one-time packages"
+        case "users": "must be \(KeyPackageBounds.usersMaximum) at most"
         case "user": "must be another user"
         case "uses": "must be 1 or more"
         case "expires": "must be in the future"
@@ -45,6 +50,8 @@ public enum FieldRules {
 
     /// For a field that this program has no rule for.
     public static let unknown = "breaks a rule that this node's version does not know"
+
+    private static let packageBytes = "1 to \(KeyPackageBounds.bytesMaximum) bytes"
 
     private static func atMost(_ bytes: Int) -> String { "must have \(bytes) bytes at most" }
 

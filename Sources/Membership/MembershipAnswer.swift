@@ -62,6 +62,8 @@ public struct UserChatList: Hashable, Sendable {
     public var timeline = TimelineID.unnamed
     /// The log index at which the group learned of the last recovery of a message group.
     public var lastRecovery = LogIndex.zero
+    /// Of the user's devices that have stored some.
+    public var keyPackages: [KeyPackageCount] = []
 
     public init(
         position: UInt64, count: UInt64, partitions: [PartitionID], settings: [ChatID] = [],
@@ -180,6 +182,8 @@ extension MembershipAnswer: ByteCodable {
             writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
         case .refused(let refusal): writer.write(tag: 5, refusal)
+        case .chatList(let list) where !list.keyPackages.isEmpty:
+            writer.write(tag: 105, list, list.timeline, list.lastRecovery, list.keyPackages)
         case .chatList(let list) where list.timeline != .unnamed || list.lastRecovery > .zero:
             writer.write(tag: 96, list, list.timeline, list.lastRecovery)
         case .chatList(let list): writer.write(tag: 6, list)
@@ -230,9 +234,10 @@ extension MembershipAnswer: ByteCodable {
         case 4: self = try reader.readCase(Self.counts)
         case 5: self = .refused(try reader.read())
         case 6: self = .chatList(try reader.read())
-        case 96:
+        case let tag where tag == 96 || tag == 105:
             var list: UserChatList = try reader.read()
             (list.timeline, list.lastRecovery) = try reader.readFields()
+            if tag == 105 { list.keyPackages = try reader.readList() }
             self = .chatList(list)
         case 7: self = try reader.readCase(Self.revocations)
         case 97: self = try reader.readCase(Self.lastRevocations)

@@ -18,7 +18,7 @@ extension MembershipCommand {
 
     private var isOfThirdFormat: Bool {
         switch self {
-        case .timeline, .privacy, .answered, .awaitChanges, .partition: true
+        case .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages: true
         case .group(let command): if case .unban = command.change { true } else { false }
         case .account(let command):
             switch command.change {
@@ -49,6 +49,8 @@ extension MembershipCommand {
             if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }
         // A late repeat of an addition would bring back a member who was removed since.
         case .register, .openDevice, .setMember, .removeMember, .seen: false
+        // A repeat would spend more packages, or bring back an earlier one of last resort.
+        case .keyPackages: false
         case .account(let command):
             switch command.change {
             case .refresh, .describeDevice, .logOut, .delete, .erase: true

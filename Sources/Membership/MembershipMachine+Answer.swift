@@ -95,6 +95,7 @@ extension MembershipMachine {
             values: settings.values, updates: updates(of: index, since: since))
         list.timeline = restores.timeline?.cursorID ?? .unnamed
         list.lastRecovery = restores.lastRecovery
+        list.keyPackages = users[index].keyPackages?.stocks.map(\.count) ?? []
         return .chatList(list)
     }
 

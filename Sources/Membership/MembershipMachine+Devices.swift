@@ -43,6 +43,7 @@ extension MembershipMachine {
             // The token may have been stolen, so everybody who has one of this device must log in.
             users[index].devices.update(place) { $0.endLogIns() }
             endPush(with: use.device, of: index)
+            dropKeyPackages(on: use.device, of: index)
             return revoke(index, into: &effects)
         }
     }

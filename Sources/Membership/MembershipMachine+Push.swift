@@ -67,6 +67,7 @@ extension MembershipMachine {
         users[index].devices.removePush { device in
             device.registrar.map { left.index(of: $0) == nil } ?? false
         }
+        dropKeyPackagesOfRemovedDevices(of: index)
         guard restores.isUpgraded else { return result }
         let after = users[index].devices
         for target in before.targets(notIn: after) {

@@ -28,6 +28,9 @@ public enum MembershipReply: Hashable, Sendable {
     indirect case partition(PartitionReply)
     /// Where restating goes on; nil when it is done.
     case restated(next: UInt64?)
+    case keyPackagesLeft(KeyPackageCount)
+    /// Ascending by user and device.
+    case keyPackages([GivenKeyPackage])
 
     /// The revocation of which all nodes must know before the caller is answered.
     public var revocation: LogIndex? {
@@ -36,7 +39,7 @@ public enum MembershipReply: Hashable, Sendable {
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
         case .partition(.after(_, let reply)): reply.revocation
-        case .invited, .partition, .restated: nil
+        case .invited, .partition, .restated, .keyPackagesLeft, .keyPackages: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
             nil
@@ -97,6 +100,8 @@ extension MembershipReply: ByteCodable {
         case .unfinished: writer.write(tag: 10)
         case .partition(let reply): writer.write(tag: Self.partitionTag, reply)
         case .restated(let next): writer.write(tag: 97, next)
+        case .keyPackagesLeft(let count): writer.write(tag: 98, count)
+        case .keyPackages(let given): writer.write(tag: 99, given)
         }
     }
 
@@ -117,6 +122,8 @@ extension MembershipReply: ByteCodable {
         case 10: self = .unfinished
         case Self.partitionTag: self = .partition(try reader.read())
         case 97: self = .restated(next: try UInt64?(from: &reader))
+        case 98: self = .keyPackagesLeft(try reader.read())
+        case 99: self = .keyPackages(try reader.readList())
         case let tag: throw reader.unknown("membership reply", tag: tag)
         }
     }

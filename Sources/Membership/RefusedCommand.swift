@@ -21,7 +21,7 @@ public struct RefusedCommand: Sendable {
             case .privacy(let asking): asking.withoutRequest ?? command
             case .app, .register, .openDevice, .createDirect, .createGroup, .setMember,
                 .removeMember, .group, .delivered, .account, .seen, .timeline, .answered,
-                .awaitChanges, .partition:
+                .awaitChanges, .partition, .keyPackages:
                 command
             }
         self.limits = limits
@@ -73,7 +73,7 @@ public struct RefusedCommand: Sendable {
             return ([ReachedLimit(of: .caller, count, "reports in 24 hours")], nil)
         case .privacy(.accept): return ([Self.chats(of: .caller)], nil)
         case .app, .register, .openDevice, .removeMember, .delivered, .seen, .timeline, .privacy,
-            .answered, .awaitChanges, .partition:
+            .answered, .awaitChanges, .partition, .keyPackages:
             return ([Self.sizeLimit], nil)
         }
     }
@@ -185,7 +185,7 @@ public struct RefusedCommand: Sendable {
         case .privacy(.findDirect): return "only the app creates chats"
         case .privacy(.setMember): return "only the app adds members, and the owner changes roles"
         case .createDirect, .createGroup, .setMember, .app, .register, .openDevice, .delivered,
-            .seen, .timeline, .privacy, .answered, .awaitChanges, .partition:
+            .seen, .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages:
             return nil
         }
     }

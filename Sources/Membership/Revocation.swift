@@ -72,3 +72,11 @@ extension Revocation: ByteCodable {
             }, isDisabled: try reader.readBool(), lastIssued: try reader.read())
     }
 }
+
+extension Revocation.Valid: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(device, generation) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (device, generation) = try reader.readFields()
+    }
+}

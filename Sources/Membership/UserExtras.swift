@@ -13,8 +13,9 @@ struct UserExtras: Sendable {
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
     var data = OwnData()
     var updates = UserUpdates()
-    /// `UserState` stores it.
+    /// `UserState` stores these two.
     var privacy = UserPrivacy()
+    @Indirect var keyPackages: UserKeyPackages?
 }
 
 extension UserExtras: ByteCodable {

@@ -40,6 +40,7 @@ struct FormatThirdTests {
         let accountAnswers: [MembershipAnswer] = [
             .chatList(list), .lastRevocations(through: index, TokenEpoch(48), []),
             .partition(.chats([FormatValues.chat])), .timeline(Self.timeline),
+            .chatList(FormatValues.with(list) { $0.keyPackages = [FormatValues.keyPackageCount] }),
         ]
         let surveys: [ChatSurvey] = [.all(after: FormatValues.chat), .missing(among: [ChatID(49)])]
         let answers: [MessageAnswer] = [
@@ -49,11 +50,14 @@ struct FormatThirdTests {
         try recording.add(
             cases: "command",
             commands.map(MembershipCommand.timeline) + FormatValues.consentCommands
-                + Self.partitionCommands.map(MembershipCommand.partition))
+                + Self.partitionCommands.map(MembershipCommand.partition)
+                + FormatValues.keyPackageCommands)
         try recording.add(
             cases: "accountQuery", FormatValues.consentQueries + [.partition(.timeline)])
         try recording.add(
-            cases: "accountReply", [MembershipReply.partition(.again), .restated(next: 62)])
+            cases: "accountReply",
+            [MembershipReply.partition(.again), .restated(next: 62)]
+                + FormatValues.keyPackageReplies)
         try recording.add(cases: "messageCommand", FormatValues.presentCommands)
         try recording.add(cases: "entryDetail", FormatValues.presentDetails)
         try recording.add(
@@ -126,7 +130,9 @@ struct FormatThirdTests {
         try replica.seal()
         var machine = MembershipMachine(group: ReplicaGroupID(1))
         var effects: [MembershipEffect] = []
-        for (index, command) in zip(1..., FormatValues.consentHistory) {
+        for (index, command) in zip(
+            1..., FormatValues.consentHistory + FormatValues.keyPackageCommands)
+        {
             let position = AppliedPosition(
                 index: LogIndex(UInt64(index)), time: FormatValues.time, rules: rules)
             let reply = machine.apply(command.encoded(), at: position, into: &effects)

@@ -59,6 +59,7 @@ extension FormatValues {
             .privacy(.createGroup(newGroup)), .privacy(.createDirect(actor: cleo, other: ben)),
             .privacy(.decline(ChatID(2), by: ben)), .privacy(.choose(choices, by: anna)),
             .group(GroupCommand(.createInvite(invite, key: ""), in: ChatID(1), by: anna)),
+            .openDevice(user: ben, device: nil, label: ""),
         ]
 
     private static let hold = AttachmentHold(claim, ticket: HoldTicket(64))

@@ -56,7 +56,7 @@ struct LargestSampleTests {
         try Self.check(LargestSamples.accounts, atMost: Limits.commandBytesMaximum)
         try Self.check(LargestSamples.accountQueries, atMost: Self.section)
         try Self.check(LargestSamples.accountAnswers, atMost: Self.section)
-        try Self.check(LargestSamples.accountReplies, atMost: 256 << 10)
+        try Self.check(LargestSamples.accountReplies, atMost: 1_300 << 10)
         try Self.check(LargestSamples.messages, atMost: Limits.commandBytesMaximum)
         try Self.check(LargestSamples.messageQueries, atMost: Self.section)
         try Self.check(LargestSamples.messageAnswers, atMost: Self.section)

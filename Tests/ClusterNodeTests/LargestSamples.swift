@@ -66,6 +66,14 @@ enum LargestSamples {
         repeating: .notes(from: PartitionID(1), to: PartitionID(2), first: .max, last: .max),
         count: 2 * Int(Limits.partitionsCount))
 
+    private static let keyPackage = GivenKeyPackage(
+        user: user, device: DeviceID(.max), bytes: bytes(KeyPackageBounds.bytesMaximum),
+        isLastResort: true)
+    private static let storedKeyPackages = KeyPackageCommand.store(
+        of: user, by: Revocation.Valid(device: DeviceID(.max), generation: .max),
+        oneTime: [Bytes](repeating: keyPackage.bytes, count: KeyPackageBounds.oneTimeMaximum),
+        lastResort: keyPackage.bytes)
+
     static let accounts: [MembershipCommand] = [
         .partition(
             .informed(
@@ -82,7 +90,7 @@ enum LargestSamples {
             [AnsweredChat](
                 repeating: AnsweredChat(chat: chat, user: user, membersVersion: .max),
                 count: AnsweredChat.countMaximum)),
-        .awaitChanges(by: user, after: chat, through: chat),
+        .awaitChanges(by: user, after: chat, through: chat), .keyPackages(storedKeyPackages),
         .app(
             .audit(
                 AuditBatch(
@@ -164,6 +172,11 @@ enum LargestSamples {
             {
                 $0.timeline = TimelineID(.max)
             }),
+        .chatList(
+            FormatValues.with(UserChatList(position: 1, count: 1, partitions: [], updates: updates))
+            {
+                $0.keyPackages = Array(repeating: FormatValues.keyPackageCount, count: 32)
+            }),
         .choices(PrivacyChoices()),
         .directory([Profile](repeating: profile, count: 20), next: .max),
         .withheld(members.map { [$0.user] }, privateReaders: members.map(\.user)),
@@ -238,7 +251,8 @@ enum LargestSamples {
         .settled(chat: chat, version: .max, seq: seq, isNew: true), .recorded,
         .loggedIn(DeviceID(.max), generation: .max, revokedAt: LogIndex(.max)),
         .refreshed(serial: .max), .revoked(at: LogIndex(.max)), .stored(version: .max),
-        .unfinished,
+        .unfinished, .keyPackagesLeft(FormatValues.keyPackageCount),
+        .keyPackages(Array(repeating: keyPackage, count: 32 * KeyPackageBounds.usersMaximum)),
         .refused(.invalidField("idempotency_key")),
     ]
 

@@ -126,6 +126,7 @@ struct ReferenceTests {
         steps += [1, 2].map { ($0, #"PATCH /v1/users/me {"display_name":"A","email":"a@b"}"#) }
         steps += [
             (1, "POST /v1/friends/2/accept"), (1, "PUT /v1/blocks/6"),
+            (2, #"PUT /v1/devices/5/keys {"last_resort":"AAEAASBs"}"#),
             (1, #"PUT /v1/devices/4/push {"provider":"apns","token":"7"}"#),
         ]
         for (user, line) in steps { try call(line, by: people[user - 1], in: &cluster) }

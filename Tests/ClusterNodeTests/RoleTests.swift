@@ -184,6 +184,7 @@ struct RoleTests {
             case "POST /v1/poll": #"{"op":"hello"}"#
             case "POST /v1/reports": Bytes(#"{"user":"\#(partner(of: role))","reason":"spam"}"#)
             case "POST /v1/poll/{id}": #"{"frames":[]}"#
+            case "POST /v1/keys": Bytes(#"{"users":["\#(partner(of: role))"]}"#)
             case "POST /v1/friends": Bytes(#"{"user":"\#(partner(of: role))"}"#)
             case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(partner(of: role))"]}"#)
             case "POST /v1/chats/{id}/import": #"{"entries":[]}"#

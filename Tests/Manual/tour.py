@@ -18,6 +18,7 @@ class Tour(Scene):
 
     def run(self) -> None:
         self.notifications()
+        self.key_packages()
         self.profiles()
         self.messages()
         self.files()
@@ -38,6 +39,12 @@ class Tour(Scene):
         call.await_event(kind="unread")
         call(ben, "GET /v1/devices")
         call(ben, f"DELETE {push}")
+
+    def key_packages(self) -> None:
+        packages = {"packages": ["b25jZQ=="], "last_resort": "bGFzdA=="}
+        self.call(self.ben, f"PUT /v1/devices/{self.ben['device']}/keys", packages)
+        for _ in range(2):
+            self.call(self.anna, "POST /v1/keys", {"users": [self.ben["user"]]})
 
     def profiles(self) -> None:
         call, anna = self.call, self.anna

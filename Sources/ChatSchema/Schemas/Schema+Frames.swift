@@ -84,7 +84,7 @@ extension Schema {
             "op": word("welcome"), "id?": frameID, "session": id, "user": id, "device": id,
             "node": number, "ring_epoch": number, "time": time, "heartbeat_ms": number,
             "resumed": flag, "cursor": cursor, "behind?": flag, "version?": text,
-            "others?": list(text), "limits": clientLimits,
+            "others?": list(text), "limits": clientLimits, "key_packages?": number,
         ])
 
     private static let clientLimits: Schema = object(

@@ -37,6 +37,7 @@ public struct AccountCall: Sendable {
     private enum Kind: Sendable {
         case command(CommandCall)
         case query(QueryCall)
+        case claim(ClaimCall)
     }
 
     private var kind: Kind
@@ -44,6 +45,7 @@ public struct AccountCall: Sendable {
     public init(_ request: Request) {
         kind =
             switch request {
+            case .decide(.keyPackages(.claim(let claim))): .claim(ClaimCall(claim))
             case .decide(let command): .command(CommandCall(command, waits: true))
             case .record(let command): .command(CommandCall(command, waits: false))
             case .lookUp(let query): .query(QueryCall(query))
@@ -52,7 +54,11 @@ public struct AccountCall: Sendable {
 
     /// Whether a command has changed something, so that no error may say that nothing has.
     public var mayHaveHappened: Bool {
-        if case .command(let call) = kind { call.mayHaveHappened } else { false }
+        switch kind {
+        case .command(let call): call.mayHaveHappened
+        case .claim(let call): call.mayHaveHappened
+        case .query: false
+        }
     }
 
     /// - Parameters:
@@ -62,6 +68,9 @@ public struct AccountCall: Sendable {
         switch kind {
         case .command(var call):
             defer { kind = .command(call) }
+            return call.advance(outcomes, among: shares)
+        case .claim(var call):
+            defer { kind = .claim(call) }
             return call.advance(outcomes, among: shares)
         case .query(var call):
             defer { kind = .query(call) }

@@ -28,7 +28,8 @@ extension MembershipCommand {
         case .awaitChanges(let user, let first, let last):
             first.rawValue &+ 1 == last.rawValue ? .inAccounts(last) : .inAccounts(user)
         case .partition(.awaitChange(let change)): .inAccounts(change.chat)
-        case .seen, .answered, .timeline, .partition: nil
+        case .keyPackages(.store(let user, _, _, _)): .inAccounts(user)
+        case .seen, .answered, .timeline, .partition, .keyPackages(.claim): nil
         }
     }
 
@@ -61,7 +62,7 @@ extension MembershipCommand {
         case .app(.report(let report)): Self.questions(between: report.from, report.user)
         case .privacy(let command): command.withoutRequest?.questions ?? []
         case .register, .openDevice, .delivered, .seen, .app, .timeline, .answered, .awaitChanges,
-            .partition:
+            .partition, .keyPackages:
             []
         }
     }
@@ -85,7 +86,7 @@ extension MembershipCommand {
         if case .account(let command) = self { command.change == .erase } else { false }
     }
 
-    /// The members for which `reuses` looks; none for other commands.
+    /// Nil for a command that creates no group chat.
     var creation: CreateGroup? {
         switch self {
         case .createGroup(let group), .app(.createGroup(let group, _, _)),

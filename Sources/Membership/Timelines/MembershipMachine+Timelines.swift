@@ -15,7 +15,9 @@ extension MembershipMachine {
         let latest = max(applied.time, restores.timeline?.time ?? applied.time)
         restores.timeline = timeline
         if isBlank { beginTokenEpoch(in: timeline) }
-        if timeline.followsLoss { skipLostIDs(since: latest, at: timeline.time) }
+        guard timeline.followsLoss else { return }
+        skipLostIDs(since: latest, at: timeline.time)
+        dropOneTimeKeyPackages()
     }
 
     mutating func carryOut(

@@ -1,0 +1,119 @@
+public import Base
+import ChatTypes
+
+/// The body of `PUT /v1/devices/{id}/keys`.
+public struct KeyPackagesRequest: Hashable, Sendable {
+    /// Each is given out once.
+    public var packages: [Bytes]
+    /// Nil keeps the stored one.
+    public var lastResort: Bytes?
+
+    public init(packages: [Bytes] = [], lastResort: Bytes? = nil) {
+        self.packages = packages
+        self.lastResort = lastResort
+    }
+}
+
+extension KeyPackagesRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.key("packages")
+        json.beginArray()
+        for package in packages { json.value(Base64.encode(package)) }
+        json.endArray()
+        if let lastResort { json.member("last_resort", Base64.encode(lastResort)) }
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        let bytesMaximum = KeyPackageBounds.bytesMaximum
+        let texts = try fields.texts("packages", maximum: KeyPackageBounds.oneTimeMaximum)
+        packages = try texts.map { text throws(ErrorReport) in
+            try Fields.decode(base64: Bytes(text), of: "packages", bytesMaximum: bytesMaximum)
+        }
+        lastResort = try fields.optionalBase64("last_resort", bytesMaximum: bytesMaximum)
+    }
+}
+
+/// The answer to `PUT /v1/devices/{id}/keys`: what the device has now.
+public struct KeyPackagesAnswer: Hashable, Sendable {
+    /// Of its one-time packages.
+    public var count: Int
+    public var hasLastResort: Bool
+
+    public init(count: Int, hasLastResort: Bool) {
+        self.count = count
+        self.hasLastResort = hasLastResort
+    }
+}
+
+extension KeyPackagesAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.member("key_packages", Int64(count))
+        json.member("last_resort", hasLastResort)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        count = Int(try fields.number("key_packages"))
+        hasLastResort = try fields.flag("last_resort")
+    }
+}
+
+/// The body of `POST /v1/keys`.
+public struct ClaimKeysRequest: Hashable, Sendable {
+    /// Up to `KeyPackageBounds.usersMaximum`.
+    public var users: [UserID]
+
+    public init(users: [UserID]) { self.users = users }
+}
+
+extension ClaimKeysRequest: JSONBody {
+    func writeMembers(into json: inout JSONWriter) { json.members("users", ifAny: users) }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        _ = try fields.require("users", fields.optional("users"))
+        users = try fields.identifiers("users", maximum: KeyPackageBounds.usersMaximum)
+    }
+}
+
+/// The key package that a claim got for one device.
+public struct ClaimedKey: Hashable, Sendable {
+    public var user: UserID
+    public var device: DeviceID
+    public var package: Bytes
+    /// Whether others may get the same package.
+    public var isLastResort: Bool
+
+    public init(user: UserID, device: DeviceID, package: Bytes, isLastResort: Bool) {
+        self.user = user
+        self.device = device
+        self.package = package
+        self.isLastResort = isLastResort
+    }
+}
+
+/// The answer to `POST /v1/keys`.
+public struct ClaimKeysAnswer: Hashable, Sendable {
+    /// Ascending by user and device.
+    public var keys: [ClaimedKey]
+
+    public init(keys: [ClaimedKey]) { self.keys = keys }
+}
+
+extension ClaimKeysAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.objects("keys", keys) { json, key in
+            json.member("user", key.user)
+            json.member("device", key.device)
+            json.member("package", Base64.encode(key.package))
+            json.member("last_resort", ifTrue: key.isLastResort)
+        }
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        keys = try fields.list("keys") { key throws(ErrorReport) in
+            ClaimedKey(
+                user: try key.identifier("user"), device: try key.identifier("device"),
+                package: try key.base64("package"),
+                isLastResort: try key.optionalFlag("last_resort") ?? false)
+        }
+    }
+}
