@@ -90,6 +90,7 @@ extension PlantedFault {
         case .expiryJudgedByLogTime: (.plan("expiry"), "no expired text is served")
         case .editOutlivesMessage: (.plan("expiry"), "an edit expires with its message")
         case .purgeTrustsOneClock: (.plan("expiry"), "no text is destroyed early")
+        case .expiredFileForgotten: (.plan("expiry"), "an expired file stays gone")
         case .deletedReplyCounts: (.plan("expiry"), "a thread's count equals its replies")
         case .staleCommitAccepted: (.plan("expiry"), "each epoch has one commit")
         case .keyPackageGivenTwice: (.plan("expiry"), "a one-time key package is given once")

@@ -12,7 +12,6 @@ struct PeerClocks: Sendable {
 
         /// How far this node's clock was set forward since then.
         func ownJumpMilliseconds(at moment: Moment) -> Int64 {
-            if isPlanted(.purgeTrustsOneClock) { return 0 }
             let elapsed = moment.monotonic.nanoseconds - measuredAt.monotonic.nanoseconds
             return moment.wall.milliseconds &- measuredAt.wall.milliseconds &- elapsed / 1_000_000
         }
@@ -92,6 +91,7 @@ struct PeerClocks: Sendable {
     /// The latest time that the clocks of a majority of `nodes` have reached; nil if too few are
     /// known.
     func reachedTime(of nodes: [NodeID], own: NodeID, at moment: Moment) -> WallTime? {
+        if isPlanted(.purgeTrustsOneClock) { return moment.wall }
         let offsets: [Int64] = nodes.compactMap { node in
             guard node != own else { return 0 }
             guard offset(of: node, own: own, at: moment) != nil else { return nil }

@@ -312,7 +312,7 @@ public struct MessageMachine: ReplicatedMachine {
             erase(user)
             rules.erased = chats.erasures.users
         case .purge: chats.erasures.orderPurge()
-        case .expiry(let command): carryOut(command)
+        case .expiry(let command): return MessageOutcome(carryOut(command))
         }
         return MessageOutcome(.marked)
     }

@@ -393,8 +393,10 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case expiryJudgedByLogTime
     /// An edit does not expire with its message.
     case editOutlivesMessage
-    /// A leader trusts its own clock after a jump, and orders a purge by it.
+    /// A purge goes as far as the clock of the node that orders it.
     case purgeTrustsOneClock
+    /// A group forgets an expired file although its release has failed.
+    case expiredFileForgotten
     /// A thread still counts a reply that was deleted.
     case deletedReplyCounts
     /// A commit is accepted for the epoch before.

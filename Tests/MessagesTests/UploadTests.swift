@@ -74,6 +74,20 @@ struct UploadTests {
         #expect(try sweep(madeBefore: later))
     }
 
+    @Test mutating func `a hold that nobody settles keeps an expired file only for seconds`() throws
+    {
+        let hold = Self.hold(1, for: 7)
+        try apply(.hold(hold))
+        for (seconds, isKept): (Int64, Bool) in [(10, true), (10, false)] {
+            group.wait(seconds: seconds)
+            let order = ExpiryOrder(through: WallTime(milliseconds: group.now), graceSeconds: 0)
+            let reply = try group.apply(
+                .expiry(.releaseFiles(ExpiredFiles([hold.claim], by: order))))
+            #expect((reply == .marked) == !isKept)
+            #expect(group.machine.attachmentsCount == (isKept ? 1 : 0))
+        }
+    }
+
     @Test mutating func `refused calls leave all 255 uses`() throws {
         for chat: UInt64 in 1_000..<1_600 {
             #expect(try apply(.hold(Self.hold(chat, for: chat))) == .marked)

@@ -22,6 +22,8 @@ struct SweepRound: Sendable {
     private var madeBefore = WallTime(milliseconds: 0)
     /// While there is one, it waits for an answer.
     @OnHeap private var sweep: AttachmentSweep?
+    /// They come before the next sweep. The first one waits for an answer.
+    private var releases: [FileRelease] = []
 
     /// Call it about once a second, with the time on which the nodes agree.
     mutating func timeDidAdvance(
@@ -29,13 +31,11 @@ struct SweepRound: Sendable {
         _ settings: HistorySettings
     ) -> [Directive] {
         let led = partitions.messageGroups.filter { replicas.isCaughtUpLeader(of: $0) }
-        let orders = PurgeOrders(
-            now: now.wall, reached: reached, purgeDelay: settings.purgeDelay, partitions: partitions
-        )
+        let orders = PurgeOrders(now: now.wall, reached: reached, purgeDelay: settings.purgeDelay)
         let purges = led.flatMap {
             replicas.withMachine(of: $0) { orders.directives(for: $0) } ?? []
         }
-        guard sweep == nil else { return purges }
+        guard sweep == nil, releases.isEmpty else { return purges }
         let interval = settings.unusedAttachmentLifetime / 24
         // The first round comes soon, or a node that restarts often would never have one.
         let due = nextStart ?? now.monotonic + min(interval, .seconds(60))
@@ -45,15 +45,33 @@ struct SweepRound: Sendable {
             (groups, cursor) = (led, AttachmentID(0))
             madeBefore = now.wall.earlier(by: settings.unusedAttachmentLifetime)
         }
-        return purges + beginSweep(replicas, partitions)
+        releases = led.compactMap { group in
+            replicas.withMachine(of: group) { FileRelease(of: $0, partitions) } ?? nil
+        }
+        return purges + continueReleases(replicas, partitions)
     }
 
     mutating func answered(
         _ response: ClusterResponse, _ replicas: ReplicaSet, _ partitions: PartitionMap
     ) -> [Directive] {
+        guard releases.isEmpty else {
+            releases[0].take(response)
+            return continueReleases(replicas, partitions)
+        }
         sweep?.take(response)
         let directives = continueSweep(partitions)
         return sweep == nil ? directives + beginSweep(replicas, partitions) : directives
+    }
+
+    private mutating func continueReleases(_ replicas: ReplicaSet, _ partitions: PartitionMap)
+        -> [Directive]
+    {
+        var directives: [Directive] = []
+        while !releases.isEmpty {
+            if let request = releases[0].nextRequest() { return directives + [.ask(request)] }
+            directives.append(releases.removeFirst().conclusion)
+        }
+        return directives + beginSweep(replicas, partitions)
     }
 
     /// Takes the next attachments. One step for each group at most, so that the turn stays short.

@@ -13,15 +13,11 @@ struct PurgeOrders {
     /// The time that the clocks of most nodes have reached. Nil if too few of them are known.
     let reached: WallTime?
     let purgeDelay: Duration
-    let partitions: PartitionMap
 
     func directives(for machine: borrowing MessageMachine) -> [SweepRound.Directive] {
         let group = machine.group
         let command = purge(of: machine) ?? (machine.wantsTick(at: now) ? .expiry(.tick) : nil)
-        let own: [SweepRound.Directive] = command.map { [.propose($0, group)] } ?? []
-        guard let (listed, unused) = machine.expiredFiles else { return own }
-        // If one of these commands is lost, the sweep of unused attachments finds its files.
-        return own + releases(of: unused) + [.propose(.expiry(.forgetFiles(listed)), group)]
+        return command.map { [.propose($0, group)] } ?? []
     }
 
     private func purge(of machine: borrowing MessageMachine) -> MessageCommand? {
@@ -33,15 +29,5 @@ struct PurgeOrders {
         guard hasDeleted || first <= reached.earlier(by: delay) else { return nil }
         let grace = UInt32(clamping: delay.components.seconds)
         return .expiry(.purge(ExpiryOrder(through: reached, graceSeconds: grace)))
-    }
-
-    private func releases(of files: ExpiredFiles) -> [SweepRound.Directive] {
-        var byGroup = SortedMap<ReplicaGroupID, [AttachmentClaim]>()
-        for claim in files.claims {
-            byGroup[partitions.group(of: claim.attachment.route), default: []].append(claim)
-        }
-        return byGroup.map { group, claims in
-            .propose(.expiry(.releaseFiles(ExpiredFiles(claims, by: files.order))), group)
-        }
     }
 }

@@ -69,8 +69,12 @@ struct AttachmentRecord: Sendable {
 
     mutating func withdraw(_ ticket: HoldTicket) { holds.removeAll { $0.ticket == ticket } }
 
-    mutating func release(_ place: AttachmentPlace, madeBefore end: WallTime) {
+    mutating func dropHolds(of place: AttachmentPlace, before end: WallTime) {
         holds.removeAll { $0.place == place && $0.time < end }
+    }
+
+    mutating func release(_ place: AttachmentPlace, madeBefore end: WallTime) {
+        dropHolds(of: place, before: end)
         guard !isHeld(place) else { return }
         claims.removeAll { $0.place == place && $0.time < end }
     }

@@ -14,6 +14,8 @@ struct AttachmentTable: Sendable {
     private static let smallPartsMaximum = 16
     /// What a part counts in a seal besides its bytes: each is a file to write.
     private static let partOverheadBytes = 16 << 10
+    /// How long a hold keeps an expired file. It is longer than a request may take by default.
+    private static let holdSeconds = 15
 
     private(set) var records = BucketedMap<AttachmentID, AttachmentRecord>()
     /// The bytes of the parts that are no files yet.
@@ -99,13 +101,22 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    /// Also ends the claim of the upload, which would keep a file for a day. A place with a hold
-    /// stays: a message is on its way there.
+    /// Also ends the claim of the upload, which would keep a file for a day. A place with a young
+    /// hold stays: a message may be on its way there.
     mutating func release(_ files: ExpiredFiles, seal: UInt64) {
-        for claim in files.claims where records[claim.attachment]?.isHeld(claim.place) == false {
+        let end = files.order.through
+        for claim in files.claims {
+            records.update(claim.attachment) {
+                $0.dropHolds(of: claim.place, before: end.advanced(bySeconds: -Self.holdSeconds))
+            }
+            guard records[claim.attachment]?.isHeld(claim.place) == false else { continue }
             let upload = AttachmentClaim(claim.attachment, for: .upload)
-            release([claim, upload], madeBefore: files.order.through, seal: seal)
+            release([claim, upload], madeBefore: end, seal: seal)
         }
+    }
+
+    func has(_ claim: AttachmentClaim) -> Bool {
+        records[claim.attachment]?.claims.contains { $0.place == claim.place } == true
     }
 
     func uploads(of user: UserID, before place: UploadPlace?) -> UploadList {

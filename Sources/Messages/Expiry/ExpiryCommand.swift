@@ -11,9 +11,9 @@ public enum ExpiryCommand: Hashable, Sendable {
     case acceptTime
     /// Gives the times of messages with files from before format 3, which the retention needs.
     case date([EntryPlace])
-    /// For the group that stores the files.
+    /// For the group that stores the files. It answers `tooSoon` while one of the claims remains.
     case releaseFiles(ExpiredFiles)
-    /// For the group of their chats, which has sent `releaseFiles` for these.
+    /// For the group of their chats, once `releaseFiles` has succeeded for these.
     case forgetFiles([AttachmentClaim])
 }
 

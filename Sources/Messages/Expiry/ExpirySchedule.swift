@@ -1,4 +1,5 @@
 internal import Base
+internal import Settings
 
 /// When a group must purge expired messages, and how far it has. It keeps nothing for a message.
 struct ExpirySchedule: Sendable {
@@ -65,7 +66,7 @@ struct ExpirySchedule: Sendable {
     /// Makes a horizon of the order, if there is one, and returns that order.
     mutating func seal(_ number: UInt64, at now: WallTime) -> ExpiryOrder? {
         guard var order = order.take(), jumpedFrom == nil else { return nil }
-        order.through = min(order.through, now)
+        if !isPlanted(.purgeTrustsOneClock) { order.through = min(order.through, now) }
         let time = order.through
         let isSettled =
             order.graceSeconds.map { retentionSince.advanced(bySeconds: Int($0)) <= time } ?? true

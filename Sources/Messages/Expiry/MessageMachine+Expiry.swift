@@ -4,6 +4,8 @@ internal import Settings
 extension MessageMachine {
     /// Of files, or of messages with files, in one command.
     private static let expiryBatchMaximum = 2_048
+    /// How far the log times of two groups may differ.
+    private static let groupSkewSeconds = 5
 
     public mutating func setQueryTime(_ time: WallTime) {
         chats.queryTime = isPlanted(.expiryJudgedByLogTime) ? applied.time : time
@@ -34,12 +36,15 @@ extension MessageMachine {
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
         guard let files = chats.erasures.expiredFiles else { return nil }
         let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
-        return (listed, ExpiredFiles(listed.filter(isUnused), by: files.order))
+        // A late repeat of a message may have claimed its file again after the purge.
+        var order = files.order
+        order.through = max(order.through, applied.time.advanced(bySeconds: -Self.groupSkewSeconds))
+        return (listed, ExpiredFiles(listed.filter(isUnused), by: order))
     }
 
     // MARK: Commands
 
-    mutating func carryOut(_ command: ExpiryCommand) {
+    mutating func carryOut(_ command: ExpiryCommand) -> MessageReply {
         switch command {
         case .tick: break
         case .purge(let order):
@@ -54,9 +59,14 @@ extension MessageMachine {
                 // A purge may have passed the message while its files had no date.
                 noteEnd(of: Lifetime(start: message.time))
             }
-        case .releaseFiles(let files): release(files)
+        case .releaseFiles(let files):
+            release(files)
+            if files.claims.contains(where: attachments.has) {
+                return .refused(.tooSoon(afterMilliseconds: 1_000))
+            }
         case .forgetFiles(let claims): chats.erasures.forgetFiles(claims)
         }
+        return .marked
     }
 
     /// Plans the purge of a message. Those that only the retention ends need no note, unless they
