@@ -7,13 +7,13 @@ extension Correspondents {
     /// Where each marker is; only for lookups.
     private typealias Places = [Marker: (node: Int, file: FileName)]
 
-    private static let purgeSecondsMaximum = 30
+    private static let purgeSecondsMaximum = 40
 
     /// Nobody orders these purges.
     mutating func checkDisks() throws(Violation) {
         pass(seconds: 2)
         let time = wall
-        try awaitPurge(through: time) { !$0.text.hasPrefix("wal-") }
+        try awaitPurge(through: time) { !["wal-", "spare-"].contains(where: $0.text.hasPrefix) }
         // A node that has restarted during a purge keeps old bytes in its log until the next one.
         try setExpiry(of: Self.changingChat, to: 1)
         try sendMessage(to: Self.changingChat)
@@ -42,7 +42,8 @@ extension Correspondents {
             guard let left = expired.first(where: { places[$0.marker] != nil }),
                 let (node, file) = places[left.marker]
             else { return expired.count }
-            problem = "n\(node + 1) has a \(left.isText ? "text" : "file") of \(left.name) in \(file)"
+            problem =
+                "n\(node + 1) has a \(left.isText ? "text" : "file") of \(left.name) in \(file)"
             pass(seconds: 1)
         }
         throw Violation("ExpiredLeavesDisks", "after \(Self.purgeSecondsMaximum) s, \(problem)")

@@ -64,9 +64,13 @@ extension Correspondents {
         for row in (try decode(answer) as ConversationPage).chats {
             // An attempt without an answer may have created a further group.
             guard let chat = chats.firstIndex(where: { $0.id == row.chat }) else { continue }
-            for case let entry? in [row.last, row.lastMessage] { try check(entry, of: chat, answer) }
+            for case let entry? in [row.last, row.lastMessage] {
+                try check(entry, of: chat, answer)
+            }
             guard let newest = chats[chat].messages.last?.value else { continue }
-            if chats[chat].duty(for: newest, during: answer.times) == .hide { count(.expiredInLists) }
+            if chats[chat].duty(for: newest, during: answer.times) == .hide {
+                count(.expiredInLists)
+            }
         }
     }
 
@@ -105,7 +109,10 @@ extension Correspondents {
         guard !isFound || answer.response.body == file.content.bytes else {
             throw Violation("FilesAreWhole", "\(file.id) is \(answer.response.body.text ?? "")")
         }
-        let call = "\(person == message.draft.author ? "the owner's" : "a") download of \(file.id)"
+        // An owner gets her file while the group of its chat fails to say whether it has expired.
+        let isOwner = person == message.draft.author
+        if isOwner, isFound, !isCalm { return }
+        let call = "\(isOwner ? "the owner's" : "a") download of \(file.id)"
         let duty = try judge(call, isFound ? .show : .hide, message, of: chat, answer.times)
         if duty != .either { count(duty == .show ? .liveFiles : .expiredFiles) }
     }

@@ -72,7 +72,8 @@ extension Correspondents {
 
     @discardableResult
     private mutating func read(_ query: PageQuery, of chat: Int) throws(Violation) -> [EntryFrame] {
-        let answer = try ask(Request("GET", chats[chat].path + query.text), by: someMember(of: chat))
+        let answer = try ask(
+            Request("GET", chats[chat].path + query.text), by: someMember(of: chat))
         let page: EntryPage = try decode(answer)
         let isWhole = query.threads == .everything && !query.isOnlyMessages
         if isWhole, query.isForward, query.anchor == chats[chat].head {
@@ -104,7 +105,9 @@ extension Correspondents {
             expected.removeAll { chat.messages[$0]?.draft.thread != nil }
             count(.pagesWithoutReplies)
         case .replies(let first):
-            let replies = chat.replies(to: first).filter { !$0.isDeleted && covered.contains($0.seq) }
+            let replies = chat.replies(to: first).filter {
+                !$0.isDeleted && covered.contains($0.seq)
+            }
             let duties = replies.map { ($0.seq, chat.duty(for: $0, during: answer.times)) }
             expected = duties.filter { $1 == .show || $1 == .either && shown.contains($0) }.map(\.0)
             count(.threadPages)

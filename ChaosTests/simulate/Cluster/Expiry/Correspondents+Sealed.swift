@@ -49,7 +49,8 @@ extension Correspondents {
         let chat = chats[Self.sealedChat]
         let all: [ReceivedWelcome] = chat.commits.enumerated().compactMap { epoch, commit in
             guard let welcome = commit.draft.welcome, welcome.person == person else { return nil }
-            return ReceivedWelcome(seq: commit.seq, epoch: UInt64(epoch), bytes: welcome.content.bytes)
+            return ReceivedWelcome(
+                seq: commit.seq, epoch: UInt64(epoch), bytes: welcome.content.bytes)
         }
         let answer = try ask(Request("GET", chat.path + "/welcomes"), by: person)
         let shown = (try decode(answer) as WelcomesAnswer).welcomes

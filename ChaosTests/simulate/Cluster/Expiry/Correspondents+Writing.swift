@@ -36,7 +36,9 @@ extension Correspondents {
 
     /// Deletions spare messages with files, which their owners would keep for a day.
     mutating func amend(_ kind: EntryKind, in chat: Int) throws(Violation) {
-        let target = someMessage(of: chat) { !$0.isDeleted && (kind == .edit || $0.draft.file == nil) }
+        let target = someMessage(of: chat) {
+            !$0.isDeleted && (kind == .edit || $0.draft.file == nil)
+        }
         guard let target else { return }
         let draft = KnownChat.Draft(
             kind: kind, author: target.draft.author, text: kind == .edit ? newMarker() : nil,

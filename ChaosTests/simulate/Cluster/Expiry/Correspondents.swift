@@ -23,6 +23,8 @@ struct Correspondents: Caller {
     var accepted: [AcceptedPost] = []
     var keys = KeyLedger()
     var poll: Poll?
+    /// Whether all groups serve again after the faults.
+    private(set) var isCalm = false
     private var markersCount = 0
     private var attemptBegan = VirtualClock.wall(at: .start)
 
@@ -34,6 +36,19 @@ struct Correspondents: Caller {
     init(_ simulation: consuming Simulation) {
         random = Chance(seed: simulation.seed).stream(.nemesis, member: 6)
         self.simulation = simulation
+    }
+
+    /// Only one `Caller` can act during the faults, and the checkers allow for one fast clock.
+    static func problems(of plan: FaultPlan) -> [PlanFailure.Problem] {
+        guard plan.hasCorrespondents else { return [] }
+        let drawn = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
+        let clocks: [NemesisKind] = [.wallJump, .weekPasses, .clocksAhead]
+        let others =
+            clocks.filter((drawn + plan.steps.map(\.kind)).contains).map(\.rawValue)
+            + (plan.acquaintances > 0 ? ["acquaintances"] : [])
+        return others.map {
+            plan.problem(with: "correspondents", "\"correspondents\" does not go with \"\($0)\"")
+        }
     }
 
     mutating func run() throws(Violation) {
@@ -48,8 +63,11 @@ struct Correspondents: Caller {
         } catch {
             // Only the disks tell whether a missing text is hidden or destroyed. A copy of the run
             // goes on until they do.
+            cluster.note("violation: \(error)")
             var later = self
-            throw later.destructionAfterFaults() ?? error
+            guard var destruction = later.destructionAfterFaults() else { throw error }
+            destruction.detail += ", after \(error)"
+            throw destruction
         }
         try checkDisks()
         if let missing = CheckedCase.required.first(where: { simulation.checked[$0] == nil }) {
@@ -114,11 +132,14 @@ struct Correspondents: Caller {
 
     /// So each run checks something of each kind, however little the faults have let through.
     private mutating func actAfterFaults() throws(Violation) {
-        try settle()
+        // The run fails if this takes too long.
+        repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !isSettled && step()
+        isCalm = true
         try setExpiry(of: Self.changingChat, to: 1)
         try sendFile(to: Self.changingChat)
         let first = try sendMessage(to: Self.lastingChat)
-        try write(KnownChat.Draft(author: 1, text: newMarker(), thread: first), to: Self.lastingChat)
+        try write(
+            KnownChat.Draft(author: 1, text: newMarker(), thread: first), to: Self.lastingChat)
         try raceCommits()
         try repeatPost(among: accepted.filter(\.isCommit))
         for person in people.indices {
@@ -132,10 +153,22 @@ struct Correspondents: Caller {
         try readEverything()
     }
 
+    private var isSettled: Bool {
+        cluster.hasConverged && cluster.unfinishedChange == nil
+            && !cluster.network.hasStall(at: cluster.now)
+    }
+
     private mutating func setRetention(seconds: Int64) throws(Violation) {
         for chat in chats.indices { chats[chat].retentionSeconds = seconds }
         let setting = SettingsStatus.Setting(key: MachineLimits.retention.name, value: seconds)
-        _ = try decode(try call(Request(AdminRoutes.changeSetting(setting)))) { $0 }
+        let request = Request(AdminRoutes.changeSetting(setting))
+        var response = try call(request)
+        // Another change of the settings may come between.
+        for _ in 0..<20 where response.status == 409 {
+            pass(nanoseconds: 200 * Nanoseconds.millisecond)
+            response = try call(request)
+        }
+        _ = try decode(response) { $0 }
     }
 
     // MARK: Calls
@@ -157,15 +190,16 @@ struct Correspondents: Caller {
             people[person].session = try decode(opened, SessionAnswer.init(decoding:))
             response = try call(request, as: people[person])
         }
-        let now = cluster.now
-        cluster.transcript.note(
-            now, "\(request.route.target.text ?? "") has \(response.body.text?.prefix(300) ?? "")")
+        cluster.note(
+            "\(request.route.target.text ?? "") has \(response.body.text?.prefix(300) ?? "")")
         return Answer(response: response, times: attemptBegan...wall)
     }
 
     /// One attempt of each request, all at the same time.
     mutating func race(_ requests: [(request: Request, person: Int)]) -> [HTTPResponse?] {
-        let aimed = requests.map { ($0.request.with(people[$0.person].session.token), chooseNode()) }
+        let aimed = requests.map {
+            ($0.request.with(people[$0.person].session.token), chooseNode())
+        }
         return attempt(aimed)
     }
 

@@ -85,7 +85,8 @@ struct KnownChat {
         }
         if let epoch = draft.epoch, epoch != commits.count {
             throw Violation(
-                "OneCommitPerEpoch", "\(id):\(head) has epoch \(epoch) after \(commits.count) commits")
+                "OneCommitPerEpoch",
+                "\(id):\(head) has epoch \(epoch) after \(commits.count) commits")
         }
         let expires = expireSeconds > 0 && draft.epoch == nil
         messages[head] = Message(
@@ -126,5 +127,7 @@ struct KnownChat {
 }
 
 extension WallTime {
-    func adding(milliseconds span: Int64) -> WallTime { WallTime(milliseconds: milliseconds + span) }
+    func adding(milliseconds span: Int64) -> WallTime {
+        WallTime(milliseconds: milliseconds + span)
+    }
 }

@@ -32,7 +32,9 @@ struct ClusterBlueprint: Sendable {
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
         }
-        if plan.amendPercent > 0 || plan.hasCorrespondents { settings.history.purgeDelay = .seconds(2) }
+        if plan.amendPercent > 0 || plan.hasCorrespondents {
+            settings.history.purgeDelay = .seconds(2)
+        }
         if plan.filePercent > 0 {
             settings.history.unusedAttachmentLifetime = FilesAreWhole.unusedLifetime
         }

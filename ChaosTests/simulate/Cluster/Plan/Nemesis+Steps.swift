@@ -31,10 +31,7 @@ extension Nemesis {
         if plan.steadyClients > 0 {
             found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
         }
-        if plan.hasCorrespondents, plan.acquaintances > 0 {
-            let text = "either they or the acquaintances can act during the faults"
-            found.append(plan.problem(with: "correspondents", "\"correspondents\": \(text)"))
-        }
+        found += Correspondents.problems(of: plan)
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
             found.append(plan.problem(with: key, "only chaos has \"\(key)\""))
