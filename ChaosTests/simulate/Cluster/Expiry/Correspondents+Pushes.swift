@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClusterNode
 import FaultTesting
 import HTTPWire
 
