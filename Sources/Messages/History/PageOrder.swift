@@ -29,7 +29,8 @@ struct PageOrder {
         if let listed { return listed[listed.indices.lowerBound { listed[$0] <= seq }...].first }
         if skipsReplies { return try firstOutsideThreads(after: seq, &cursor, load) }
         guard isOnlyMessages else { return seq + 1 }
-        return try cursor.firstMessage(after: SequenceNumber(seq), load)?.rawValue
+        let found = try cursor.firstMessage(after: SequenceNumber(seq), load)?.rawValue
+        return found.flatMap { range.contains($0) ? $0 : nil }
     }
 
     /// 0 if there is none. It ignores `range`.
