@@ -59,17 +59,14 @@ public struct Revocation: Hashable, Sendable {
 
 extension Revocation: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user, index, newestDevice)
-        writer.writeList(valid) { $0.write($1.device, $1.generation) }
-        writer.write(isDisabled, lastIssued)
+        writer.write(user, index, newestDevice, valid, isDisabled, lastIssued)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
             user: try reader.read(), index: try reader.read(), newestDevice: try reader.read(),
-            valid: try reader.readList { (reader) throws(DecodeFailure) in
-                Valid(device: try reader.read(), generation: try reader.read())
-            }, isDisabled: try reader.readBool(), lastIssued: try reader.read())
+            valid: try reader.readList(), isDisabled: try reader.readBool(),
+            lastIssued: try reader.read())
     }
 }
 

@@ -14,7 +14,7 @@ extension FormatValues {
                 oneTime: ["one", "two"], lastResort: "last")),
         .keyPackages(
             .claim(
-                KeyPackageClaim(by: Viewer(anna), on: DeviceID(70), of: [ben], needsConsent: true))),
+                KeyPackageClaim(by: Viewer(anna), on: DeviceID(7), of: [ben], needsConsent: true))),
     ]
 
     static let keyPackageReplies: [MembershipReply] = [

@@ -112,6 +112,8 @@ class FiveDevices(unittest.TestCase):
         self.assertEqual(kept.texts, removed.texts)
 
     def play_round(self, number: int) -> None:
+        # The last victim must be back before the next one dies.
+        self.cluster.start()
         removed, admin = self.views[number % 3], self.views[(number + 1) % 3]
         rest = [view for view in self.views if view is not removed]
         self.change(self.owner, "PUT", removed, {"role": "member"})
@@ -130,7 +132,6 @@ class FiveDevices(unittest.TestCase):
         self.race(rest)
         self.talk(self.views)
         removed.device.restock()
-        self.cluster.start()
 
     def check_disks(self) -> None:
         path = f"{self.owner.path}/messages?after={self.owner.seq - 1}"
