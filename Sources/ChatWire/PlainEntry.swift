@@ -35,9 +35,39 @@ public struct PlainEntry: Sendable {
     /// Appends the `EntryFrame.encodedTail()` of the same entry. Returns false and writes nothing
     /// if the text is long or needs escaping.
     public func writeTail(into writer: inout ByteWriter) -> Bool {
-        guard text.count <= Self.textBytesMaximum, time.milliseconds >= 0, text.isPlainJSON else {
-            return false
+        guard isWrittenAsItIs else { return false }
+        writeMembers(endingWith: #""}"#, into: &writer)
+        return true
+    }
+
+    /// Writes the object of the same entry as a reply in a thread. It returns false like
+    /// `writeTail`.
+    public func write(inThread first: SequenceNumber, bodyHash: UInt64, into json: inout JSONWriter)
+        -> Bool
+    {
+        guard isWrittenAsItIs else { return false }
+        json.raw { writer in
+            writer.write(UInt8(ascii: "{"))
+            writeMembers(endingWith: #"","#, into: &writer)
+            writer.write(atMost: 128) { pen in
+                pen.write(#""reply_to":"#)
+                pen.digits(first.rawValue)
+                pen.write(#","thread":"#)
+                pen.digits(first.rawValue)
+                pen.write(#","body_hash":""#)
+                pen.hexDigits(bodyHash)
+                pen.write(#""}"#)
+            }
         }
+        return true
+    }
+
+    private var isWrittenAsItIs: Bool {
+        text.count <= Self.textBytesMaximum && time.milliseconds >= 0 && text.isPlainJSON
+    }
+
+    @inline(__always)
+    private func writeMembers(endingWith end: StaticString, into writer: inout ByteWriter) {
         writer.write(atMost: Self.otherBytesMaximum + text.count) { pen in
             pen.write(#""chat":""#)
             pen.digits(chat.rawValue)
@@ -55,9 +85,8 @@ public struct PlainEntry: Sendable {
             text.withUnsafeBytes { pen.write($0) }
             pen.write(#"","digest":""#)
             pen.hexDigits(digest)
-            pen.write(#""}"#)
+            pen.write(end)
         }
-        return true
     }
 }
 

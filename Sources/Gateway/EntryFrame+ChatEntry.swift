@@ -112,6 +112,19 @@ extension EncodedEntry {
         return PlainEntry(
             chat: chat, seq: seq, ord: ord, time: time, from: from, message: (id, text, digest))
     }
+
+    /// Writes the entry as a page has it. It decodes no plain message and no plain reply.
+    func write(in chat: ChatID, into json: inout JSONWriter) {
+        if let plain = plain(in: chat) { return json.value(plain) }
+        if let reply = plainReply {
+            let plain = PlainEntry(
+                chat: chat, seq: seq, ord: ord, time: time, from: from,
+                message: (reply.id, reply.text, digest))
+            let hash = EntryDigest.bodyHash(of: reply)
+            if plain.write(inThread: reply.thread, bodyHash: hash, into: &json) { return }
+        }
+        json.value(EntryFrame(decoded, chat: chat))
+    }
 }
 
 extension EntryKind {

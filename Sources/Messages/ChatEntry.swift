@@ -54,7 +54,7 @@ public struct ChatEntry: Hashable, Sendable {
 
 extension ChatEntry: ByteCodable {
     /// In the count of users, so that all other entries keep the bytes of format 1.
-    private static let detailsBit: UInt32 = 1 << 31
+    static let detailsBit: UInt32 = 1 << 31
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(seq)

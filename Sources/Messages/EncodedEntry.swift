@@ -53,7 +53,10 @@ extension EncodedEntry: ByteCodable {
             content = try reader.readRaw(end)
         } else {
             var ahead = reader
-            _ = try ChatEntry(contentFrom: &ahead)
+            if case nil = try PlainReply(contentFrom: &ahead) {
+                ahead = reader
+                _ = try ChatEntry(contentFrom: &ahead)
+            }
             content = try reader.readRaw(ahead.offset - reader.offset)
         }
     }

@@ -78,6 +78,22 @@ public enum EntryDigest {
         return entry.details.isEmpty ? base : hash(of: entry.details, after: base)
     }
 
+    /// The same without a decoded entry.
+    public static func bodyHash(of reply: PlainReply) -> UInt64 {
+        let first = reply.thread.rawValue
+        let body = withUnsafeBytes(of: (first.bigEndian, UInt64(0))) {
+            XXH64.hash($0, seed: XXH64.hash(reply.text))
+        }
+        let digitsCount = String(first).utf8.count
+        var writer = ByteWriter(reserving: 32)
+        writer.write(atMost: 32) { pen in
+            pen.write("thread")
+            pen.writeBigEndian(UInt32(digitsCount))
+            pen.digits(first)
+        }
+        return writer.withUnsafeBytes { XXH64.hash($0, seed: body) }
+    }
+
     private static func hashOfUsers(in entry: borrowing ChatEntry) -> UInt64 {
         var writer = ByteWriter(reserving: entry.users.count * 8 + 1)
         for user in entry.users { writer.writeBigEndian(user.rawValue) }

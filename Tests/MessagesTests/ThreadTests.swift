@@ -35,6 +35,13 @@ struct ThreadTests {
                 main.filter { $0.kind == .message }
             ),
         ]
+        for entry in log {
+            let plain = EncodedEntry(entry).plainReply
+            #expect((plain != nil) == (entry.shownThread != nil && entry.details.count == 2))
+            guard let plain else { continue }
+            #expect(plain.text == entry.body?.text && plain.thread == entry.shownThread)
+            #expect(EntryDigest.bodyHash(of: plain) == EntryDigest.bodyHash(of: entry))
+        }
         let byThread = Dictionary(grouping: log.filter { $0.body != nil }, by: \.shownThread)
         for first in main {
             let replies = byThread[first.seq] ?? []

@@ -191,13 +191,7 @@ struct ReadPage: Operation {
         page.digestBefore = digestBefore
         let bytes = entries.indices.reduce(256) { $0 + 160 + entries[$1].bytesCount }
         let document = page.encoded(reserving: bytes) { json in
-            for entry in entries {
-                if let plain = entry.plain(in: chat) {
-                    json.value(plain)
-                } else {
-                    json.value(EntryFrame(entry.decoded, chat: chat))
-                }
-            }
+            for entry in entries { entry.write(in: chat, into: &json) }
         }
         return .end(.page(document))
     }

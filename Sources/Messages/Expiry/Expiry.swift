@@ -69,7 +69,7 @@ struct Expiry: Sendable {
     /// False if `show` would return the same entry.
     @inline(__always)
     func mayChange(_ entry: borrowing EncodedEntry) -> Bool {
-        isUsed && (entry.plainText == nil || reachesAll)
+        isUsed && (entry.plainText == nil && entry.plainReply == nil || reachesAll)
     }
 
     /// The entry without its content if that has expired, and otherwise with the time when it will.

@@ -82,7 +82,7 @@ struct PageReading: EntryReading {
 
     /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.
     private static func weight(of encoded: EncodedEntry) -> Int {
-        if encoded.plainText != nil { return encoded.bytesCount + 20 }
+        if encoded.plainText != nil || encoded.plainReply != nil { return encoded.bytesCount + 20 }
         let entry = encoded.decoded
         return entry.encodedBytesEstimate + 3 * (entry.data?.count ?? 0)
     }
