@@ -317,6 +317,7 @@ check("the types declare exactly the members that a client has", async () => {
   const types = readFileSync("node_modules/rookery-client/client.d.ts", "utf8");
   const internal = ["constructor", "restore", "add"];
   const parts = { ...anna, client: anna, timeline: anna.open(chat) };
+  parts.thread = anna.openThread(chat, 1);
   delete parts.user;
   for (const [name, part] of Object.entries(parts)) {
     const [body] = types.match(new RegExp(`interface ${name} {.*?\n}`, "is"));
@@ -343,4 +344,94 @@ check("the outbox uploads files in order, and removes a picture's metadata", asy
   const stored = await ben.attachments.download(attachments[0]);
   assert.equal(Buffer.from(await stored.arrayBuffer()).toString("hex"), start + rest);
   assert.equal(await (await ben.attachments.download(attachments[1], { offset: 5 })).text(), "4");
+});
+
+/** Resolves when the condition holds for a timeline or a thread. */
+const until = (view, holds) =>
+  new Promise((resolve) => (holds() ? resolve() : view.onChange(() => holds() && resolve())));
+
+check("a thread pages, and its count follows pushes, deletions and expiry", async () => {
+  const { anna, ben, chat } = await pair();
+  const { seq: thread } = await anna.sendConfirmed(chat, "First");
+  const reply = (text) => anna.sendConfirmed(chat, text, { thread });
+  const [oldest] = await Promise.all(numbered(42).map(reply));
+  await ben.chats.refresh(chat);
+  // Neither window has all replies.
+  const [timeline, replies] = [ben.open(chat, thread), ben.openThread(chat, thread)];
+  const counted = (count) => Promise.all([timeline, replies].map((view) => {
+    return until(view, () => view.peek(thread)?.replies?.count === count);
+  }));
+  await counted(42);
+  await reply("42");
+  await counted(43);
+  await anna.messages.delete(oldest);
+  await counted(42);
+  await anna.chats.setExpiry(chat, 1);
+  await anna.sendConfirmed(chat, "Brief", { thread, mentions: [ben.user] });
+  await ben.chats.refresh(chat);
+  const isGone = () => ben.chats.newestMessage(chat).expired && !ben.chats.get(chat).mentions;
+  if (!isGone()) await next(ben, "chats", isGone);
+  await counted(42);
+  while (replies.hasOlder) await replies.loadOlder();
+  assert.deepEqual(texts(replies.entries), ["First", ...numbered(43).slice(1)]);
+  assert.deepEqual(texts(await ben.messages.list(chat, { threads: false })), ["First"]);
+});
+
+check("a reply notifies only the authors of its thread and those whom it mentions", async () => {
+  const name = randomUUID();
+  const [anna, ben] = await Promise.all([person(), person({ name })]);
+  const chat = await anna.chats.createGroup({ members: [ben.user] });
+  const { seq: thread } = await anna.sendConfirmed(chat, "First");
+  await anna.sendConfirmed(chat, "Reply", { thread });
+  const [reply] = await ben.messages.list(chat, { thread });
+  assert.equal(await ben.chats.decideNotify(reply), false);
+  assert.equal(ben.chats.shouldNotify({ ...reply, mentions: [ben.user] }), true);
+  await ben.sendConfirmed(chat, "Mine", { thread });
+  assert.equal(await (await open({ name, password })).chats.decideNotify(reply), true);
+});
+
+check("a sealed chat carries commits, welcomes, long messages and edits", async () => {
+  const { anna, ben } = await pair();
+  const bytes = (count) => new Uint8Array(randomBytes(count));
+  const [welcome, long, short] = [100, 90_000, 10].map(bytes);
+  const chat = await anna.chats.createGroup({ members: [ben.user], sealed: true });
+  const to = [{ user: ben.user, device: ben.session.device }];
+  const { seq } = await anna.sealed.commit(chat, 0, short, [{ sealed: welcome, to }]);
+  await assert.rejects(ben.sealed.commit(chat, 0, short), { code: "version_conflict", version: 1 });
+  assert.deepEqual(await ben.sealed.welcomes(chat), [{ seq, epoch: 0, sealed: welcome }]);
+  assert.equal(ben.chats.shouldNotify((await ben.messages.list(chat))[0]), false);
+  await assert.rejects(anna.sealed.send(chat, "Plain"), TypeError);
+  await assert.rejects(anna.sendConfirmed(chat, "Plain"), { code: "invalid_field" });
+  const timeline = ben.open(chat);
+  const sent = await anna.sealed.sendConfirmed(chat, long);
+  await ben.chats.refresh(chat);
+  assert.equal(ben.chats.newestMessage(chat).more, true);
+  assert.deepEqual(await ben.sealed.read(ben.chats.newestMessage(chat)), long);
+  for (const content of [short, long]) {
+    const edit = await anna.sealed.edit(sent, content);
+    await until(timeline, () => timeline.peek(sent.seq)?.edited === edit.seq);
+    assert.deepEqual(await ben.sealed.read(timeline.peek(sent.seq)), content);
+  }
+});
+
+check("a key package is claimed once, and then that of last resort", async () => {
+  const { anna, ben, chat } = await pair();
+  await ben.chats.accept(chat);
+  const [once, last_resort] = [Uint8Array.of(1), Uint8Array.of(2, 255)];
+  const stock = await ben.sealed.storeKeys({ packages: [once], last_resort });
+  assert.deepEqual(stock, { key_packages: 1, last_resort: true });
+  for (const wanted of [once, last_resort]) {
+    assert.deepEqual((await anna.sealed.claimKeys([ben.user]))[0].package, wanted);
+  }
+});
+
+check("a node that ignores expiry or sealing does not pass unnoticed", async () => {
+  const { anna, ben, chat } = await pair();
+  network = (url, request) => {
+    const body = request.body?.replace('"expire_s"', '"slow_s"').replace('"sealed"', '"other"');
+    return realFetch(url, { ...request, body });
+  };
+  await assert.rejects(anna.chats.setExpiry(chat, 60), { code: "unknown_op", field: "expire_s" });
+  const creation = anna.chats.createGroup({ members: [ben.user], sealed: true });
+  await assert.rejects(creation, { code: "unknown_op", field: "sealed" });
 });

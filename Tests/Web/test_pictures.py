@@ -3,13 +3,9 @@
 import io
 import random
 import re
-import subprocess
-import tarfile
 
 from harness.check import PHONE, Check
 from harness.photos import download, facts_of, photo
-from harness.proxy import PREFIX
-from harness.settings import ROOT
 from harness.waiting import wait_for
 from PIL import ExifTags, Image
 from playwright.sync_api import expect
@@ -164,15 +160,7 @@ class Uploads(FileCheck):
         self.expect_no_stored_files(tab)
 
     def test_what_the_page_of_the_last_release_left_unsent_is_sent(self):
-        command = ["git", "-C", ROOT, "archive", "f2280241:Sources/chatnode/Page"]
-        archive = subprocess.run(command, capture_output=True)
-        if archive.returncode:
-            self.skipTest("needs the commit f2280241")
-        pages = self.cluster.proxies[0].pages
-        with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
-            for name in [name for name in files.getnames() if name.endswith(".js")]:
-                pages[f"{PREFIX}/{name}"] = files.extractfile(name).read().decode()
-        tab = self.new_tab(self.new_device(service_workers="block"))
+        tab = self.tab_of_last_release()
         tab.submit_login(self.anna.name)
         tab.open(self.chat)
         self.attach(tab, TIDES)
@@ -184,7 +172,7 @@ class Uploads(FileCheck):
         wait_for(lambda: tab.stored("Object.keys(store).filter((k) => /^outb/.test(k)).length"), 2)
         tab.page.goto("about:blank")
         self.assertEqual(self.mara.texts(self.chat), [])
-        pages.clear()
+        self.cluster.proxies[0].pages.clear()
         self.set_offline(tab, False)
         tab.page.goto(f"{self.cluster.url}/#/{self.chat}")
         expect(tab.button("Record a voice note")).to_be_visible()

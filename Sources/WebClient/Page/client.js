@@ -47,6 +47,7 @@ import { Contacts } from "./client/contacts.js";
 import { Drafts } from "./client/drafts.js";
 import { RookeryError } from "./client/errors.js";
 import { Events } from "./client/events.js";
+import { Expiry } from "./client/expiry.js";
 import { Features } from "./client/features.js";
 import { Front } from "./client/front.js";
 import { Groups } from "./client/groups.js";
@@ -65,8 +66,10 @@ import { Properties } from "./client/properties.js";
 import { Push } from "./client/push.js";
 import { Receipts } from "./client/receipts.js";
 import { Requests } from "./client/requests.js";
+import { Sealed } from "./client/sealed.js";
 import { openStore } from "./client/store.js";
 import { SharedConnection } from "./client/tabs.js";
+import { Thread } from "./client/thread.js";
 import { Timeline } from "./client/timeline.js";
 import { Typing } from "./client/typing.js";
 
@@ -122,7 +125,10 @@ class Client {
   static async start(account, store, app) {
     const client = new Client(account, store, app);
     const { chats, people, drafts, outbox } = client;
-    await Promise.all([chats, people, drafts, outbox].map((part) => part.restore()));
+    const { expiry, events } = client.#context;
+    // The store answers in order, so the chats are judged by the cluster's time.
+    await Promise.all([expiry, chats, people, drafts, outbox].map((part) => part.restore()));
+    if (store.name) events.background(client.#history.expireAll());
     client.#context.link.start();
     return client;
   }
@@ -135,7 +141,8 @@ class Client {
       createConnection: (report) => new Connection({ account, app, report }),
     });
     const [server, features] = [new Requests(link, events), new Features(events)];
-    const context = { user: account.user, events, store, link, server, features };
+    const expiry = new Expiry({ events, link, store });
+    const context = { user: account.user, events, store, link, server, features, expiry };
     this.#context = context;
     this.#history = new StoredHistory(context);
     /** The id of the user. */
@@ -148,6 +155,7 @@ class Client {
     this.messages = new Messages(context);
     this.attachments = new Attachments(context, account);
     this.outbox = new Outbox(context, this.attachments);
+    this.sealed = new Sealed(context, this.outbox);
     this.drafts = new Drafts(context);
     this.presence = new Presence(context, this.chats, this.contacts);
     this.typing = new Typing(context);
@@ -179,8 +187,8 @@ class Client {
 
   /**
    * `false` once the node of this session has answered `unknown_op` for the feature: "edit",
-   * "delete", "react", "pin", "groups", "invites", "reports", "requests", "bans" or "uploads".
-   * "directory" is also `false` once a search has found it turned off.
+   * "delete", "react", "pin", "groups", "invites", "reports", "requests", "bans", "uploads" or
+   * "sealed". "directory" is also `false` once a search has found it turned off.
    */
   supports(feature) {
     return this.#context.features.has(feature);
@@ -241,8 +249,19 @@ class Client {
 
   /** Opens a `Timeline` of the chat at its newest entries, or around `seq`. Close it after use. */
   open(chat, seq) {
-    const parts = { history: this.#history, chats: this.chats, outbox: this.outbox };
-    return new Timeline({ ...this.#context, ...parts }, chat, seq);
+    return new Timeline(this.#windowContext, chat, seq);
+  }
+
+  /** The same for the `Thread` of the message at `first`. `send` takes that number as `thread`. */
+  openThread(chat, first, seq) {
+    if (!Number.isSafeInteger(first) || first < 1) {
+      throw new TypeError("a thread needs the seq of its first message");
+    }
+    return new Thread(this.#windowContext, chat, first, seq);
+  }
+
+  get #windowContext() {
+    return { ...this.#context, history: this.#history, chats: this.chats, outbox: this.outbox };
   }
 
   /** Finds messages with all `words`. Resolves to `{entries, cursor, done}`, the newest first. */

@@ -17,6 +17,7 @@ import { assertionQuestion, providerButton, returnFromProvider } from "./screens
 import { openReport } from "./screens/reports.js";
 import { openSettings } from "./screens/settings.js";
 import { openShortcuts } from "./screens/shortcuts.js";
+import { ThreadView } from "./screens/thread-view.js";
 import { FileTray } from "./screens/tray.js";
 import { openUnsent } from "./screens/unsent.js";
 
@@ -24,7 +25,7 @@ export { followProfiles, openNewGroup, shareInvite };
 export { ChatDetails, openFriends, openInvitation, openNewChat, openReactionRemoval };
 export { installAlerts, offerNotifications, openReport, openSettings, openShortcuts };
 export { openMessageMenu, openReactionChoice, openUnsent, requestControls };
-export { FileTray, openEmoji, openForwarding, openRecorder };
+export { FileTray, ThreadView, openEmoji, openForwarding, openRecorder };
 
 // After a failure, this file can load under two addresses.
 if (!customElements.get("file-view")) customElements.define("file-view", FileView);

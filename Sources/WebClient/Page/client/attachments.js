@@ -80,15 +80,17 @@ export class Attachments {
    * Resolves to a `Blob` with the type that the server gives it, from `offset` to the end.
    *
    * @param {string} id
-   * @param {{signal?: AbortSignal, bytesMaximum?: number, offset?: number}} [options]
+   * @param {{signal?: AbortSignal, bytesMaximum?: number, offset?: number, expires?: number}}
+   *     [options] With the `expires` of its message, the file stays out of the browser's cache.
    */
-  async download(id, { signal, bytesMaximum, offset = 0 } = {}) {
+  async download(id, { signal, bytesMaximum, offset = 0, expires } = {}) {
     if (!this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
     const parts = [];
     let [size, type, start] = [0, "", offset];
     await this.#repeat(signal, () => size, async () => {
       const headers = start + size > 0 ? { Range: `bytes=${start + size}-` } : {};
-      const response = await this.#fetch(id, { headers, signal });
+      const cache = expires ? "no-store" : undefined;
+      const response = await this.#fetch(id, { headers, signal, cache });
       const reader = response.body.getReader();
       if (response.status !== 206) start = size = parts.length = 0;
       if (size + Number(response.headers.get("Content-Length")) > bytesMaximum) {

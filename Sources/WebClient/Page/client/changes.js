@@ -2,6 +2,12 @@
 
 const REACTIONS_MAXIMUM = 20;
 const REACTION_USERS_MAXIMUM = 10;
+export const REPLY_USERS_MAXIMUM = 10;
+/** A message keeps them when it is deleted or expires. */
+const LASTING_FIELDS = [
+  "chat", "seq", "ord", "time", "from", "kind", "client_id", "target", "digest", "body_hash",
+  "thread", "replies", "expired", "asOf",
+];
 const EDITED_FIELDS = ["mentions", "mention_all", "attachments"];
 
 export function isChange({ kind }) {
@@ -10,7 +16,8 @@ export function isChange({ kind }) {
 
 /** Whether this is an edit of a message that the user cannot read. It has no content. */
 export function isUnreadableEdit(entry) {
-  const isBare = ["data", "more", ...EDITED_FIELDS].every((name) => entry[name] === undefined);
+  const content = ["data", "more", "sealed", ...EDITED_FIELDS];
+  const isBare = content.every((name) => entry[name] === undefined);
   return entry.kind === "edit" && entry.text === "" && Boolean(entry.body_hash) && isBare;
 }
 
@@ -42,11 +49,36 @@ export function withChangesApplied(entries, user) {
     run[index] = { ...messageAfter(change, run[index], user), asOf: change.seq };
   }
   const isObsolete = (entry) => entry.kind === "edit" && deleted.has(entry.target);
-  return run.map((entry) => (isObsolete(entry) ? withoutContent(entry) : entry));
+  return withRepliesCounted(run.map((one) => (isObsolete(one) ? withoutContent(one) : one)));
+}
+
+/** Replies follow their first message, so a run has them all if it reaches that message's state. */
+export function withRepliesCounted(run) {
+  const threads = new Map();
+  for (const reply of run.filter((entry) => entry.thread && !entry.deleted)) {
+    if (!threads.has(reply.thread)) threads.set(reply.thread, []);
+    threads.get(reply.thread).push(reply);
+  }
+  return run.map((entry) => {
+    const isFirst = entry.replies || threads.has(entry.seq);
+    if (!isFirst || positionOfState(entry) > run.at(-1).seq) return entry;
+    const replies = summaryOfReplies(threads.get(entry.seq) ?? []);
+    if (JSON.stringify(replies) === JSON.stringify(entry.replies)) return entry;
+    // The stamp keeps the count if the run loses its end.
+    return { ...entry, replies, asOf: run.at(-1).seq };
+  });
+}
+
+/** The field `replies` of a message that has these. */
+export function summaryOfReplies(replies) {
+  if (replies.length === 0) return undefined;
+  const users = [...new Set(replies.map(({ from }) => from))].slice(0, REPLY_USERS_MAXIMUM);
+  return { count: replies.length, last: replies.at(-1).seq, users };
 }
 
 export function messageAfter(change, message, user) {
   if (isUnreadableEdit(change)) return message;
+  if (change.expired) return withoutContent({ ...message, expired: true });
   // An edit without content belongs to a message that was deleted later.
   if (message.deleted || change.deleted || change.kind === "delete") return withoutContent(message);
   if (change.kind === "react") {
@@ -56,14 +88,18 @@ export function messageAfter(change, message, user) {
   const { text, data = change.more ? undefined : message.data } = change;
   const more = change.more ?? (message.type && data === undefined ? message.more : undefined);
   const edited = { ...message, text, data, more, edited: change.seq };
+  if (message.type === "sealed" && text === "") {
+    Object.assign(edited, { sealed: change.sealed, more: change.more });
+  }
   for (const name of EDITED_FIELDS.filter((field) => field in change)) {
     edited[name] = change[name].length === 0 ? undefined : change[name] || undefined;
   }
   return edited;
 }
 
-function withoutContent({ chat, seq, ord, time, from, kind, client_id, target, digest, asOf }) {
-  return { chat, seq, ord, time, from, kind, client_id, target, digest, asOf, deleted: true };
+export function withoutContent(entry) {
+  const kept = Object.entries(entry).filter(([name]) => LASTING_FIELDS.includes(name));
+  return { ...Object.fromEntries(kept), deleted: true };
 }
 
 /** The cluster adds no entry for a reaction that changes nothing, so each one counts. */

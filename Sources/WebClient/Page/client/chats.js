@@ -1,5 +1,7 @@
 import { isChange, isUnreadableEdit } from "./changes.js";
+import { RookeryError } from "./errors.js";
 import { Marks } from "./marks.js";
+import { OwnThreads } from "./own-threads.js";
 import { activityTime, mentionsUser, newestMessageOf } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
 import { coalesced } from "./timing.js";
@@ -14,6 +16,9 @@ export class Chats {
   #people;
   #reader;
   #marks;
+  #ownThreads;
+  /** When to count the mentions of a chat again, since some may have expired. */
+  #recountTimes = new Map();
   #rows = new Map();
   #sorted = null;
   #cursor;
@@ -31,12 +36,14 @@ export class Chats {
     const hasBlocked = (user) => contacts.relation(user) === "blocked";
     this.#reader = { user: context.user, hasBlocked };
     this.#marks = new Marks(context);
+    this.#ownThreads = new OwnThreads(context);
     this.#syncSoon = coalesced(events, 50, () => this.#sync());
     this.#saveSoon = coalesced(events, 1000, () => this.#save());
     events.onSession(this.#syncSoon);
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
     events.onFrame("friend", ({ user }) => this.#outdate((row) => row.requested_by === user));
     events.on("blocks changed", () => this.#outdate((row) => row.mentions > 0));
+    events.on("expiry", () => this.#expire());
     const save = () => events.background(this.#save());
     globalThis.addEventListener?.("pagehide", save, { signal: context.link.signal });
   }
@@ -50,6 +57,7 @@ export class Chats {
     this.#stale = saved.stale;
     this.#marks.read = saved.marks;
     this.isLoaded = saved.cursor !== undefined;
+    this.#expire();
   }
 
   /** All rows: the pinned ones first, then the most recent. */
@@ -100,6 +108,18 @@ export class Chats {
 
   /** Whether the user's settings ask for a notification of this message. */
   shouldNotify(entry) {
+    if (!this.#mayNotify(entry)) return false;
+    return !entry.thread || mentionsUser(entry, this.#reader.user) || this.#ownThreads.has(entry);
+  }
+
+  /** Like `shouldNotify`, but asks the cluster whether she has written in an unknown thread. */
+  async decideNotify(entry) {
+    if (this.#mayNotify(entry) && !this.shouldNotify(entry)) await this.#ownThreads.learn(entry);
+    return this.shouldNotify(entry);
+  }
+
+  #mayNotify(entry) {
+    if (entry.epoch !== undefined || entry.expires <= this.#context.expiry.time) return false;
     const { user, hasBlocked } = this.#reader;
     if (entry.from === user || hasBlocked(entry.from)) return false;
     if (entry.deleted || this.isMuted(entry.chat)) return false;
@@ -145,8 +165,17 @@ export class Chats {
   }
 
   /** Resolves to the id of a new group. `history` is "all" or "joined". */
-  createGroup({ title, members, history = "all", reuse }) {
-    return this.#create({ kind: "group", title: title || undefined, members, history, reuse });
+  createGroup({ title, members, history = "all", reuse, sealed = false }) {
+    const group = { title: title || undefined, members, history, reuse };
+    return this.#create({ kind: "group", ...group, sealed: sealed || undefined });
+  }
+
+  /** Lets later messages expire after so many seconds. 0 turns that off. */
+  async setExpiry(chat, expire_s) {
+    if (!Number.isSafeInteger(expire_s)) throw new TypeError("the seconds must be an integer");
+    const answer = await this.#context.server.call("PATCH", `/v1/chats/${chat}`, { expire_s });
+    if (answer.expire_s !== expire_s) throw RookeryError.ignored("expire_s");
+    await this.refresh(chat);
   }
 
   /** Changes `muted_until`, `notify`, `pinned`, `archived` or `hidden_through`. */
@@ -183,7 +212,8 @@ export class Chats {
   }
 
   async #create(body) {
-    const { chat } = await this.#context.server.call("POST", "/v1/chats", body);
+    const { chat, sealed } = await this.#context.server.call("POST", "/v1/chats", body);
+    if (body.sealed && !sealed) throw RookeryError.ignored("sealed", { chat });
     await this.refresh(chat);
     return chat;
   }
@@ -196,6 +226,32 @@ export class Chats {
   #outdate(isAffected) {
     for (const row of this.list().filter(isAffected)) this.#stale.add(row.chat);
     if (this.#stale.size > 0) this.#syncSoon();
+  }
+
+  #expire() {
+    const changed = [...this.#rows.values()].filter((row) => this.#keep(row) !== row);
+    if (changed.length > 0) this.#changed();
+  }
+
+  /** Puts a row into the list without its expired content, and returns that. */
+  #keep(given) {
+    const { expiry } = this.#context;
+    const { chat, mentions } = given;
+    const [last, last_message] = [expiry.present(given.last), expiry.present(given.last_message)];
+    const hasExpired = last !== given.last || last_message !== given.last_message;
+    const row = hasExpired ? { ...given, last, last_message } : given;
+    this.#rows.set(chat, row);
+    const planned = this.#recountTimes.get(chat) ?? Infinity;
+    this.#recountTimes.delete(chat);
+    if (mentions === 0) return row;
+    const time = Math.min(planned, expiry.recountTime(row));
+    if (hasExpired || expiry.isDue(time)) {
+      this.#stale.add(chat);
+      if (this.#context.link.isOnline) this.#syncSoon();
+    } else {
+      this.#recountTimes.set(chat, time);
+    }
+    return row;
   }
 
   #receive(frame) {
@@ -215,7 +271,7 @@ export class Chats {
     if (frame.op === "chat" && frame.change === "removed") return this.#remove(frame.chat);
     const known = this.get(frame.chat);
     const { row, isStale } = known ? rowAfter(frame, known, this.#reader) : { isStale: true };
-    if (row) this.#rows.set(frame.chat, row);
+    if (row) this.#keep(row);
     if (!isStale) return;
     this.#stale.add(frame.chat);
     this.#syncSoon();
@@ -263,7 +319,8 @@ export class Chats {
     const { row } = rowAfterRead(this.#marks.read.get(fetched.chat) ?? 0, complete);
     const isNew = row.head !== this.get(row.chat)?.head;
     if (isNew && row.unread > 0) this.#marks.markDelivered(row.chat, row.head);
-    this.#rows.set(row.chat, row);
+    this.#recountTimes.delete(row.chat);
+    this.#keep(row);
     this.#stale.delete(row.chat);
   }
 

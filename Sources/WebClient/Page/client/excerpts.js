@@ -1,6 +1,18 @@
-import { positionOfState } from "./changes.js";
+import { positionOfState, statesAsOf } from "./changes.js";
 
 const EXCERPTS_MAXIMUM = 300;
+
+/** Resolves to the first entry from `seq` on that the user can read, whole. */
+export async function fetchEntryFrom({ server, expiry }, chat, seq) {
+  const request = { op: "get", chat, after: seq - 1, limit: 1 };
+  const { entries = [], head } = await server.request(request);
+  return expiry.present(statesAsOf(head, entries)[0]);
+}
+
+export async function fetchEntry(context, chat, seq) {
+  const entry = await fetchEntryFrom(context, chat, seq);
+  return entry?.seq === seq ? entry : undefined;
+}
 
 /** Single entries outside of a timeline's window, such as quoted and pinned messages. */
 export class Excerpts {
@@ -38,12 +50,17 @@ export class Excerpts {
     for (const slot of slots) slot.isRequested = false;
   }
 
+  expire() {
+    for (const slot of this.#slots.values()) slot.entry = this.#context.expiry.present(slot.entry);
+  }
+
   async #fill(slot, seq) {
     try {
       const entry = await this.#fetch(seq);
       // Answers can overtake each other.
       if (entry && slot.entry && positionOfState(entry) < positionOfState(slot.entry)) return;
       slot.entry = entry;
+      if (entry?.expired) this.#context.events.emit("expired", entry);
       this.#changed();
     } catch (error) {
       // The user may have left the chat in the meantime.

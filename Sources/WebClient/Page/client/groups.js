@@ -1,3 +1,5 @@
+import { RookeryError } from "./errors.js";
+
 /** `client.groups`: what admins do in a group, and joining one through an invite. */
 export class Groups {
   #context;
@@ -11,8 +13,11 @@ export class Groups {
   }
 
   /** Changes `title`, `avatar`, `about`, `post` ("all" or "admins") or `slow_s`. */
-  change(chat, changes) {
-    return this.#call("groups", "PATCH", `/v1/chats/${chat}`, changes);
+  async change(chat, changes) {
+    const answer = await this.#call("groups", "PATCH", `/v1/chats/${chat}`, changes);
+    const isIgnored = changes.expire_s !== undefined && answer.expire_s !== changes.expire_s;
+    if (isIgnored) throw RookeryError.ignored("expire_s");
+    return answer;
   }
 
   /** Keeps a member from writing until a time. 0 ends the silence. */

@@ -1,10 +1,12 @@
 import { positionOfState, statesAsOf, withChangesApplied } from "./changes.js";
-import { coalesced } from "./timing.js";
+import { coalesced, pause } from "./timing.js";
 
 const STORED_CHATS_MAXIMUM = 50;
 const STORED_ENTRIES_MAXIMUM = 200;
 /** For each chat, so 20 MB in all. */
 const STORED_BYTES_MAXIMUM = 400_000;
+/** The start of the app comes first. */
+const FIRST_SWEEP_MILLISECONDS = 500;
 
 /**
  * Joins two runs of consecutive entries, and applies the changes in them. Returns `null` if a hole
@@ -27,10 +29,16 @@ export function joinEntries(known, added, user) {
 export class StoredHistory {
   #store;
   #user;
+  #link;
+  #expiry;
+  /** When the next stored entry expires, by chat. */
+  #expiries = new Map();
   /** Pushed entries that are not stored yet, by chat. */
   #pushed = new Map();
 
-  constructor({ store, events, link, user }) {
+  constructor({ store, events, link, user, expiry }) {
+    this.#link = link;
+    this.#expiry = expiry;
     this.#user = user;
     this.#store = store;
     const flush = () => Promise.all([...this.#pushed.keys()].map((chat) => this.#flush(chat)));
@@ -41,6 +49,11 @@ export class StoredHistory {
       this.#pushed.set(entry.chat, run.slice(-STORED_ENTRIES_MAXIMUM));
       flushSoon();
     });
+    events.on("entries expire", ({ chat, time }) => {
+      this.#expiries.set(chat, Math.min(time, this.#expiries.get(chat) ?? time));
+      events.background(this.#expireDue());
+    });
+    events.on("expiry", () => events.background(this.#expireDue()));
     events.on("removed", (chat) => events.background(this.forget(chat)));
     events.on("reset", () => events.background(this.#keepChats(() => [])));
   }
@@ -49,18 +62,25 @@ export class StoredHistory {
     const pushed = this.#pushed.get(chat) ?? [];
     const stored = (await this.#store.get(`entries/${chat}`)) ?? [];
     const run = joinEntries(stored, pushed, this.#user) ?? pushed;
-    return statesAsOf(run.at(-1)?.seq, run);
+    return statesAsOf(run.at(-1)?.seq, this.#expiry.presentRun(run));
+  }
+
+  /** Removes what has expired while no client ran, also in chats that nobody opens. */
+  async expireAll() {
+    await pause(FIRST_SWEEP_MILLISECONDS);
+    for (const chat of (await this.#store.get("recent chats")) ?? []) await this.#rewrite(chat);
   }
 
   /** Stores consecutive entries. Of two runs with a hole between them, the newer one stays. */
   async add(chat, entries) {
     if (entries.length === 0) return;
-    const merge = (known = []) => {
+    const merge = (stored) => {
+      const known = hasOtherLifetimes(stored, entries) ? [] : stored;
       const isOlder = entries.at(-1).seq < known[0]?.seq;
       return newestThatFit(joinEntries(known, entries, this.#user) ?? (isOlder ? known : entries));
     };
     await Promise.all([
-      this.#store.update(`entries/${chat}`, merge),
+      this.#rewrite(chat, merge),
       this.#keepChats((chats) => [...new Set([chat, ...chats])].slice(0, STORED_CHATS_MAXIMUM)),
     ]);
   }
@@ -68,6 +88,27 @@ export class StoredHistory {
   forget(chat) {
     this.#pushed.delete(chat);
     return this.#store.delete(`entries/${chat}`);
+  }
+
+  #expireDue() {
+    const due = [...this.#expiries].filter(([, time]) => this.#expiry.isDue(time));
+    return Promise.all(due.map(([chat]) => this.#rewrite(chat)));
+  }
+
+  /** Changes the stored entries of a chat, and leaves out what has expired. */
+  #rewrite(chat, change = (stored) => stored) {
+    return this.#store.update(`entries/${chat}`, (stored = []) => {
+      const run = this.#expiry.presentRun(change(stored));
+      const time = Math.min(...run.map(({ expires = Infinity }) => expires));
+      if (time === Infinity) {
+        this.#expiries.delete(chat);
+      } else if (time !== this.#expiries.get(chat)) {
+        this.#expiries.set(chat, time);
+        // This tab may close before that time.
+        this.#link.broadcast("entries expire", { chat, time });
+      }
+      return run === stored ? undefined : run;
+    });
   }
 
   #flush(chat) {
@@ -85,6 +126,15 @@ export class StoredHistory {
     });
     await Promise.all(dropped.map((chat) => this.forget(chat)));
   }
+}
+
+/** Whether the operator has changed the retention since the entries were stored. */
+function hasOtherLifetimes(stored, fetched) {
+  return fetched.some(({ seq, expires, expired, deleted }) => {
+    const twin = stored[seq - stored[0]?.seq];
+    if (!twin || twin.deleted) return false;
+    return deleted ? expired && !twin.expires : expires !== twin.expires;
+  });
 }
 
 function newestThatFit(entries) {

@@ -101,7 +101,7 @@ export class Inbox {
         if ((page.entries.at(-1)?.seq ?? page.head) >= page.head) dueAt.set(row, Infinity);
         for (const entry of page.entries) {
           positions.set(row.chat, { seq: entry.seq, time: entry.time, digest: entry.digest });
-          yield entry;
+          yield this.#context.expiry.present(entry);
         }
       }
     }

@@ -1,4 +1,5 @@
 import { findReaction } from "./changes.js";
+import { RookeryError } from "./errors.js";
 
 /**
  * `client.messages`: changes to messages that are in a chat's log. Each takes the message's entry,
@@ -15,6 +16,8 @@ export class Messages {
   async list(chat, position) {
     const request = { ...position, op: "get", chat, only: "messages" };
     const { entries = [] } = await this.#context.server.request(request);
+    const isOutside = ({ thread }) => request.thread && thread !== request.thread;
+    if (entries.some(isOutside)) throw RookeryError.ignored("thread");
     // Older nodes ignore `only`.
     return entries.filter((entry) => entry.kind === "message");
   }
@@ -48,6 +51,11 @@ export class Messages {
 
   pin(message, on = true) {
     return this.#write("pin", message, { on });
+  }
+
+  /** Calls the listener when the message expires. Returns a function that cancels the call. */
+  onExpiry(message, listener) {
+    return this.#context.expiry.at(message.expires, listener);
   }
 
   #write(op, { chat, seq }, fields) {

@@ -13,6 +13,13 @@ const FAILURE_PAUSE_MILLISECONDS = 2000;
 /** A rate limit that asks for a longer wait is worth showing. */
 const HOLD_MILLISECONDS_MINIMUM = 1000;
 
+/** The unsent messages that are not among these entries yet. */
+export function withoutArrived(messages, entries, user) {
+  const own = entries.filter((entry) => entry.from === user);
+  const arrived = new Set(own.map((entry) => entry.client_id).filter(Boolean));
+  return messages.filter((message) => !arrived.has(message.client_id));
+}
+
 /**
  * `client.outbox`: messages that the cluster has not stored yet. All tabs show them, and the tab
  * that holds the connection sends them.
@@ -177,6 +184,8 @@ export class Outbox {
   async #send(message, previous, limits) {
     const { chat, client_id, content } = message;
     const frame = { ...content, op: "send", chat, client_id, follows: previous?.client_id };
+    // A node that knows no sealed chats then refuses the message, and stores no empty one.
+    if (frame.sealed !== undefined && !frame.text) delete frame.text;
     try {
       // The server would close the connection instead of answering, at every attempt.
       if (new Blob([JSON.stringify(frame)]).size + 64 > limits.message_bytes) {

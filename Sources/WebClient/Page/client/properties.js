@@ -24,6 +24,12 @@ export class Properties {
       for (const chat of new Set([...this.#known.keys(), ...this.#wanted])) this.#outdate(chat);
       this.#wanted.clear();
     });
+    events.on("expired", ({ chat, seq }) => {
+      const known = this.#known.get(chat);
+      if (!known?.pins.includes(seq)) return;
+      this.#known.set(chat, { ...known, pins: known.pins.filter((pin) => pin !== seq) });
+      this.#outdate(chat);
+    });
     events.on("removed", (chat) => {
       this.#known.delete(chat);
       this.#requested.delete(chat);

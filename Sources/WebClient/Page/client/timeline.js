@@ -1,8 +1,9 @@
 import { isChange, positionOfState, statesAsOf } from "./changes.js";
 import { RookeryError } from "./errors.js";
 import { Events } from "./events.js";
-import { Excerpts } from "./excerpts.js";
+import { Excerpts, fetchEntryFrom } from "./excerpts.js";
 import { joinEntries } from "./history.js";
+import { withoutArrived } from "./outbox.js";
 import { mentionsUser } from "./rows.js";
 import { coalesced } from "./timing.js";
 
@@ -38,6 +39,7 @@ export class Timeline {
   #changedThrough = 0;
   #excerpts;
   #refreshSoon;
+  #recountTime = Infinity;
   #isClosed = false;
 
   constructor(context, chat, seq) {
@@ -52,6 +54,7 @@ export class Timeline {
       events.on("chats", () => this.isFollowing && this.hasNewer && catchUp()),
       events.on("sent", (message) => message.chat === chat && this.#accepted.push(message)),
       events.on("outbox", (changed) => changed === chat && this.#changed()),
+      events.on("expiry", () => this.#changed()),
       events.on("reset", () => this.#load(() => this.#fetchWindow())),
       events.onSession(() => this.#excerpts.outdate()),
       events.onSession(() => this.#load(() => this.#fetchWindow())),
@@ -72,10 +75,8 @@ export class Timeline {
 
   /** The user's messages that are not entries yet. An entry replaces one by its `client_id`. */
   get unsent() {
-    const own = this.#window.filter((entry) => entry.from === this.#context.user);
-    const arrived = new Set(own.map((entry) => entry.client_id).filter(Boolean));
     const messages = [...this.#accepted, ...this.#context.outbox.list(this.chat)];
-    return messages.filter((message) => !arrived.has(message.client_id));
+    return withoutArrived(messages, this.#window, this.#context.user);
   }
 
   get hasOlder() {
@@ -84,6 +85,11 @@ export class Timeline {
 
   get hasNewer() {
     return this.#lastSeq < this.#context.chats.get(this.chat)?.head;
+  }
+
+  /** Whether this is a reply in a thread that the user can open. `peek(thread)` finds that out. */
+  isInThread({ thread }) {
+    return thread >= this.#firstReadable && thread > this.#hiddenThrough;
   }
 
   /** Moves the window to the entries around `seq`, or without it to the newest ones. */
@@ -108,10 +114,12 @@ export class Timeline {
       if (!this.hasOlder) return;
       const before = this.#window[0].seq;
       const stored = await this.#readStored(before - PAGE_ENTRIES, before - 1);
-      const page = stored.at(-1)?.seq === before - 1 ? stored : await this.#fetch({ before });
+      const position = { before, limit: pageLimitBeside(this.#window[0]) };
+      const found = stored.at(-1)?.seq === before - 1 ? stored : await this.#fetch(position);
+      const page = this.#fitting(found.toReversed(), PAGE_ENTRIES).reverse();
       if (page.length === 0) this.#firstReadable = before;
       const joined = this.#joined(page) ?? this.#window;
-      this.#window = firstThatFit(joined);
+      this.#window = this.#fitting(joined);
       if (this.#window.length < joined.length) this.isFollowing = false;
     });
   }
@@ -121,7 +129,9 @@ export class Timeline {
     return this.#load(async () => {
       const after = this.#lastSeq;
       const stored = await this.#readStored(after + 1, after + PAGE_ENTRIES);
-      this.#extend(stored[0]?.seq === after + 1 ? stored : await this.#fetch({ after }));
+      const position = { after, limit: pageLimitBeside(this.#window.at(-1)) };
+      const found = stored[0]?.seq === after + 1 ? stored : await this.#fetch(position);
+      this.#extend(this.#fitting(found, PAGE_ENTRIES));
     });
   }
 
@@ -130,9 +140,9 @@ export class Timeline {
     if (seq <= this.#hiddenThrough) return undefined;
     const known = this.#window.find((entry) => entry.seq === seq);
     if (known && !known.more) return known;
-    const request = { op: "get", chat: this.chat, after: seq - 1, limit: 1 };
-    const { entries = [], head } = await this.#context.server.request(request);
-    return statesAsOf(head, entries).find((entry) => entry.seq === seq);
+    const found = await fetchEntryFrom(this.#context, this.chat, seq);
+    if (found?.seq > seq) this.#firstReadable = found.seq;
+    return found?.seq === seq ? found : undefined;
   }
 
   /** Resolves to the `seq` of the first message after `after` that mentions the user, if any. */
@@ -193,7 +203,7 @@ export class Timeline {
     this.#changedThrough = Math.max(this.#changedThrough, page[0]?.asOf ?? 0);
     if (at && this.#wantedSeq) this.#window = page;
     else if (this.isFollowing) this.#extend(page);
-    else this.#window = firstThatFit(this.#joined(page) ?? page);
+    else this.#window = this.#fitting(this.#joined(page) ?? page);
     this.#wantedSeq = undefined;
     this.isLoaded = true;
   }
@@ -239,13 +249,15 @@ export class Timeline {
   }
 
   #append(entry) {
-    const hasSpace = this.isFollowing || firstThatFit([...this.#window, entry]).at(-1) === entry;
+    const hasSpace = this.isFollowing || this.#fitting([...this.#window, entry]).at(-1) === entry;
     if (hasSpace && entry.seq === this.#lastSeq + 1) this.#extend([entry]);
-    if (isChange(entry)) {
+    if (isChange(entry) || entry.thread) {
+      const target = entry.target ?? entry.thread;
       this.#changedThrough = Math.max(this.#changedThrough, entry.seq);
-      if (entry.kind !== "react") this.#excerpts.outdate(entry.target);
-      const isInWindow = entry.target >= this.#window[0]?.seq && entry.target <= this.#lastSeq;
-      if (isInWindow && entry.seq > this.#lastSeq) this.#refreshSoon();
+      if (entry.target && entry.kind !== "react") this.#excerpts.outdate(target);
+      const isInWindow = target >= this.#window[0]?.seq && target <= this.#lastSeq;
+      const mayUncount = entry.kind === "delete" && this.#window.some(({ replies }) => replies);
+      if ((isInWindow || mayUncount) && entry.seq > this.#lastSeq) this.#refreshSoon();
     }
     this.#changed();
   }
@@ -261,16 +273,46 @@ export class Timeline {
   }
 
   #extend(entries) {
-    this.#window = firstThatFit((this.#joined(entries) ?? entries).toReversed()).reverse();
+    this.#window = this.#fitting((this.#joined(entries) ?? entries).toReversed()).reverse();
+  }
+
+  /** The first entries that fit. Those that need no row of their own weigh as much as changes. */
+  #fitting(entries, count = WINDOW_ENTRIES_MAXIMUM) {
+    const threads = new Set();
+    let space = count * CHANGES_PER_ENTRY;
+    return entries.filter((entry) => {
+      const isLight = isChange(entry) || (entry.expired && !entry.replies);
+      space -= isLight || threads.has(entry.thread) ? 1 : CHANGES_PER_ENTRY;
+      if (this.isInThread(entry)) threads.add(entry.thread);
+      return space >= 0;
+    });
+  }
+
+  /** Replies beyond the end of the window expire unseen, so only the cluster can count them. */
+  #recountIfDue() {
+    const { expiry, chats, link } = this.#context;
+    const first = this.hasNewer && this.#window.find(({ replies }) => replies);
+    if (!first || !link.isOnline || this.#isClosed) return;
+    this.#recountTime = Math.min(this.#recountTime, expiry.recountTime(chats.get(this.chat)));
+    if (!expiry.isDue(this.#recountTime)) return;
+    this.#recountTime = Infinity;
+    this.#load(async () => {
+      const position = { after: first.seq - 1, limit: SCANNED_PAGE_ENTRIES };
+      const page = (await this.#fetch(position)).filter(({ seq }) => seq <= this.#lastSeq);
+      this.#window = this.#joined(page) ?? this.#window;
+    });
   }
 
   #changed() {
+    this.#window = this.#context.expiry.presentRun(this.#window);
+    this.#excerpts.expire();
+    this.#recountIfDue();
     this.#accepted = this.#accepted.filter((message) => message.seq > this.#lastSeq);
     this.#changes.emit("change");
   }
 }
 
-function firstThatFit(entries) {
-  let space = WINDOW_ENTRIES_MAXIMUM * CHANGES_PER_ENTRY;
-  return entries.filter((entry) => (space -= isChange(entry) ? 1 : CHANGES_PER_ENTRY) >= 0);
+/** Replies and expired messages come in long runs that show little. */
+function pageLimitBeside(entry) {
+  return entry?.thread || entry?.expired ? SCANNED_PAGE_ENTRIES : PAGE_ENTRIES;
 }

@@ -4,6 +4,8 @@
  * @property {import("./events.js").Events} events
  * @property {import("./tabs.js").SharedConnection} link
  * @property {import("./requests.js").Requests} server
+ * @property {import("./expiry.js").Expiry} expiry
+ * @property {import("./features.js").Features} features
  * @property {{name: ?string}} store
  */
 

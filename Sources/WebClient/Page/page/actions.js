@@ -9,7 +9,13 @@ import { t } from "./texts.js";
 export function messageActions(context, message) {
   const { client, timeline } = context;
   const { chat, seq, isOwn, deleted } = message;
-  if (deleted || message.unsent) return [];
+  const action = (key, name, label, work, isTool = false) => {
+    return { key, icon: name, label, isTool, run: () => showFailure(work) };
+  };
+  const thread = context.openThread && !message.thread && (!deleted || message.replies) &&
+    action("T", "thread", t("Reply in thread"), () => context.openThread(seq), true);
+  if (message.unsent) return [];
+  if (deleted) return thread ? [thread] : [];
   const isAdmin = isAdminOf(client, chat);
   const mayPin = isAdmin || client.chats.get(chat)?.kind === "direct";
   const isPinned = client.properties.get(chat).pins.includes(seq);
@@ -24,12 +30,10 @@ export function messageActions(context, message) {
   const consequence = t("The message disappears for everybody.");
   const erase = () =>
     confirmAction(t("Delete"), consequence, () => client.messages.delete(message));
-  const action = (key, name, label, work, isTool = false) => {
-    return { key, icon: name, label, isTool, run: () => showFailure(work) };
-  };
   return [
     client.supports("react") && action("+", "emoji", t("React"), react, true),
     action("R", "reply", t("Reply"), () => context.reply(message), true),
+    thread,
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
     mayPin && client.supports("pin") &&
       action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),

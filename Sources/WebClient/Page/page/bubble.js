@@ -2,16 +2,16 @@ import { messageActions } from "./actions.js";
 import { avatar, nameLine, userLook } from "./avatars.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
 import { fileViews, shapeFrame } from "./files.js";
-import { actionButton } from "./forms.js";
+import { actionButton, button } from "./forms.js";
 import { deliveryIcon, icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
-import { isPicture, isolated } from "./names.js";
+import { isPicture, isolated, nameList } from "./names.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
 import { t } from "./texts.js";
-import { clockTime, exactTime } from "./times.js";
+import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
 import { formatText, plainText } from "./words.js";
 
@@ -38,6 +38,7 @@ export class Bubble {
   #quote;
   #tools = null;
   #reactions = null;
+  #replies = null;
   #isTabStop = null;
   #picture = element("span.picture");
   #sender = element("div");
@@ -52,7 +53,8 @@ export class Bubble {
   constructor(context, item) {
     const { client, timeline } = (this.#context = context);
     this.#isInGroup = client.chats.get(timeline.chat).kind !== "direct";
-    this.#quote = item.reply_to && element("a.quote", linkTo(timeline.chat, item.reply_to));
+    const hasQuote = item.reply_to && item.reply_to !== timeline.thread;
+    this.#quote = hasQuote && element("a.quote", linkTo(timeline.chat, item.reply_to));
     const words = element("div.words", { dir: "auto" }, this.#text, this.#stamp);
     const parts = [this.#sender, this.#quote, words, this.#refusal];
     this.#body = element("div.bubble", parts);
@@ -77,6 +79,7 @@ export class Bubble {
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
     if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
+    if (this.#context.openThread && (item.replies || this.#replies)) this.#drawReplies();
     if (reactions || this.#reactions) this.#drawReactions();
     const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq, isUploading(unsent)];
     if (isOwn) fillIfChanged(this.#refusal, delay, () => unsent && this.#unsentControls(unsent));
@@ -93,7 +96,7 @@ export class Bubble {
   setTabStop(isTabStop) {
     if (isTabStop === this.#isTabStop) return;
     this.#isTabStop = isTabStop;
-    const controls = this.node.querySelectorAll("a, .text button, .file, .reaction");
+    const controls = this.node.querySelectorAll("a, .text button, .file, .reaction, .replies");
     for (const node of [this.node, ...controls]) node.tabIndex = isTabStop ? 0 : -1;
   }
 
@@ -139,16 +142,19 @@ export class Bubble {
 
   #drawStamp(name) {
     const { client, timeline } = this.#context;
-    const { isOwn, unsent, deleted, edited, seq, text, time } = this.#item;
+    const { isOwn, unsent, deleted, edited, seq, text, time, expires } = this.#item;
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
     const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
-    fillIfChanged(this.#stamp, [name, time, delivery, deleted, edited, isPinned], () => {
+    fillIfChanged(this.#stamp, [name, time, delivery, deleted, edited, isPinned, expires], () => {
       const clock = clockTime(time);
       const moment = edited && !deleted ? t("edited {time}", { time: clock }) : clock;
       const words = describeMissingText(this.#item) ?? plainText(text.slice(0, 500));
       this.node.ariaLabel = `${name}, ${moment}: ${words}`;
       const pin = isPinned && icon("pinned", t("pinned"));
-      return [pin, element("time", moment), delivery && deliveryIcon(delivery)];
+      const end = expires && t("disappears on {time}", { time: dateAndTime(expires) });
+      setAttributes(this.#stamp, { title: end });
+      const timer = end && icon("timer", end);
+      return [pin, timer, element("time", moment), delivery && deliveryIcon(delivery)];
     });
   }
 
@@ -164,7 +170,11 @@ export class Bubble {
     // The views stay while the files of an own message get their ids.
     const isKept = (unsent || this.#album.isKept) && !edited && files.length > 0;
     const state = isKept ? files.map(isPicture) : files;
-    const album = { client: this.#context.client, files, unsent, isKept };
+    const { client, timeline } = this.#context;
+    // The cluster has not said yet when an unsent message expires.
+    const mayExpire = unsent && client.chats.get(timeline.chat)?.expire_s > 0;
+    const expires = mayExpire ? Infinity : message.expires;
+    const album = { client, files, unsent, isKept, expires };
     fillIfChanged(this.#files, state, () => {
       this.#isTabStop = null;
       return fileViews((this.#album = album));
@@ -176,6 +186,23 @@ export class Bubble {
   #drawForwarded() {
     if (!this.#forwarded) this.#sender.after((this.#forwarded = element("small", t("Forwarded"))));
     this.#forwarded.hidden = Boolean(this.#item.deleted);
+  }
+
+  #drawReplies() {
+    const { client, openThread } = this.#context;
+    if (!this.#replies) {
+      this.#replies = button([], () => openThread(this.#item.seq), "replies");
+      this.#text.parentNode.after(this.#replies);
+      this.#isTabStop = null;
+    }
+    const { count = 0, users = [] } = this.#item.replies ?? {};
+    const names = nameList(client, users);
+    this.#replies.hidden = count === 0;
+    fillIfChanged(this.#replies, [count, names], () => [
+      icon("thread"),
+      element("b", t("{count} reply|{count} replies", { count })),
+      element("small.line", names),
+    ]);
   }
 
   #drawReactions() {

@@ -1,30 +1,37 @@
 import { avatar, chatLook, nameLine } from "./avatars.js";
-import { Composer } from "./composer.js";
+import { Composer, composerActions } from "./composer.js";
 import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
 import { loading } from "./forms.js";
-import { iconButton } from "./icons.js";
+import { icon, iconButton } from "./icons.js";
 import { loadScreens, withScreens } from "./loader.js";
 import { MessageLog } from "./log.js";
 import { describePresence, describeTyping, handleOf, nameList, partnerOf } from "./names.js";
+import { describeExpiry } from "./names.js";
 import { isMarkedUnread, setMarkedUnread } from "./reminders.js";
 import { Roster } from "./roster.js";
 import { goTo } from "./routes.js";
 import { writingLimit } from "./rules.js";
 import { backToList } from "./steps.js";
 import { t } from "./texts.js";
+import { duration } from "./times.js";
 
-function hasFiles({ dataTransfer }) {
-  return dataTransfer.types.includes("Files");
+/** It stands in the place of a sealed chat's log and composer. The page has no keys. */
+function sealedNotice() {
+  const reason = t("Its messages are encrypted from end to end, and this page has no keys.");
+  const words = [element("h2", t("This chat needs an app")), element("p", reason)];
+  return element("div.empty.sealed", icon("lock"), words);
 }
 
-/** One open chat: header, messages, composer, and the details beside them. */
+/** One open chat: header, messages, composer, and the details or a thread beside them. */
 export class ChatView {
   #client;
   #members;
   #log;
   #composer;
   #details = null;
+  #thread = null;
+  #threadOpener = null;
   #request = element("div.request", { tabindex: -1 });
   #heading = element("div.heading", { tabindex: -1 });
   #stopListening;
@@ -34,15 +41,17 @@ export class ChatView {
     this.chat = chat;
     this.#client = client;
     this.#members = new Roster(client, chat, redraw);
-    this.#log = new MessageLog(client, chat, seq, {
-      reply: (entry) => this.#composer.replyTo(entry),
-      edit: (entry) => this.#composer.edit(entry),
-      rewrite: (text, files) => this.#composer.restore(text, files),
-    });
-    this.#composer = new Composer(client, chat, this.#members, this.#log);
+    if (!client.chats.get(chat).sealed) {
+      this.#log = new MessageLog(client, chat, seq, {
+        ...composerActions(() => this.#composer),
+        openThread: (first, at) => withScreens((screens) => this.#openThread(screens, first, at)),
+      });
+      this.#composer = new Composer(client, chat, this.#members, this.#log);
+    }
     const label = t("About this chat");
     const aside = element("aside.details", { "aria-label": label, hidden: true, tabindex: -1 });
     const toggleDetails = ({ ChatDetails }) => {
+      this.#closeThread();
       this.#details ??= new ChatDetails(client, chat, this.#members, { node: aside, opener });
       this.#details.toggle();
     };
@@ -52,18 +61,13 @@ export class ChatView {
       "header",
       iconButton("back", t("Back to chats"), { class: "icon back", onclick: backToList }),
       this.#heading,
-      iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
+      this.#log &&
+        iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
       opener,
     );
-    const { pinned, node: log } = this.#log;
-    const parts = [header, line, pinned.node, log, this.#request, this.#composer.node];
-    const ondragover = (event) => hasFiles(event) && event.preventDefault();
-    const ondrop = (event) => {
-      if (!hasFiles(event)) return;
-      event.preventDefault();
-      this.#composer.attach([...event.dataTransfer.files]);
-    };
-    this.nodes = [element("div.chat", { ondragover, ondrop }, parts), aside];
+    const messages = this.#log ? [this.#log.pinned.node, this.#log.node] : sealedNotice();
+    const parts = [header, line, messages, this.#request, this.#composer?.node];
+    this.nodes = [element("div.chat", this.#composer?.dropListeners, parts), aside];
     const names = ["chats", "people", "presence", "typing", "contacts", "properties", "features"];
     this.#stopListening = listen(client, names, redraw);
     this.#draw();
@@ -74,27 +78,54 @@ export class ChatView {
 
   /** On a touch screen the keyboard would cover the messages. */
   focus() {
-    (isTouchScreen() ? this.#heading : this.#composer).focus();
+    (isTouchScreen() || !this.#composer ? this.#heading : this.#composer).focus();
   }
 
   /** Shows the message at `seq`, or the newest one. */
   reveal(seq) {
-    this.#log.reveal(seq);
+    if (seq && this.#thread?.reveal(seq)) return;
+    this.#closeThread();
+    this.#log?.reveal(seq);
     if (!seq) this.focus();
   }
 
-  /** Goes back one step: out of the details, to the field, or to the list. */
+  /** Goes back one step: out of the details or the thread, to the field, or to the list. */
   escape() {
     if (this.#details?.isOpen) this.#details.toggle();
-    else if (this.#composer.node.contains(document.activeElement)) goTo();
+    else if (this.#thread) this.#leaveThread();
+    else if (!this.#composer || this.#composer.node.contains(document.activeElement)) goTo();
     else this.#composer.focus();
   }
 
   close() {
     this.#stopListening();
     this.#members.close();
-    this.#log.close();
-    this.#composer.close();
+    this.#closeThread();
+    this.#log?.close();
+    this.#composer?.close();
+  }
+
+  #openThread({ ThreadView }, first, seq) {
+    if (!this.#heading.isConnected) return;
+    this.#threadOpener = document.activeElement;
+    if (this.#details?.isOpen) this.#details.toggle();
+    this.#closeThread();
+    const around = { members: this.#members, mainLog: this.#log, leave: () => this.#leaveThread() };
+    this.#thread = new ThreadView(this.#client, { chat: this.chat, first, seq }, around);
+    this.nodes.at(-1).after(this.#thread.node);
+    this.#thread.focus();
+  }
+
+  #closeThread() {
+    this.#thread?.close();
+    this.#thread = null;
+  }
+
+  /** Returns the focus to what opened the thread, if that is still there. */
+  #leaveThread() {
+    this.#closeThread();
+    this.#threadOpener.focus({ preventScroll: true });
+    if (document.activeElement === document.body) this.focus();
   }
 
   #draw() {
@@ -103,14 +134,19 @@ export class ChatView {
     const look = chatLook(this.#client, row);
     const typing = describeTyping(this.#client, row);
     const subtitle = typing || this.#describePeople(row);
-    fillIfChanged(this.#heading, [look, subtitle], () => {
+    const expiry = describeExpiry(row);
+    fillIfChanged(this.#heading, [look, subtitle, expiry], () => {
       const second = element(typing ? "small.line.typing" : "small.line", subtitle);
-      return [avatar(look), element("div.lines", nameLine("h2", look), second)];
+      const naming = { role: "img", "aria-label": expiry, title: expiry };
+      const time = expiry && element("span", duration(row.expire_s));
+      const sign = expiry && element("small.lifetime", naming, icon("timer"), time);
+      return [avatar(look), element("div.lines", nameLine("h2", look), second), sign];
     });
     this.#members.follow(row);
-    this.#composer.setTitle(look.name);
-    this.#composer.setLimit(writingLimit(this.#client, this.chat, this.#members.ownSilence));
+    this.#composer?.setTitle(look.name);
+    this.#composer?.setLimit(writingLimit(this.#client, this.chat, this.#members.ownSilence));
     this.#details?.draw();
+    this.#thread?.draw();
     this.#drawRequest(row);
   }
 

@@ -17,10 +17,36 @@ const traysOfChats = new Map();
 /** So does a reply or an edit that the user has begun: `{replied, edited, text}`. */
 const begunInChats = new Map();
 
+function hasFiles({ dataTransfer }) {
+  return dataTransfer.types.includes("Files");
+}
+
+/** What a log asks of its composer, which is created after it. */
+export function composerActions(composer) {
+  return {
+    reply: (entry) => composer().replyTo(entry),
+    edit: (entry) => composer().edit(entry),
+    rewrite: (text, files) => composer().restore(text, files),
+  };
+}
+
 /** The field for a new message, with its draft and the message that it replies to, or an edit. */
 export class Composer {
+  /** For the element on which the user can drop files. */
+  dropListeners = {
+    ondragover: (event) => hasFiles(event) && event.preventDefault(),
+    ondrop: (event) => {
+      if (!hasFiles(event)) return;
+      event.preventDefault();
+      this.attach([...event.dataTransfer.files]);
+    },
+  };
   #client;
   #chat;
+  #thread;
+  /** The key of the draft and the chosen files. Each thread has its own. */
+  #place;
+  #cancelExpiry;
   #log;
   #mentions;
   #stopListening;
@@ -30,7 +56,7 @@ export class Composer {
   #isBlocked = false;
   #buttons;
   #files = element("div");
-  #limit = element("p.limit", { id: "limit", "aria-live": "polite" });
+  #limit = element("p.limit", { "aria-live": "polite" });
   #reply = element("div.reply");
   #problem = element("div");
   /** Unlike other problems, it stays while the user types. */
@@ -38,17 +64,22 @@ export class Composer {
   #input = element("textarea", {
     rows: 1,
     dir: "auto",
-    "aria-describedby": "limit",
     enterkeyhint: isTouchScreen() ? "enter" : "send",
     oninput: () => this.#edited(),
     onkeydown: (event) => this.#handleKey(event),
     onpaste: (event) => this.#paste(event),
   });
 
-  constructor(client, chat, members, log) {
+  constructor(client, chat, members, log, thread) {
     this.#client = client;
     this.#chat = chat;
+    this.#thread = thread;
+    this.#place = thread ? `${chat}/${thread}` : chat;
     this.#log = log;
+    this.#limit.id = `limit-${this.#place}`;
+    setAttributes(this.#input, { id: `text-${this.#place}`, "aria-describedby": this.#limit.id });
+    const label = t("Reply in thread");
+    if (thread) setAttributes(this.#input, { placeholder: t("Reply"), "aria-label": label });
     this.#mentions = new Mentions(client, members, this.#input, (text) => this.insert(text));
     const send = iconButton("send", t("Send"), {
       class: "icon send",
@@ -66,14 +97,14 @@ export class Composer {
     });
     const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
     const attach = iconButton("clip", t("Attach files"), { onclick: () => chooser.click() });
-    fill(this.#files, traysOfChats.get(chat)?.node);
+    fill(this.#files, traysOfChats.get(this.#place)?.node);
     const controls = element("div.controls", this.#input, attach, chooser, emoji, voice, send);
     const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files];
     this.#buttons = [attach, emoji, voice, send];
     this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
-    const { replied, edited, text } = begunInChats.get(chat) ?? {};
+    const { replied, edited, text } = begunInChats.get(this.#place) ?? {};
     if (edited) this.#beginEdit(edited, text);
     else if (replied) this.replyTo(replied);
   }
@@ -121,6 +152,7 @@ export class Composer {
     this.focus();
     this.#showProblem();
     this.#repliedEntry = entry;
+    this.#watchExpiry(entry);
     const onclick = () => this.replyTo(null);
     const cancel = iconButton("close", t("Cancel the reply"), { onclick });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
@@ -134,15 +166,27 @@ export class Composer {
 
   close() {
     const [replied, edited, text] = [this.#repliedEntry, this.#editedEntry, this.#input.value];
-    if (replied || edited) begunInChats.set(this.#chat, { replied, edited, text });
-    else begunInChats.delete(this.#chat);
+    if (replied || edited) begunInChats.set(this.#place, { replied, edited, text });
+    else begunInChats.delete(this.#place);
     this.#stopListening();
+    this.#cancelExpiry?.();
     this.#client.typing.stop(this.#chat);
+  }
+
+  /** The quoted message must not outlast its expiry here. The focus stays where it is. */
+  #watchExpiry(entry) {
+    this.#cancelExpiry?.();
+    this.#cancelExpiry = this.#client.messages.onExpiry(entry ?? {}, () => {
+      this.#repliedEntry = this.#editedEntry = null;
+      fill(this.#reply);
+      this.#showDraft();
+    });
   }
 
   #beginEdit(entry, text) {
     this.replyTo(null);
     this.#editedEntry = entry;
+    this.#watchExpiry(entry);
     const cancel = iconButton("close", t("Cancel the edit"), { onclick: () => this.#endEdit() });
     const words = element("span.line", { dir: "auto" }, messageExcerpt(entry));
     fill(this.#reply, element("div.quote", element("b.line", t("Edit message")), words), cancel);
@@ -187,7 +231,7 @@ export class Composer {
   }
 
   #showDraft() {
-    const draft = this.#editedEntry ? this.#input.value : this.#client.drafts.get(this.#chat);
+    const draft = this.#editedEntry ? this.#input.value : this.#client.drafts.get(this.#place);
     if (this.#input.value !== draft) this.#input.value = draft;
     const dir = RIGHT_TO_LEFT_AFTER_MENTIONS.test(draft.slice(0, 200)) ? "rtl" : "auto";
     setAttributes(this.#input, { dir });
@@ -199,7 +243,7 @@ export class Composer {
   #edited() {
     const { drafts, typing } = this.#client;
     if (this.#editedEntry) this.#showDraft();
-    else drafts.set(this.#chat, this.#input.value);
+    else drafts.set(this.#place, this.#input.value);
     if (this.#input.value && !this.#editedEntry) typing.start(this.#chat);
     else typing.stop(this.#chat);
     this.#mentions.suggest();
@@ -220,8 +264,8 @@ export class Composer {
 
   #addFiles(files) {
     withScreens(({ FileTray }) => {
-      const tray = traysOfChats.get(this.#chat) ?? new FileTray(this.#client);
-      traysOfChats.set(this.#chat, tray);
+      const tray = traysOfChats.get(this.#place) ?? new FileTray(this.#client);
+      traysOfChats.set(this.#place, tray);
       fill(this.#files, tray.node);
       this.#showProblem(tray.add(files));
     });
@@ -240,7 +284,7 @@ export class Composer {
 
   async #send(recorded = []) {
     const text = this.#input.value.trim();
-    const tray = traysOfChats.get(this.#chat);
+    const tray = traysOfChats.get(this.#place);
     const attached = this.#editedEntry ? this.#editedEntry.attachments : tray?.items;
     if (recorded.length > 0 && (this.#editedEntry || this.#input.readOnly)) {
       return this.#addFiles(recorded);
@@ -252,6 +296,7 @@ export class Composer {
     const fields = {
       ...this.#mentions.fieldsFor(text),
       reply_to: this.#repliedEntry?.seq,
+      thread: this.#thread,
       seen: this.#log.lastVisibleSeq || undefined,
     };
     const queued = this.#client.sendFiles(this.#chat, text, files, fields);

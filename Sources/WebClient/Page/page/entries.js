@@ -1,18 +1,20 @@
 import { Bubble } from "./bubble.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
+import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
 import { describeChange } from "./names.js";
 import { t } from "./texts.js";
 import { dayName, isSameDay } from "./times.js";
 
 /** Messages of one sender within this time share a name and an avatar. */
 const RUN_MILLISECONDS = 600_000;
+const WALKED_ROWS = ".message, .thread-line";
 
 /** The rows of a timeline. A row is created once, and an unsent message keeps it as an entry. */
 export class EntryRows {
   node = element("div", {
     role: "log",
     "aria-label": t("Messages"),
-    onkeydown: (event) => walkByKey(event, this.#bubbles.map((bubble) => bubble.node)),
+    onkeydown: (event) => walkByKey(event, [...this.node.querySelectorAll(WALKED_ROWS)]),
     onfocusin: () => this.#placeTabStop(),
   });
   #context;
@@ -27,6 +29,7 @@ export class EntryRows {
   constructor(context) {
     this.#context = context;
     this.markUnread();
+    if (context.timeline.thread) this.node.ariaLabel = t("Replies");
   }
 
   find(seq) {
@@ -74,11 +77,14 @@ export class EntryRows {
     // The count grows until the user begins to read.
     if (this.#opened.unread > 0 && now?.read === this.#opened.read) this.#opened = now;
     const { read, unread } = this.#opened;
-    const isNew = (item) => item.seq > read && item.kind === "message" && !item.isOwn;
-    const firstNew = items[0]?.seq <= read + 1 && items.find(isNew);
+    const { timeline } = this.#context;
+    const isNew = ({ seq, kind, isOwn }) =>
+      seq > read && (kind === "message" || kind === "reply") && !isOwn;
+    const firstNew = !timeline.thread && timeline.entries[0]?.seq <= read + 1 && items.find(isNew);
     for (const [index, item] of items.entries()) {
       const newCount = item === firstNew ? unread : 0;
-      const quoted = item.reply_to && this.#context.timeline.peek(item.reply_to);
+      const quotedSeq = item.kind === "reply" ? item.thread : item.reply_to;
+      const quoted = quotedSeq && timeline.peek(quotedSeq);
       const [previous, next] = [items[index - 1], items[index + 1]];
       rows[index].draw(item, { previous, next, newCount, quoted });
       const { node } = rows[index];
@@ -86,7 +92,11 @@ export class EntryRows {
     }
     this.#rows = rows;
     this.#lastSeq = this.#context.timeline.entries.at(-1)?.seq ?? 0;
+    const hadFocus = this.node.contains(document.activeElement);
     arrange(this.node, rows.map((row) => row.node));
+    if (hadFocus && document.activeElement === document.body) {
+      this.node.closest(".scroller").focus({ preventScroll: true });
+    }
     this.#placeTabStop();
   }
 
@@ -115,8 +125,14 @@ export class EntryRows {
     };
     const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];
     const items = this.#itemsOfEntries;
-    return [...timeline.entries.filter(hasWords), ...unsent.map(asEntry)].map((entry) => {
-      if (!items.has(entry)) items.set(entry, { ...entry, isOwn: entry.from === client.user });
+    const { read, unread } = this.#opened;
+    const isUnread = ({ seq, from }) => unread > 0 && seq > read && from !== client.user;
+    const shown = foldEntries(this.#context, timeline.entries.filter(hasWords), isUnread);
+    // A refusal must not hide in a thread that is closed.
+    const waiting = unsent.filter((one) => one.content.thread === timeline.thread || one.error);
+    return [...shown, ...waiting.map(asEntry)].map((entry) => {
+      const [kind, isOwn] = [shownKind(timeline, entry), entry.from === client.user];
+      if (items.get(entry)?.kind !== kind) items.set(entry, { ...entry, kind, isOwn });
       return items.get(entry);
     });
   }
@@ -131,12 +147,12 @@ export class EntryRows {
 
 /** A message or a change of the chat, with the date and the line for new messages above it. */
 class EntryRow {
-  #client;
+  #context;
   #notes = element("div");
   #drawn = [];
 
   constructor(context, item) {
-    this.#client = context.client;
+    this.#context = context;
     this.bubble = item.kind === "message" ? new Bubble(context, item) : null;
     this.node = element("div.entry", this.#notes, this.bubble?.node);
   }
@@ -147,12 +163,18 @@ class EntryRow {
     this.#drawn = state;
     this.item = item;
     const day = previous && !isSameDay(previous.time, item.time) && dayName(item.time);
-    const change = !this.bubble && describeChange(this.#client, item);
+    const { client, timeline, openThread } = this.#context;
+    const expiry = item.kind === "expired" && t("Messages have expired");
+    const change = !this.bubble && (expiry || describeChange(client, item));
+    const reply = item.kind === "reply" && describeReply(client, item, quoted);
+    const count = previous?.seq === timeline.thread && previous?.replies?.count;
     const news = (count) => t("{count} new message|{count} new messages", { count });
-    fillIfChanged(this.#notes, [day, newCount, change], () => [
+    fillIfChanged(this.#notes, [day, newCount, change, reply, count], () => [
+      count && element("p.note.divider", t("{count} reply|{count} replies", { count })),
       day && element("p.note", element("span.day", day)),
       newCount > 0 && element("p.note.new", news(newCount)),
       change && element("p.note", change),
+      reply && replyLine(reply, () => openThread(item.thread, item.seq)),
     ]);
     const isFirst = Boolean(day) || newCount > 0 || !isSameRun(previous, item);
     this.bubble?.draw(item, { isFirst, isLast: !isSameRun(item, next), quoted });
@@ -171,5 +193,6 @@ function identityOf({ from, kind, client_id, seq, unsent }) {
 
 function isSameRun(earlier, later) {
   if (earlier?.kind !== "message" || later?.kind !== "message") return false;
+  if (earlier.thread !== later.thread) return false;
   return earlier.from === later.from && later.time - earlier.time < RUN_MILLISECONDS;
 }

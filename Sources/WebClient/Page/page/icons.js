@@ -22,6 +22,7 @@ const ICON_PATHS = {
   forward: "m14 6 6 6-6 6M20 12h-9a7 7 0 0 0-7 7",
   friends: `${circlePath(9, 8, 3.5)}M3 20a6 6 0 0 1 12 0M16 5a3.3 3.3 0 0 1 0 6M18 15q3 2 3 5`,
   link: "m9 15 6-6M11 7l2-2a4.2 4.2 0 0 1 6 6l-2 2M13 17l-2 2a4.2 4.2 0 0 1-6-6l2-2",
+  lock: "M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3",
   microphone: "M9 6a3 3 0 0 1 6 0v5a3 3 0 0 1-6 0zM6 11a6 6 0 0 0 12 0M12 17v4",
   more: [5, 12, 19].map((y) => circlePath(12, y, 1)).join(""),
   muted: "M6 16v-5a6 6 0 0 1 9-5.2M18 10.5V16l1.5 2H8M10 20.5h4M4 4l16 16",
@@ -33,6 +34,8 @@ const ICON_PATHS = {
   search: `${circlePath(11, 11, 6.5)}M16 16l4.5 4.5`,
   send: "M4.5 12 20 4.5 15 20l-3.5-6.5zM11.5 13.5 20 4.5",
   sent: "m5 13 4.5 4.5L19.5 7",
+  thread: "M4 5h16v11H10l-4 4v-4H4zM8 9h8M8 12.3h5",
+  timer: "M6.5 4h11M6.5 20h11M8 4v3.5l8 9V20M16 4v3.5l-8 9V20",
   waiting: `${circlePath(12, 12, 7)}M12 8v4l2.5 1.5`,
 };
 

@@ -3,6 +3,7 @@ import { isInFront } from "./attention.js";
 import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, listen, skeleton } from "./elements.js";
 import { EntryRows } from "./entries.js";
+import { shownKind } from "./folding.js";
 import { button } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
@@ -18,6 +19,9 @@ import { calendarDate } from "./times.js";
 
 /** The newest page of a timeline has at least so many entries. */
 const NEWEST_ENTRIES = 40;
+/** After so many pages of only replies and expired messages, the user must ask for more. */
+const BARE_PAGES_MAXIMUM = 5;
+const BARE_PAGES_PER_CLICK = 25;
 /** `{seq, offset}` of the top row, for each chat that the user has left above its end. */
 const keptPlaces = new Map();
 
@@ -31,7 +35,7 @@ function anchorOf(place, { head }) {
   return place?.seq <= head - NEWEST_ENTRIES ? Math.max(1, place.seq - 1) : undefined;
 }
 
-/** The messages of the open chat. It loads pages as they come near the view. */
+/** The messages of the open chat or of a thread. It loads pages as they come near the view. */
 export class MessageLog {
   #client;
   #timeline;
@@ -60,17 +64,25 @@ export class MessageLog {
   #isWatched = false;
   #drawnHead;
   #isPaging = false;
+  #barePagesLeft = { loadOlder: BARE_PAGES_MAXIMUM, loadNewer: BARE_PAGES_MAXIMUM };
+  #openThread;
+  #mainLog;
 
-  /** `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text, files)`. */
-  constructor(client, chat, seq, actions) {
+  /**
+   * `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text, files)`. The main log also has
+   * `openThread(first, seq)`, and that of a thread has the library's `thread` and the `mainLog`.
+   */
+  constructor(client, chat, seq, { thread, mainLog, ...actions }) {
+    this.#openThread = actions.openThread;
+    this.#mainLog = mainLog;
     this.#client = client;
     this.#wantedSeq = seq;
     const row = client.chats.get(chat);
     this.#drawnHead = row.head;
-    if (!seq) this.#wantedPlace = keptPlaces.get(chat) ?? unreadPlace(row);
-    this.#timeline = client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
+    if (!seq && !thread) this.#wantedPlace = keptPlaces.get(chat) ?? unreadPlace(row);
+    this.#timeline = thread ?? client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
     this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
-    this.pinned = new PinnedLine(client, this.#timeline);
+    if (!thread) this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     const seenSeq = () => (this.#wantedPlace ? 0 : this.lastVisibleSeq);
@@ -94,7 +106,20 @@ export class MessageLog {
   }
 
   get lastVisibleSeq() {
-    return this.#rows.lastSeqAmong(this.#scroller.visibleRows);
+    const seq = this.#rows.lastSeqAmong(this.#scroller.visibleRows);
+    return this.#mainLog ? this.#mainLog.#readThrough(this.#timeline.thread, seq) : seq;
+  }
+
+  /** A chat has one read position. A thread moves it only up to an unread message outside it. */
+  #readThrough(first, seenSeq) {
+    const { chat, entries } = this.#timeline;
+    let position = this.#client.chats.get(chat)?.read ?? 0;
+    for (const { seq, kind, from, thread = seq } of entries) {
+      const isSeen = thread === first && seq <= seenSeq;
+      const isUnread = kind === "message" && from !== this.#client.user && !isSeen;
+      if (seq === position + 1 && !isUnread) position = seq;
+    }
+    return position;
   }
 
   /** The user's newest message, if it is in the window and can be edited. */
@@ -102,7 +127,8 @@ export class MessageLog {
     const { entries, unsent, hasNewer } = this.#timeline;
     if (hasNewer || unsent.length > 0) return undefined;
     const isOwn = ({ kind, from }) => kind === "message" && from === this.#client.user;
-    return entries.findLast((entry) => isOwn(entry) && !entry.deleted);
+    const hasBubble = (entry) => shownKind(this.#timeline, entry) === "message";
+    return entries.findLast((entry) => isOwn(entry) && !entry.deleted && hasBubble(entry));
   }
 
   wholeText(entry) {
@@ -119,12 +145,15 @@ export class MessageLog {
     this.#wantedSeq = seq;
     this.#wantedPlace = undefined;
     this.#isWatched = true;
-    if (seq ? !this.#rows.find(seq) : timeline.hasNewer) timeline.jump(seq);
+    if (seq ? !this.#rows.find(seq) : timeline.hasNewer) {
+      this.#barePagesLeft.loadOlder = this.#barePagesLeft.loadNewer = BARE_PAGES_MAXIMUM;
+      timeline.jump(seq);
+    }
     if (!seq) {
       timeline.isFollowing = true;
       this.#scroller.scrollToEnd();
       const address = addressOf(timeline.chat);
-      if (location.hash !== address) replaceAddress(address);
+      if (location.hash !== address && !timeline.thread) replaceAddress(address);
     }
     this.#redraw();
   }
@@ -138,22 +167,33 @@ export class MessageLog {
 
   #draw() {
     if (!this.node.isConnected) return;
-    this.#noticeMissedMessages();
+    if (!this.#timeline.thread) this.#noticeMissedMessages();
     const change = () => {
-      this.pinned.draw();
+      this.pinned?.draw();
       this.#rows.draw();
       this.#drawStart();
       this.#drawEnd();
     };
     this.#scroller.keepingPlace(change, { mayFollow: this.#timeline.isFollowing });
-    const wanted = this.#wantedSeq && this.#rows.find(this.#wantedSeq);
-    if (wanted) {
-      this.#wantedSeq = undefined;
-      this.#scroller.scrollToRow(wanted.node);
-      wanted.highlight();
-    }
+    if (this.#wantedSeq) this.#showWanted();
     if (this.#wantedPlace) this.#takePlace();
     this.#viewMoved();
+  }
+
+  #showWanted() {
+    const [timeline, seq] = [this.#timeline, this.#wantedSeq];
+    const entry = timeline.entries.find((other) => other.seq === seq);
+    const kind = entry && shownKind(timeline, entry);
+    // Only the first message tells whether the user can read the thread.
+    if (kind === "reply" && !timeline.peek(entry.thread) && this.#client.isOnline) return;
+    const isFolded = kind === "reply" || kind === "expired";
+    const row = isFolded ? this.#rows.findFrom(seq) : this.#rows.find(seq);
+    if (!row && !isFolded) return;
+    this.#wantedSeq = undefined;
+    if (row) this.#scroller.scrollToRow(row.node);
+    else this.#scroller.scrollToEnd();
+    if (kind === "reply") this.#openThread(entry.thread, seq);
+    else row?.highlight();
   }
 
   #noticeMissedMessages() {
@@ -177,7 +217,8 @@ export class MessageLog {
     else this.#scroller.scrollToEnd();
     const isPartial = (hasOlder && entries[0]?.seq > seq) || (hasNewer && this.#scroller.isAtEnd);
     const isStuck = error && !(error.code === "offline" && this.#client.isOnline);
-    if (isLoaded && (!isPartial || isStuck)) this.#wantedPlace = undefined;
+    const rests = Object.values(this.#barePagesLeft).includes(0);
+    if (isLoaded && (!isPartial || isStuck || rests)) this.#wantedPlace = undefined;
   }
 
   #keepPlace() {
@@ -195,11 +236,13 @@ export class MessageLog {
   }
 
   #drawStart() {
-    const { entries, hasOlder, error } = this.#timeline;
+    const { entries, hasOlder, error, thread } = this.#timeline;
     const { isOnline } = this.#client;
-    fillIfChanged(this.#start, [hasOlder, entries[0]?.time, error?.code, isOnline], () => {
+    const rests = this.#barePagesLeft.loadOlder <= 0;
+    fillIfChanged(this.#start, [hasOlder, entries[0]?.time, error?.code, isOnline, rests], () => {
       const date = !hasOlder && entries[0] && calendarDate(entries[0].time);
-      if (!hasOlder) return date && t("The beginning, {date}", { date });
+      if (!hasOlder) return date && (thread ? date : t("The beginning, {date}", { date }));
+      if (rests) return this.#pagingButton("loadOlder", t("Look for earlier messages"));
       if (!error) return t("Loading earlier messages …");
       const retry = () => this.#timeline.loadOlder();
       return this.#failure(t("Earlier messages need a connection"), retry);
@@ -209,21 +252,32 @@ export class MessageLog {
   #drawEnd() {
     const { chat, entries, unsent, isLoaded, hasOlder, hasNewer, error } = this.#timeline;
     const hasMessages = unsent.length > 0 || entries.some((entry) => entry.kind === "message");
-    const isEmpty = !hasMessages && !hasOlder && !hasNewer;
+    const isEmpty = !hasMessages && !hasOlder && !hasNewer && !this.#mainLog;
+    const rests = hasNewer && this.#barePagesLeft.loadNewer <= 0;
     const isStuck = error && (hasNewer || !isLoaded);
     const row = this.#client.chats.get(chat);
     const [partner, isAlone] = [partnerOf(row), row.members_count === 1];
     const name = partner && firstName(this.#client, partner);
-    fillIfChanged(this.#end, [isLoaded, isEmpty, isStuck, name, isAlone], () => {
+    fillIfChanged(this.#end, [isLoaded, isEmpty, isStuck, name, isAlone, rests], () => {
       const offline = isLoaded
         ? t("Newer messages need a connection")
         : t("These messages need a connection");
       if (isStuck) return element("div.edge", this.#failure(offline, () => this.reveal()));
       if (!isLoaded) return skeleton(t("Loading messages"));
+      const later = t("Look for later messages");
+      if (rests) return element("div.edge", this.#pagingButton("loadNewer", later));
       if (isEmpty && isAlone && !partner) return this.#invitation();
       const greeting = name ? t("Say hello to {name}", { name }) : t("Say hello to everybody");
       return isEmpty && element("p.empty", greeting);
     });
+  }
+
+  #pagingButton(load, label) {
+    const goOn = () => {
+      this.#barePagesLeft[load] = BARE_PAGES_PER_CLICK;
+      this.#redraw();
+    };
+    return button(label, goOn, "link");
   }
 
   #invitation() {
@@ -247,12 +301,13 @@ export class MessageLog {
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
     if (!isAtEnd) timeline.isFollowing = false;
     else if (!timeline.hasNewer && !isJumping) timeline.isFollowing = true;
-    const { unread, mentions } = this.#client.chats.get(timeline.chat);
+    const counts = timeline.thread ? {} : this.#client.chats.get(timeline.chat);
+    const { unread = 0, mentions = 0 } = counts;
     const badge = () => unread > 0 && element("span.count", `${unread}`);
     fillIfChanged(this.#newest, unread, () => [icon("down"), badge()]);
     this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     this.#mention.toggleAttribute("hidden", timeline.isFollowing || mentions === 0);
-    if (!this.#wantedPlace) this.#keepPlace();
+    if (!this.#wantedPlace && !timeline.thread) this.#keepPlace();
     this.#reading.check();
     if (!this.#isPaging) this.#loadNearbyPage();
   }
@@ -260,10 +315,19 @@ export class MessageLog {
   async #loadNearbyPage() {
     const timeline = this.#timeline;
     const { isNearStart, isNearEnd } = this.#scroller;
-    const needsNewer = isNearEnd && timeline.hasNewer && !timeline.isFollowing;
-    if (!needsNewer && !(isNearStart && timeline.hasOlder)) return;
+    const left = this.#barePagesLeft;
+    const needsNewer = isNearEnd && timeline.hasNewer && !timeline.isFollowing && left.loadNewer;
+    if (!needsNewer && !(isNearStart && timeline.hasOlder && left.loadOlder)) return;
     this.#isPaging = true;
-    await (needsNewer ? timeline.loadNewer() : timeline.loadOlder());
+    const load = needsNewer ? "loadNewer" : "loadOlder";
+    const known = new Set(timeline.entries.map(({ seq }) => seq));
+    await timeline[load]();
+    const added = timeline.entries.filter(({ seq, kind }) => kind === "message" && !known.has(seq));
+    if (added.some((entry) => shownKind(timeline, entry) === "message")) {
+      left[load] = BARE_PAGES_MAXIMUM;
+    } else if (added.length > 0) {
+      left[load] -= 1;
+    }
     // The next page waits until this one is drawn, and for a second after a failure.
     if (timeline.error) await new Promise((resolve) => setTimeout(resolve, 1000));
     requestAnimationFrame(() => {

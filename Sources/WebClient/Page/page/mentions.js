@@ -32,7 +32,6 @@ function withReadableNames(profiles) {
 /** Suggests members after an `@`, and finds the mentions in a finished text. */
 export class Mentions {
   node = element("div.suggestions", {
-    id: "mentions",
     role: "listbox",
     "aria-label": t("Members"),
   });
@@ -49,7 +48,8 @@ export class Mentions {
     this.#input = input;
     this.#insert = insert;
     input.addEventListener("blur", () => this.#show([]));
-    setAttributes(input, { "aria-controls": "mentions", "aria-autocomplete": "list" });
+    this.node.id = `${input.id}-mentions`;
+    setAttributes(input, { "aria-controls": this.node.id, "aria-autocomplete": "list" });
   }
 
   /** The fields `mentions` and `mention_all` of a message with this text. */
@@ -118,7 +118,7 @@ export class Mentions {
 
   #option(profile, place) {
     const attributes = {
-      id: `mention-${place}`,
+      id: `${this.node.id}-${place}`,
       role: "option",
       "aria-selected": place === this.#index,
       onmousedown: (event) => event.preventDefault(),

@@ -113,21 +113,34 @@ function describeRole({ role, silenced_until: until }, names) {
   return t("made {names} {role}", { names, role: words });
 }
 
-function describeSettings({ avatar, about, post, slow_s: seconds }) {
+function describeSettings({ avatar, about, post, slow_s: seconds, expire_s }) {
   const deeds = [
     avatar !== undefined && (avatar ? t("changed the picture") : t("removed the picture")),
     about !== undefined && (about ? t("changed the description") : t("removed the description")),
     post && (post === "admins" ? t("let only admins write") : t("let everybody write")),
     seconds > 0 && t("set slow mode to {duration}", { duration: duration(seconds) }),
     seconds === 0 && t("turned slow mode off"),
+    expire_s > 0 && t("set messages to disappear after {duration}", lifetimeOf({ expire_s })),
+    expire_s === 0 && t("turned disappearing messages off"),
   ].filter(Boolean);
   return enumerated(deeds) || t("changed the settings");
 }
 
+function lifetimeOf({ expire_s }) {
+  return { duration: duration(expire_s) };
+}
+
+/** Says when the new messages of a chat expire, if they do. */
+export function describeExpiry(row) {
+  return row.expire_s > 0 && t("Messages disappear after {duration}.", lifetimeOf(row));
+}
+
 /** What stands in the place of a message without a text, else `undefined`. */
 export function describeMissingText(message) {
+  if (message.expired) return t("Expired message");
   if (message.deleted) return t("Deleted message");
   if (message.text) return undefined;
+  if (message.type === "sealed") return t("Encrypted: needs an app");
   const files = filesOf(message);
   if (files.length === 0) return t("A message that this app cannot show");
   const count = files.length;

@@ -3,6 +3,7 @@ import { avatar, chatLook, nameLine } from "./avatars.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
+import { describeExpiry } from "./names.js";
 import { isMarkedUnread } from "./reminders.js";
 import { t } from "./texts.js";
 import { briefTime } from "./times.js";
@@ -16,7 +17,8 @@ export function drawPreview(node, client, row, { isOpen }) {
   const badge = (label) => ({ role: "img", "aria-label": label, title: label });
   const isMarked = unread === 0 && isMarkedUnread(row.chat);
   setClasses(node, { unread: unread || isMarked, muted });
-  const marks = [delivery, unread, isMarked, mentions, pinned, muted];
+  const expiry = describeExpiry(row);
+  const marks = [delivery, unread, isMarked, mentions, pinned, muted, expiry, row.sealed];
   fillIfChanged(node, [look, time, text, style, marks], () => [
     avatar(look),
     nameLine("b.name", look),
@@ -24,6 +26,8 @@ export function drawPreview(node, client, row, { isOpen }) {
     element(`span.preview.line.${style}`, { dir: document.dir === "rtl" && "auto" }, text),
     element(
       "span.marks",
+      row.sealed && icon("lock"),
+      expiry && icon("timer", expiry),
       muted && icon("muted", t("muted")),
       pinned && icon("pinned", t("pinned")),
       delivery && deliveryIcon(delivery),
@@ -39,6 +43,7 @@ function latestActivity(client, row, { isOpen }) {
   if (row.request && row.kind === "group") {
     return { text: t("{name} added you", { name: fullName(client, row.requested_by) }) };
   }
+  if (row.sealed) return { text: t("Encrypted: needs an app") };
   const typing = describeTyping(client, row);
   if (typing) return { text: typing, style: "typing" };
   const draft = !isOpen && client.drafts.get(row.chat).slice(0, 200).trim();

@@ -38,8 +38,10 @@ const FIELD_REFUSALS = {
   password: t("This password is too short, too long or too common."),
   new: t("This password is too short, too long or too common."),
   seq: t("This message has been deleted."),
+  thread: t("This thread is not available."),
   // A cluster refuses these fields until its upgrade is finished.
   directory: NOT_YET,
+  expire_s: NOT_YET,
   presence: NOT_YET,
   reach: NOT_YET,
   user: NOT_YET,

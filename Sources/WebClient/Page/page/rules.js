@@ -15,7 +15,7 @@ export function describeRules({ post, slow_s }) {
   ].filter(Boolean);
 }
 
-/** What limits the user's own writing: `{text, isBlocked}`. */
+/** @returns {any} What limits the user's own writing: `{text, isBlocked}`. */
 export function writingLimit(client, chat, silencedUntil) {
   const partner = partnerOf(client.chats.get(chat) ?? {});
   if (partner && client.people.get(partner)?.deleted) {

@@ -17,6 +17,8 @@ export class Search {
   /** The only chat to search in, if there is one. */
   #chat;
   #timer;
+  /** Each cancels the wait for the expiry of a hit. */
+  #expiries = [];
   #layer = { isOpen: () => this.isActive, close: () => this.end() };
   #input = element("input", {
     type: "search",
@@ -73,6 +75,7 @@ export class Search {
 
   #draw() {
     clearTimeout(this.#timer);
+    for (const cancel of this.#expiries.splice(0)) cancel();
     const words = this.#input.value.trim();
     const row = this.#client.chats.get(this.#chat);
     const title = row && chatTitle(this.#client, row);
@@ -133,6 +136,8 @@ export class Search {
     const excerpt = describeEntry(this.#client, { ...entry, text });
     const content = card(chatLook(this.#client, row), excerpt);
     const time = element("time", briefTime(entry.time));
-    return element("a.row", linkTo(entry.chat, entry.seq), content, time);
+    const hit = element("a.row", linkTo(entry.chat, entry.seq), content, time);
+    this.#expiries.push(this.#client.messages.onExpiry(entry, () => hit.remove()));
+    return hit;
   }
 }

@@ -18,6 +18,9 @@ const NOTICE_WORDS = {
   files: t("{count} files", { count: "#" }),
 };
 
+/** @type {Map<string, () => void>} By chat: cancels the wait for its notification's expiry. */
+const noticeExpiries = new Map();
+
 /** @param {import("../client.js").RookeryClient} client */
 export function installAlerts(client) {
   const followShortly = shortly(() => followUnread(client));
@@ -59,13 +62,19 @@ export async function introduceReader(client) {
  */
 async function announceMessage(client, entry) {
   const { chat, seq, time } = entry;
-  if (!client.chats.shouldNotify(entry)) return;
+  const isWanted = await client.chats.decideNotify(entry).catch((error) => {
+    console.info("The thread did not load, so its reply makes no notification.", error);
+  });
+  if (!isWanted) return;
   if (isInFront()) return chat === currentRoute().chat ? undefined : chime();
   if (client.front.isInAnotherTab) return;
   if (!wantsNotifications()) return chime();
   const row = client.chats.get(chat);
   const title = row ? chatTitle(client, row) : fullName(client, entry.from);
   const body = describeEntry(client, entry);
+  const close = () => closeNotifications(({ tag, data }) => tag === chat && data === seq);
+  noticeExpiries.get(chat)?.();
+  noticeExpiries.set(chat, client.messages.onExpiry(entry, close));
   // The worker also gets the push for this message, and lets only the first of both ring.
   const notice = { kind: "message", user: client.user, chat, seq, time, title, body };
   (await navigator.serviceWorker.ready).active?.postMessage({ notice });

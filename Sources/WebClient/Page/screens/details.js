@@ -3,7 +3,7 @@ import { dangerButton } from "../page/dialogs.js";
 import { element, fill, fillIfChanged } from "../page/elements.js";
 import { actionButton, button, section, toggle } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
-import { handleOf, partnerOf } from "../page/names.js";
+import { describeExpiry, handleOf, partnerOf } from "../page/names.js";
 import { setMarkedUnread } from "../page/reminders.js";
 import { goTo } from "../page/routes.js";
 import { describeRules, isAdminOf } from "../page/rules.js";
@@ -13,6 +13,7 @@ import { blockButton } from "./consent.js";
 import { openGroupEditor } from "./editor.js";
 import { relationButtons } from "./friends.js";
 import { openInvites } from "./invites.js";
+import { openLifetime } from "./lifetime.js";
 import { Members } from "./members.js";
 import { openBans } from "./moderation.js";
 import { reportButton } from "./reports.js";
@@ -76,7 +77,7 @@ export class ChatDetails {
     const properties = this.#client.properties.get(this.#chat);
     const name = partner && handleOf(this.#client, partner);
     const { about } = partner ? (this.#client.people.get(partner) ?? {}) : properties;
-    const rules = describeRules(properties);
+    const rules = [...describeRules(properties), describeExpiry(row)].filter(Boolean);
     fillIfChanged(this.#profile, [look, name, about, rules], () => [
       avatar(look),
       element("b", look.name),
@@ -102,6 +103,8 @@ export class ChatDetails {
       may("groups") && button(t("Edit group"), () => openGroupEditor(client, chat)),
       may("invites") && button(t("Invite links"), () => openInvites(client, chat)),
       may("bans") && button(t("Bans"), () => openBans(client, chat)),
+      (may("groups") || partnerOf(this.#row)) &&
+        button(t("Disappearing messages"), () => openLifetime(client, chat)),
     ]);
   }
 

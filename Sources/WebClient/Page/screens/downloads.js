@@ -7,7 +7,7 @@ import { t } from "../page/texts.js";
  * @typedef {{id: string, name: string, type: string, size?: number, thumbnail_offset?: number,
  *     duration_ms?: number}} DescribedFile
  * @typedef {{client: import("../client.js").RookeryClient, files: DescribedFile[],
- *     unsent?: {uploads?: {isDone?: boolean}[]}}} Album
+ *     unsent?: {uploads?: {isDone?: boolean}[]}, expires?: number}} Album
  * @typedef {{album: Album, index: number}} FilePlace
  */
 
@@ -19,7 +19,7 @@ import { t } from "../page/texts.js";
  * @returns {Promise<Blob>}
  */
 export async function loadFile({ album, index }, { wantsThumbnail, ...options }) {
-  const { client, files, unsent } = album;
+  const { client, files, unsent, expires } = album;
   if (unsent?.uploads && !unsent.uploads[index].isDone) {
     const { blob, thumbnail_offset: offset } = await client.outbox.file(unsent, index);
     // No server has checked this type, and a browser would run the scripts of some.
@@ -28,8 +28,8 @@ export async function loadFile({ album, index }, { wantsThumbnail, ...options })
     return wantsThumbnail ? blob.slice(offset, blob.size, type) : blob.slice(0, offset, type);
   }
   const { id, thumbnail_offset: offset } = files[index];
-  if (wantsThumbnail) return client.attachments.download(id, { ...options, offset });
-  const blob = await client.attachments.download(id, options);
+  if (wantsThumbnail) return client.attachments.download(id, { ...options, expires, offset });
+  const blob = await client.attachments.download(id, { ...options, expires });
   return blob.slice(0, offset || blob.size, blob.type);
 }
 

@@ -27,11 +27,12 @@ export function openForwarding({ client, timeline }, { seq }) {
 
   /** @param {string} words */
   function draw(words) {
-    /** @type {{chat: string, request?: boolean}[]} */
+    /** @type {{chat: string, request?: boolean, sealed?: boolean}[]} */
     const rows = client.chats.list() ?? [];
     const handle = (row = {}) => partnerOf(row) && handleOf(client, partnerOf(row));
     const choices = rows
-      .filter((row) => !row.request && includesText([chatTitle(client, row), handle(row)], words))
+      .filter((row) => !row.request && !row.sealed)
+      .filter((row) => includesText([chatTitle(client, row), handle(row)], words))
       .slice(0, FORWARDING_CHOICES_MAXIMUM)
       .map((row) => {
         return actionButton(card(chatLook(client, row), handle(row)), () => forward(row), "row");

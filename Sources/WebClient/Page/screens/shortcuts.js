@@ -12,6 +12,7 @@ const SHORTCUTS = [
   ["Shift Tab", t("From the field to the messages")],
   ["↑ ↓", t("Walk through messages, chats and results")],
   ["R", t("Reply to the message")],
+  ["T", t("Reply in thread")],
   ["E", t("Edit the message")],
   ["+", t("React to the message")],
   ["-", t("As an admin: remove reactions to the message")],

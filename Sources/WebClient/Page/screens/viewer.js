@@ -12,7 +12,7 @@ const SWIPE_PIXELS = 50;
 
 /** @param {Element} view */
 export function openViewer(view) {
-  const views = [...document.querySelectorAll("file-view.framed")];
+  const views = [...(view.closest(".log") ?? document).querySelectorAll("file-view.framed")];
   new Viewer(views).show(views.indexOf(view));
 }
 
@@ -54,6 +54,9 @@ class Viewer {
     fill(this.#stage, thumbnail || element("p", t("Loading …")));
     this.#loading.abort();
     const { signal } = (this.#loading = new AbortController());
+    const { album } = place;
+    const cancel = album.client.messages.onExpiry(album, () => this.#dialog.close());
+    signal.addEventListener("abort", cancel);
     this.#load(place, name, signal).catch((error) => {
       if (signal.aborted) return;
       const again = error.isTemporary && button(t("Try again"), () => this.show(index));

@@ -1,0 +1,68 @@
+// Chooses what the main column shows of threads and of expired messages.
+import { element } from "./elements.js";
+import { button } from "./forms.js";
+import { icon } from "./icons.js";
+import { firstName, messageExcerpt } from "./names.js";
+import { t } from "./texts.js";
+
+/** @typedef {{seq: number} & Record<string, any>} LogEntry */
+
+/** @type {(entry: LogEntry, user: string) => boolean} */
+function callsOn({ from, mentions, mention_all }, user) {
+  return from !== user && Boolean(mention_all || mentions?.includes(user));
+}
+
+/**
+ * "reply" and "expired" are lines in the place of bubbles.
+ *
+ * @type {(timeline: any, entry: LogEntry) => string}
+ */
+export function shownKind(timeline, entry) {
+  if (entry.kind !== "message" || timeline.thread || entry.unsent) return entry.kind;
+  if (entry.expired && !entry.replies) return "expired";
+  return timeline.isInThread(entry) ? "reply" : "message";
+}
+
+/**
+ * Keeps the last of each run of expired messages. Of each thread it keeps the newest reply, and the
+ * newest one that mentions the user. Directly below the first message, only unread ones stay.
+ *
+ * @param {Record<string, any>} context
+ * @param {LogEntry[]} entries
+ * @param {(entry: LogEntry) => boolean} isUnread
+ */
+export function foldEntries({ client, timeline }, entries, isUnread) {
+  /** @type {LogEntry[]} */
+  const kept = [];
+  /** @type {(entry: LogEntry | undefined, kind: string) => boolean} */
+  const is = (entry, kind) => entry !== undefined && shownKind(timeline, entry) === kind;
+  const key = (/** @type {LogEntry} */ reply) => `${reply.thread} ${callsOn(reply, client.user)}`;
+  const replies = entries.filter((entry) => entry.thread && !entry.deleted);
+  const newest = new Map(replies.map((reply) => [key(reply), reply]));
+  for (const entry of entries) {
+    if (is(entry, "reply")) {
+      const isNews = isUnread(entry) || callsOn(entry, client.user);
+      const isEvident = kept.at(-1)?.seq === entry.thread && !isNews;
+      if (newest.get(key(entry)) !== entry || isEvident) continue;
+    }
+    if (is(entry, "expired") && is(kept.at(-1), "expired")) kept.pop();
+    kept.push(entry);
+  }
+  return kept;
+}
+
+/** @type {(client: any, reply: LogEntry, first?: LogEntry) => string[]} */
+export function describeReply(client, reply, first) {
+  const name = firstName(client, reply.from);
+  const others = callsOn(reply, client.user)
+    ? t("{name} mentioned you in a thread", { name })
+    : t("{name} replied in a thread", { name });
+  const deed = reply.isOwn ? t("You replied in a thread") : others;
+  return [deed, first ? messageExcerpt(first) : t("An earlier message")];
+}
+
+/** @type {(words: string[], open: () => void) => HTMLElement} */
+export function replyLine([deed, excerpt], open) {
+  const content = [icon("thread"), element("b.line", deed), element("bdi.line", excerpt)];
+  return element("p.note", button(content, open, "chip.thread-line"));
+}

@@ -1,0 +1,115 @@
+"""Threads in the third column, and the ways that lead to a reply."""
+
+from harness.check import PHONE, Check
+from harness.users import in_parallel
+from harness.waiting import wait_for
+from playwright.sync_api import expect
+
+
+def expect_texts(column, texts):
+    expect(column.locator("article .text")).to_have_text(texts)
+
+
+class Threads(Check):
+    def setUp(self):
+        super().setUp()
+        self.group = self.mara.group("Choir", self.anna)
+        self.first = self.mara.send(self.group, "Where do we sing?")
+
+    def enter(self, chat, **device):
+        tab = self.log_in(self.anna, chat, self.new_device(**device))
+        self.main, self.thread = tab.page.locator(".chat"), tab.page.locator(".thread")
+        return tab
+
+    def reply(self, text, **fields):
+        return self.mara.send(self.group, text, thread=self.first, **fields)
+
+    def expect_unread(self, count):
+        wait_for(lambda: self.anna.row(self.group).get("unread", 0), count)
+
+    def test_a_thread_works_by_keyboard_and_offline(self):
+        self.mara.send(self.group, "Bring your scores")
+        tab = self.enter(self.group)
+        tab.field.fill("A draft")
+        tab.messages.first.press("t")
+        field = self.thread.get_by_role("textbox")
+        expect(field).to_be_focused()
+        tab.type("At the pear")
+        tab.press("Enter")
+        count = self.main.locator(".replies b")
+        expect(count).to_have_text("1 reply")
+        wrong = self.reply("Wrong")
+        self.reply("Good idea")
+        texts = ["Where do we sing?", "At the pier", "Good idea"]
+        expect(count).to_have_text("3 replies")
+        expect(self.thread).to_contain_text("Good idea")
+        tab.press("ArrowUp")
+        expect(field).to_have_value("At the pear")
+        field.fill("At the pier")
+        tab.press("Enter")
+        self.mara.change(self.group, "delete", wrong)
+        expect(count).to_have_text("2 replies")
+        expect_texts(self.thread, texts)
+        expect_texts(self.main, ["Where do we sing?", "Bring your scores"])
+        self.expect_unread(0)
+        self.examine(tab, "thread")
+        self.expect_accessible(tab, "thread")
+        tab.press("Escape")
+        expect(tab.messages.first).to_be_focused()
+        expect(tab.field).to_have_value("A draft")
+
+        self.set_offline(tab, True)
+        expect(tab.connection_line).to_be_visible()
+        count.click()
+        field.fill("From a tunnel")
+        tab.press("Enter")
+        expect_texts(self.thread, [*texts, "From a tunnel"])
+        self.reply("Missed")
+        self.mara.change(self.group, "delete", self.first)
+        self.set_offline(tab, False)
+        expect_texts(self.thread, ["Deleted message", *texts[1:], "Missed", "From a tunnel"])
+        expect(count).to_have_text("4 replies")
+
+    def test_on_a_phone_a_reply_to_an_old_message_is_found_and_back_leaves_it(self):
+        in_parallel(lambda number: self.mara.send(self.group, f"Message {number}"), range(90))
+        tab = self.enter(self.group, **PHONE)
+        self.reply("Can you come?", mentions=[self.anna.id])
+        self.reply("At eight")
+        tab.expect_text("Mara replied in a thread")
+        self.expect_unread(0)
+        self.examine(tab, "thread-lines-phone")
+        tab.button("Mara mentioned you in a thread Where do we sing?").tap()
+        expect(self.thread.locator(".highlighted")).to_contain_text("Can you come?")
+        expect(self.main).to_be_hidden()
+        self.reply("Seen in the thread")
+        self.mara.send(self.group, "Not seen")
+        self.reply("Later")
+        self.expect_unread(2)
+        self.examine(tab, "thread-phone")
+        tab.page.go_back()
+        expect(self.main.get_by_text("Not seen")).to_be_in_viewport()
+        self.expect_unread(0)
+
+    def test_a_search_hit_opens_its_place_in_a_long_thread(self):
+        self.reply("The lighthouse")
+        in_parallel(lambda number: self.reply(f"Reply {number}"), range(170))
+        self.reply("The last one")
+        tab = self.enter(None)
+        tab.page.get_by_role("searchbox").fill("lighthouse")
+        tab.page.locator(".results a").click()
+        expect(self.thread.locator(".highlighted").get_by_text("lighthouse")).to_be_in_viewport()
+        expect(self.main.locator(".replies b")).to_have_text("172 replies")
+        self.thread.get_by_role("button", name="To the newest message").click()
+        expect(self.thread.get_by_text("The last one")).to_be_in_viewport()
+        expect_texts(self.main, ["Where do we sing?"])
+
+    def test_a_reply_to_an_unreadable_message_stays_in_the_main_column(self):
+        group = {"kind": "group", "title": "Altos", "members": [], "history": "joined"}
+        self.group = self.mara.call("POST", "/v1/chats", group)["chat"]
+        self.first = self.mara.send(self.group, "Before her time")
+        self.mara.call("PUT", f"/v1/chats/{self.group}/members/{self.anna.id}", role="member")
+        self.anna.accept(self.group)
+        seq = self.reply("Still open")
+        self.enter(None).go(f"{self.group}/{seq}")
+        expect_texts(self.main.locator(".highlighted"), ["Still open"])
+        expect(self.thread).to_have_count(0)
