@@ -58,6 +58,8 @@ class Threads(Check):
         expect(tab.messages.first).to_be_focused()
         expect(tab.field).to_have_value("A draft")
 
+        stored = f"store['entries/{self.group}']?.at(-1).seq"
+        wait_for(lambda: tab.stored(stored), self.anna.row(self.group)["head"])
         self.set_offline(tab, True)
         expect(tab.connection_line).to_be_visible()
         count.click()
@@ -71,7 +73,7 @@ class Threads(Check):
         expect(count).to_have_text("4 replies")
 
     def test_on_a_phone_a_reply_to_an_old_message_is_found_and_back_leaves_it(self):
-        in_parallel(lambda number: self.mara.send(self.group, f"Message {number}"), range(90))
+        in_parallel(lambda number: self.mara.send(self.group, f"Older {number}"), range(90))
         tab = self.enter(self.group, **PHONE)
         self.reply("Can you come?", mentions=[self.anna.id])
         self.reply("At eight")
@@ -85,9 +87,12 @@ class Threads(Check):
         self.mara.send(self.group, "Not seen")
         self.reply("Later")
         self.expect_unread(2)
+        self.mara.send_numbered(self.group, 30)
+        expect(self.main).to_contain_text("Message 30")
         self.examine(tab, "thread-phone")
         tab.page.go_back()
         expect(self.main.get_by_text("Not seen")).to_be_in_viewport()
+        tab.button("To the newest message").tap()
         self.expect_unread(0)
 
     def test_a_search_hit_opens_its_place_in_a_long_thread(self):

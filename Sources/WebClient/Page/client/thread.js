@@ -46,7 +46,7 @@ export class Thread {
     this.chat = chat;
     this.thread = thread;
     const reload = () => this.#load(() => this.#reload());
-    const isBehind = () => !this.error && chats.get(chat)?.head > this.#through;
+    const isBehind = () => context.link.isOnline && chats.get(chat)?.head > this.#through;
     const catchUp = coalesced(events, 250, async () => {
       await this.#steps;
       if (isBehind()) await reload();
@@ -67,7 +67,7 @@ export class Thread {
       events.on("reset", reload),
       events.onSession(reload),
     ];
-    this.#load(() => this.#readStored());
+    this.#load(() => this.#readStored(seq));
     this.jump(seq);
   }
 
@@ -92,7 +92,11 @@ export class Thread {
   /** @param {number} [seq] */
   jump(seq) {
     this.isFollowing = !seq;
-    return this.#load(() => this.#replace({ at: seq }));
+    return this.#load(async () => {
+      await this.#replace({ at: seq });
+      // The user may have gone to the end meanwhile.
+      if (this.isFollowing && this.hasNewer) await this.#replace({});
+    });
   }
 
   loadOlder() {
@@ -158,14 +162,17 @@ export class Thread {
     }));
   }
 
-  async #readStored() {
+  async #readStored(wantedSeq = Infinity) {
     /** @type {ThreadEntry[]} */
     const stored = await this.#context.history.read(this.chat);
     const replies = stored.filter(({ thread }) => thread === this.thread);
     this.first = stored.find(({ seq }) => seq === this.thread);
-    this.#replies = replies.slice(-PAGE_REPLIES);
+    const end = replies.findLastIndex(({ seq }) => seq <= wantedSeq) + PAGE_REPLIES / 2;
+    this.#replies = replies.slice(0, end).slice(-PAGE_REPLIES);
     this.isLoaded = Boolean(this.first ?? replies[0]);
-    this.hasOlder = replies.length > (this.first ? PAGE_REPLIES : 0);
+    const isBehind = (stored.at(-1)?.seq ?? 0) < this.#context.chats.get(this.chat)?.head;
+    this.hasOlder = this.isLoaded && (!this.first || this.#replies[0] !== replies[0]);
+    this.hasNewer = isBehind || end < replies.length;
   }
 
   #reload() {

@@ -63,6 +63,6 @@ export function describeReply(client, reply, first) {
 
 /** @type {(words: string[], open: () => void) => HTMLElement} */
 export function replyLine([deed, excerpt], open) {
-  const content = [icon("thread"), element("b.line", deed), element("bdi.line", excerpt)];
-  return element("p.note", button(content, open, "chip.thread-line"));
+  const words = element("span", element("b.line", deed), element("bdi.line", excerpt));
+  return element("p.note", button([icon("thread"), words], open, "chip.thread-line"));
 }

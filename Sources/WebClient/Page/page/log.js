@@ -62,6 +62,8 @@ export class MessageLog {
   #wantedPlace;
   /** Whether messages arrive before the user's eyes. Only they push unread ones out of view. */
   #isWatched = false;
+  /** On a narrow screen, a thread or the details cover the log. */
+  #isCovered = false;
   #drawnHead;
   #isPaging = false;
   #barePagesLeft = { loadOlder: BARE_PAGES_MAXIMUM, loadNewer: BARE_PAGES_MAXIMUM };
@@ -176,7 +178,7 @@ export class MessageLog {
     };
     this.#scroller.keepingPlace(change, { mayFollow: this.#timeline.isFollowing });
     if (this.#wantedSeq) this.#showWanted();
-    if (this.#wantedPlace) this.#takePlace();
+    if (this.#wantedPlace && !this.#isCovered) this.#takePlace();
     this.#viewMoved();
   }
 
@@ -199,7 +201,8 @@ export class MessageLog {
   #noticeMissedMessages() {
     const timeline = this.#timeline;
     const row = this.#client.chats.get(timeline.chat);
-    const isMissed = row.head > this.#drawnHead && !this.#isWatched && row.unread > 0;
+    const isSeen = this.#isWatched && !this.#isCovered;
+    const isMissed = row.head > this.#drawnHead && !isSeen && row.unread > 0;
     this.#drawnHead = row.head;
     if (!isMissed || !timeline.isFollowing || timeline.unsent.length > 0) return;
     this.#wantedPlace = unreadPlace(row);
@@ -297,6 +300,9 @@ export class MessageLog {
     // The store may have the newest messages, if the wanted ones cannot load.
     if (timeline.error) this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     if (!timeline.isLoaded || !this.node.isConnected) return;
+    const wasCovered = this.#isCovered;
+    this.#isCovered = this.node.clientHeight === 0;
+    if (wasCovered && !this.#isCovered) this.#redraw();
     const wantedSeq = this.#wantedSeq ?? this.#wantedPlace?.seq;
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
     if (!isAtEnd) timeline.isFollowing = false;
