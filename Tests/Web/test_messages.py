@@ -146,7 +146,8 @@ class Messages(Check):
         expect(tab.page.locator(".bot")).to_be_in_viewport(ratio=0.99)
         tab.messages.first.locator(".text").tap()
         tab.button("More actions").tap()
-        labels = ["React", "Reply", "Forward", "Copy text", "Copy link", "Report"]
+        labels = ["React", "Reply", "Reply in thread", "Forward", "Copy text", "Copy link"]
+        labels += ["Report"]
         expect(tab.dialog.locator(".lines")).to_have_text(labels)
         self.examine(tab, "phone-actions")
         tab.button("Report").tap()

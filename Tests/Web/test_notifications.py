@@ -123,6 +123,18 @@ class Notifications(NotificationCheck):
         worker.expect_shown("Mara Oyelaran: Hush (silent)")
         self.assertEqual(tab.page.evaluate("tones"), 2)
 
+    def test_a_reply_in_an_own_thread_notifies_until_it_expires(self):
+        first = self.anna.send(self.chat, "First")
+        self.mara.call("PATCH", f"/v1/chats/{self.chat}", expire_s=3600)
+        tab = self.subscribed_tab()
+        worker = Worker(self.device)
+        tab.page.evaluate(LEAVE)
+        self.mara.send(self.chat, "Reply", thread=first)
+        worker.expect_shown("Mara Oyelaran: Reply")
+        self.set_offline(tab, True)
+        tab.page.evaluate("{ const { now } = Date; void (Date.now = () => now() + 7_200_000) }")
+        worker.expect_shown()
+
     def test_a_new_worker_replaces_the_running_one(self):
         tab = self.new_tab()
         tab.wait_until("Boolean(navigator.serviceWorker.controller)")

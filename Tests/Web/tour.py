@@ -120,7 +120,7 @@ class Tour(Check):
         tab.messages.get_by_text("From last year").tap()
         tab.button("More actions").tap()
         self.step(tab, "menu")
-        tab.dialog.get_by_role("button", name="Reply").tap()
+        tab.dialog.get_by_role("button", name="Reply", exact=True).tap()
         tab.field.fill("Lovely! @anna.lindholm shall I bring the map?")
         self.step(tab, "reply")
         tab.button("Send").tap()

@@ -244,12 +244,13 @@ export class Chats {
     const planned = this.#recountTimes.get(chat) ?? Infinity;
     this.#recountTimes.delete(chat);
     if (mentions === 0) return row;
-    const time = Math.min(planned, expiry.recountTime(row));
-    if (hasExpired || expiry.isDue(time)) {
+    const isDue = hasExpired || planned <= expiry.time;
+    const time = Math.min(isDue ? Infinity : planned, expiry.recountTime(given));
+    this.#recountTimes.set(chat, time);
+    // An answer that is on its way may have the old count, so the timer is set in any case.
+    if (expiry.isDue(time) || isDue) {
       this.#stale.add(chat);
       if (this.#context.link.isOnline) this.#syncSoon();
-    } else {
-      this.#recountTimes.set(chat, time);
     }
     return row;
   }
