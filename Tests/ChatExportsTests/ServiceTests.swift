@@ -81,6 +81,7 @@ struct ServiceTests {
         let sample = try Sample(["import.jsonl": Bytes(export), "data/1/a.pdf": "x"])
         try #require(sample.texts == ["one", "👍", "two", "three", "psst"])
         #expect(sample.entries[3].reference == sample.entries[0].source)
+        #expect(sample.entries.map(\.thread) == [nil, nil, nil, sample.entries[0].source, nil])
         #expect(sample.entries[2].files.map(\.name) == ["a.pdf"])
         let chats = sample.history.chats
         #expect(chats[0].members == ["mattermost:bo", "mattermost:al"])

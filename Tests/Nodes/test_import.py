@@ -113,6 +113,7 @@ class Import(unittest.TestCase):
             )
             self.assertEqual((row["unread"], row["role"]), (0, "owner"))
             self.assertEqual(messages[1].get("reply_to"), None if write is write_whatsapp else 2)
+            self.assertEqual(messages[1].get("thread"), 2 if write is write_slack else None)
             counts = [reaction["count"] for reaction in messages[1].get("reactions", [])]
             self.assertEqual(counts, [2] if write is write_slack else [])
             # Events of a chat come in order, so none of the import can follow this one.
@@ -137,6 +138,7 @@ class Import(unittest.TestCase):
         for change in [{"time": 10**9}, {"from": "b"}, {"reply_to": "9"}, {"kind": "x"}, {"source": "1"}]:
             second = good | {"source": "2"} | change
             self.assertIn(f"line 4: {next(iter(change))}: ", error([good, second]))
+        self.assertIn("line 3: thread: ", error([good | {"thread": "1"}]))
         self.assertIn("line 4: source: ", error([good, good], "utf-16"))
         future = good | {"source": "2", "time": 10**13}
         self.assertIn("line 4: time: must lie between", error([good, future]))

@@ -21,7 +21,7 @@ final class EntrySpool {
         let start = unwritten.count
         unwritten.write(UInt32(0), UInt32(fileNames.count - 1), Int64(entry.origin.line))
         unwritten.write(entry.kind.rawValue, entry.source, entry.from, entry.text)
-        unwritten.write(entry.reference, entry.files, entry.attachments)
+        unwritten.write(entry.reference, entry.thread, entry.files, entry.attachments)
         unwritten.write(entry.type, entry.data, entry.isOn)
         unwritten.overwrite(UInt32(unwritten.count - start), at: start)
         return file.bytesCount + start
@@ -38,7 +38,8 @@ final class EntrySpool {
             var entry = OldEntry(
                 kind: OldEntry.Kind(rawValue: kind) ?? .message, source: source, time: place.time,
                 from: from, text: text, origin: Origin(file: fileNames[Int(name)], line: Int(line)))
-            (entry.reference, entry.files, entry.attachments) = try reader.readFields()
+            (entry.reference, entry.thread, entry.files, entry.attachments) =
+                try reader.readFields()
             (entry.type, entry.data, entry.isOn) = try reader.readFields()
             return entry
         } catch { throw ExportFailure("the temporary file is damaged: \(error)") }

@@ -78,18 +78,27 @@ struct HistoryLines {
         guard authors.contains(entry.from) else {
             throw problem("from", "must be a member of the chat, or a former one")
         }
+        if kind == .message, line["thread"]?.isNull == false {
+            entry.thread = try earlierMessage("thread", in: line)
+            entry.reference = entry.thread
+        }
         if kind != .message || line["reply_to"]?.isNull == false {
-            let reference = try id(line[entry.referenceKey], entry.referenceKey)
-            guard sources[OldEntry.key(of: reference)] == true else {
-                throw problem(
-                    entry.referenceKey, "must be the source of an earlier message of this chat")
-            }
-            entry.reference = reference
+            entry.reference = try earlierMessage(entry.referenceKey, in: line)
         }
         guard sources.updateValue(kind == .message, forKey: OldEntry.key(of: entry.source)) == nil
         else { throw problem("source", "is used twice in this chat") }
         try readContent(line, into: &entry)
         try history.add(entry, to: &history.chats[chat])
+    }
+
+    private func earlierMessage(
+        _ field: StaticString, in line: JSONValue
+    ) throws(ExportFailure) -> String {
+        let source = try id(line[field], field)
+        guard sources[OldEntry.key(of: source)] == true else {
+            throw problem(field, "must be the source of an earlier message of this chat")
+        }
+        return source
     }
 
     private func readContent(_ line: JSONValue, into entry: inout OldEntry) throws(ExportFailure) {

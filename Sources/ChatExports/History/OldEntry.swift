@@ -33,6 +33,8 @@ public struct OldEntry: Hashable, Sendable {
     public var origin: Origin
     /// The source of the message that it answers, or of its target.
     public var reference: String?
+    /// The source of the first message of its thread. Such a reply also has a `reference`.
+    public var thread: String?
     public var files: [OldFile] = []
     /// Ids of files that somebody has uploaded.
     public var attachments: [String] = []

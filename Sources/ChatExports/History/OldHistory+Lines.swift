@@ -18,7 +18,7 @@ extension OldHistory {
                     continue
                 }
                 if isLost == true {
-                    entry.reference = nil
+                    (entry.reference, entry.thread) = (nil, nil)
                     tally.note(Tally.lostReplies)
                 }
                 for file in entry.files { entry.mention(file: file.name) }
@@ -81,6 +81,7 @@ extension OldEntry {
         json.member("time", time)
         json.member("from", from)
         json.member(referenceKey, ifAny: reference)
+        json.member("thread", ifAny: thread)
         json.endObject()
         return json.take()
     }

@@ -97,7 +97,10 @@ struct MattermostReader {
 
     private mutating func addThread(_ post: JSONValue, to chat: Int) throws(ExportFailure) {
         let parent = try add(post, to: chat, answering: nil)
-        for reply in post.list("replies") { _ = try add(reply, to: chat, answering: parent) }
+        for reply in post.list("replies") {
+            let source = try add(reply, to: chat, answering: parent)
+            if source != nil, parent == nil { history.tally.note(Tally.lostReplies) }
+        }
     }
 
     /// - Returns: its source, if it is a message.
@@ -120,7 +123,7 @@ struct MattermostReader {
         var message = OldEntry(
             source: "\(time)/\(name)/\(copies[key] ?? 1)", time: time, from: Self.user(name),
             text: String(parts: [hook, post.words("message").map(EmojiNames.replace)] + cards),
-            origin: text.origin, reference: parent)
+            origin: text.origin, reference: parent, thread: parent)
         for file in post.list("attachments") {
             let path = try required("path", in: file)
             history.attach(

@@ -144,7 +144,9 @@ struct SlackReader {
         }
         var message = OldEntry(
             source: source, time: time, from: author, text: markup.text(of: one), origin: origin)
-        if let parent = one.words("thread_ts"), parent != source { message.reference = parent }
+        if let parent = one.words("thread_ts"), parent != source {
+            (message.reference, message.thread) = (parent, parent)
+        }
         let single = one["comment"] == nil ? one["file"] : nil
         for file in one["files"]?.array ?? single.map({ [$0] }) ?? [] {
             let name = file.words("name") ?? file.words("title") ?? "file"

@@ -51,7 +51,7 @@ struct ImportCommand: Command {
         var check = HistoryCheck(history, limits, progress)
         var summary = ImportSummary(history, try check.run(), isDryRun: isDryRun)
         if !isDryRun {
-            let upload = try HistoryUpload(history, options, check.refusedFiles, progress)
+            let upload = try HistoryUpload(history, options, check, progress)
             defer { upload.revokeKey(&console) }
             summary.links = try upload.run(&console)
             summary.tally = upload.tally

@@ -22,12 +22,15 @@ struct EntryUpload {
     private var batchKeys: Set<UInt64> = []
     private var batchBytes = 0
     private var batchFilesCount = 0
+    /// The threads that the cluster has refused, because of something that the export does not show.
+    private var closedThreads: Set<String> = []
 
     init(to chat: StoredChat, _ upload: HistoryUpload) { (self.chat, self.upload) = (chat, upload) }
 
     mutating func run(_ old: OldChat) throws(ControlFailure) {
         chat.seqs.reserveCapacity(old.entriesCount)
         try chat.catchUp(upload)
+        var threads = ThreadPlan(upload.limits.format)
         for number in 0..<old.entriesCount {
             var entry = try upload.entry(number, of: old)
             let key = OldEntry.key(of: entry.source)
@@ -39,6 +42,8 @@ struct EntryUpload {
             } else if chat.seqs[key] != nil || batchKeys.contains(key) {
                 upload.tally.leaveOut(entry, Tally.repeated)
             } else {
+                let note = threads.place(&entry) { chat.seqs[$0] != nil || batchKeys.contains($0) }
+                if let note { upload.tally.note(note) }
                 try FileUpload(upload: upload).attachFiles(of: &entry)
                 try add(entry, key: key)
             }
@@ -75,6 +80,8 @@ struct EntryUpload {
                 {
                     continue
                 }
+            } else if error["field"] == "thread", let thread = entry.thread {
+                if closedThreads.insert(thread).inserted { continue }
             } else if entry.kind != .message {
                 let isSame = error["field"] == "on"
                 upload.tally.leaveOut(batch.removeFirst(), isSame ? "they change nothing" : reason)
@@ -101,13 +108,23 @@ struct EntryUpload {
             let entry = batch.removeFirst()
             (chat.head, chat.time) = (seq, one.time)
             chat.seqs[one.key] = -seq
-            upload.tally[entry.kind.item].stored += 1
-            if one.hasLostReply { upload.tally.note(Tally.lostReplies) }
-            if one.time != entry.time, entry.kind == .message {
-                upload.tally.note("messages take the time of a later entry that their chat has")
-            }
+            count(entry, storedAs: one)
         }
         return nil
+    }
+
+    private func count(_ entry: OldEntry, storedAs sent: Sent) {
+        upload.tally[entry.kind.item].stored += 1
+        if sent.hasLostReply { upload.tally.note(Tally.lostReplies) }
+        guard entry.kind == .message else { return }
+        if sent.time != entry.time {
+            upload.tally.note("messages take the time of a later entry that their chat has")
+        }
+        if let thread = entry.thread, closedThreads.contains(thread) {
+            upload.tally.note(
+                ThreadPlan.note("the thread is full here, or its first message is gone or a reply"))
+        }
+        if let note = upload.limits.retentionNote(at: sent.time) { upload.tally.note(note) }
     }
 
     /// Positions are consecutive, so an entry can refer to one of the same call.
@@ -115,13 +132,17 @@ struct EntryUpload {
         var json = JSONWriter(reserving: batchBytes)
         var (sent, former) = ([Sent](), Set<String>())
         var seqs = [UInt64: Int64](minimumCapacity: batch.count)
+        func seq(of source: String) -> Int64? {
+            let key = OldEntry.key(of: source)
+            return (seqs[key] ?? chat.seqs[key]).map { abs($0) }
+        }
         json.beginObject()
         json.key("entries")
         json.beginArray()
         for entry in batch where former.count < ImportRequest.formerMembersMaximum {
             let from = upload.users[entry.from] ?? ""
             if chat.roles[from] == nil { former.insert(from) }
-            let target = entry.reference.map(OldEntry.key).flatMap { seqs[$0] ?? chat.seqs[$0] }
+            let target = entry.reference.flatMap(seq)
             let one = Sent(
                 key: OldEntry.key(of: entry.source), time: max(entry.time, chat.time),
                 hasLostReply: entry.reference != nil && target == nil)
@@ -129,7 +150,10 @@ struct EntryUpload {
             entry.writeContent(into: &json)
             json.member("time", one.time)
             json.member("from", from)
-            json.member(entry.referenceKey, ifAny: target.map { abs($0) })
+            json.member(entry.referenceKey, ifAny: target)
+            if let thread = entry.thread, !closedThreads.contains(thread) {
+                json.member("thread", ifAny: seq(of: thread))
+            }
             json.endObject()
             sent.append(one)
             seqs[one.key] = chat.head + Int64(sent.count)

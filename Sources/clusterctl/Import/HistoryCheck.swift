@@ -4,7 +4,6 @@ import ChatTypes
 import ChatWire
 import Credentials
 import Settings
-import SystemIO
 
 /// Holds a history against the cluster's limits, and counts what a first import would store.
 struct HistoryCheck {
@@ -15,9 +14,8 @@ struct HistoryCheck {
     /// Why the cluster would refuse a file, by its path.
     private(set) var refusedFiles: [String: String] = [:]
     private let history: OldHistory
-    private let limits: ImportLimits
+    let limits: ImportLimits
     private let progress: ImportProgress
-    private let now = SystemClock.now().wall.milliseconds
     private var tally: Tally
     /// By person.
     private var uploadedBytes: [String: Int64] = [:]
@@ -75,8 +73,9 @@ struct HistoryCheck {
 
     private mutating func checkEntries(of chat: OldChat) throws(ExportFailure) {
         var (sources, pinsCount) = (Set<UInt64>(minimumCapacity: chat.entriesCount), 0)
+        var threads = ThreadPlan(limits.format)
         for number in 0..<chat.entriesCount {
-            let entry = try history.entry(number, of: chat)
+            var entry = try history.entry(number, of: chat)
             progress.show("checked \(tally[.messages].stored.groupedDigits) messages")
             guard sources.insert(OldEntry.key(of: entry.source)).inserted else {
                 tally.leaveOut(entry, Tally.repeated)
@@ -86,6 +85,12 @@ struct HistoryCheck {
             for file in entry.files { try check(file, of: entry) }
             if let reference = entry.reference, !sources.contains(OldEntry.key(of: reference)) {
                 tally.note(Tally.lostReplies)
+            }
+            if let note = threads.place(&entry, isKnown: { sources.contains($0) }) {
+                tally.note(note)
+            }
+            if entry.kind == .message, let note = limits.retentionNote(at: entry.time) {
+                tally.note(note)
             }
             if entry.kind == .pin {
                 guard pinsCount < Amendment.pinsMaximum || !entry.isOn else {
@@ -154,7 +159,7 @@ struct HistoryCheck {
     }
 
     private func check(time: Int64, at origin: Origin) throws(ExportFailure) {
-        guard time > now else { return }
+        guard time > limits.now else { return }
         throw origin.failure(
             "time: must lie between 1973 and now, but is \(WallTime(milliseconds: time).iso8601)")
     }

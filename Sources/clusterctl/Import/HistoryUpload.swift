@@ -13,6 +13,7 @@ final class HistoryUpload {
     private static let bot = "rookery-import"
 
     let history: OldHistory
+    let limits: ImportLimits
     /// As in `HistoryCheck`.
     let refusedFiles: [String: String]
     let progress: ImportProgress
@@ -23,10 +24,11 @@ final class HistoryUpload {
     var users: [String: String] = [:]
 
     init(
-        _ history: OldHistory, _ options: GlobalOptions, _ refusedFiles: [String: String],
+        _ history: OldHistory, _ options: GlobalOptions, _ check: HistoryCheck,
         _ progress: ImportProgress
     ) throws(ControlFailure) {
-        (self.history, self.refusedFiles, self.progress) = (history, refusedFiles, progress)
+        (self.history, self.progress) = (history, progress)
+        (limits, refusedFiles) = (check.limits, check.refusedFiles)
         let endpoints = try options.endpoints()
         let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
         calls = try UserCalls(endpoints, token: token.text.text ?? "", timeout: options.timeout)

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Configuration
 import Settings
+import SystemIO
 
 /// What the cluster accepts.
 struct ImportLimits {
@@ -10,6 +11,8 @@ struct ImportLimits {
     private(set) var format = ClusterFormat.third
     /// Otherwise such a file stops the import before it begins.
     var skipsRefusedFiles = false
+    /// When the import began, in milliseconds since 1970.
+    let now = SystemClock.now().wall.milliseconds
 
     init(asking options: GlobalOptions) throws(ControlFailure) { try ask(options) }
 
@@ -22,6 +25,14 @@ struct ImportLimits {
                 "the cluster was not reached, so its limits may differ from those checked here: "
                     + error.message)
         }
+    }
+
+    /// What the report says about a message of this time. Nil without a retention.
+    func retentionNote(at time: Int64) -> String? {
+        guard chats.retentionSeconds > 0 else { return nil }
+        return now - time >= Int64(chats.retentionSeconds) * 1_000
+            ? "messages EXPIRE AT ONCE: they are older than chats.retentionSeconds"
+            : "messages will expire when they are as old as chats.retentionSeconds"
     }
 
     private mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
