@@ -8,13 +8,21 @@ public enum ChatEvent: Hashable, Sendable {
     /// The next entry of a chat, if it is a message. The user's own ones come as well.
     case message(ChatMessage)
     /// The next entry of a chat, if it is no message: an amendment, or a change of the group. Also
-    /// a message that is deleted already.
+    /// a message that is deleted or expired already.
     case entry(EntryFrame)
     /// The user was added to a chat or removed, has read it, or has changed its settings.
     case chat(ConversationChange)
     case receipt(Receipt)
     /// Of the users named by `watch`.
     case presence([Presence])
+
+    var carriedEntry: EntryFrame? {
+        switch self {
+        case .message(let message): message.entry
+        case .entry(let entry): entry
+        case .connected, .disconnected, .chat, .receipt, .presence: nil
+        }
+    }
 
     init?(_ report: ChatClientReport) {
         switch report {

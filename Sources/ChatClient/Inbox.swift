@@ -1,4 +1,5 @@
-/// The messages of others, each once and in the order of its chat. Deleted ones are left out.
+/// The messages of others, each once and in the order of its chat. Deleted and expired ones are
+/// left out.
 ///
 /// The sequence waits while the cluster is away. It ends with `close`, or when its task is
 /// cancelled, and throws `loggedOut`.
@@ -31,7 +32,10 @@ public struct Inbox: AsyncSequence, Sendable {
 
         public mutating func next() async throws(ChatClientFailure) -> ChatMessage? {
             while !Task.isCancelled, await !client.isClosing {
-                if let message = fetched.popFirst() { return message }
+                if let message = fetched.popFirst() {
+                    if await client.hasExpired(message.entry) { continue }
+                    return message
+                }
                 do {
                     if let chat = turns.popLast() {
                         try await fetchPage(of: chat)

@@ -10,11 +10,15 @@ public struct OutgoingMessage: Hashable, Sendable {
     public var type: String?
     /// Content that only apps interpret, up to 16 KiB.
     public var data: JSONValue?
+    /// Makes it a reply in the thread of this message.
+    public var thread: SequenceNumber?
+    /// In a sealed chat, up to 96 KiB of ciphertext in place of `text`, `type` and `data`.
+    public var sealed: Bytes?
 
     public init(
         _ text: String, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
         mentionsAll: Bool = false, attachments: [String] = [], type: String? = nil,
-        data: JSONValue? = nil
+        data: JSONValue? = nil, thread: SequenceNumber? = nil
     ) {
         self.text = text
         self.replyTo = replyTo
@@ -23,5 +27,12 @@ public struct OutgoingMessage: Hashable, Sendable {
         self.attachments = attachments
         self.type = type
         self.data = data
+        self.thread = thread
+    }
+
+    /// A message for a sealed chat. The cluster can read all its other fields.
+    public init(sealed: Bytes, thread: SequenceNumber? = nil) {
+        self.init("", thread: thread)
+        self.sealed = sealed
     }
 }

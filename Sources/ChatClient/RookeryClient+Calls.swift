@@ -51,6 +51,9 @@ extension RookeryClient {
     public func createChat(
         _ request: ConversationRequest, external: String? = nil, onBehalfOf: UserID? = nil
     ) async throws(ChatClientFailure) -> ChatID {
+        let isSealed = if case .group(let group) = request { group.isSealed } else { false }
+        // A node of an earlier release would create an ordinary group.
+        if isSealed { try await requireThirdFormat() }
         var body = ByteWriter()
         body.writeRaw("{")
         if let external {
@@ -59,8 +62,12 @@ extension RookeryClient {
             body.writeRaw(",")
         }
         body.writeRaw(request.encoded().suffix(from: 1))
-        return try await perform(.createChat, body: body.take()) { $0.onBehalfOf = onBehalfOf }
-            .value(ConversationAnswer.self).chat
+        let answer = try await perform(.createChat, body: body.take()) {
+            $0.onBehalfOf = onBehalfOf
+        }
+        .value(ConversationAnswer.self)
+        guard answer.isSealed || !isSealed else { throw .ignored("sealed") }
+        return answer.chat
     }
 
     /// One chat. Unlike a row of `chats`, it has the pins and all settings of a group.
@@ -92,7 +99,8 @@ extension RookeryClient {
         var newestFirst: [ChatMessage] = []
         var oldest = before
         while newestFirst.count < limit, oldest.map({ $0.rawValue > 1 }) ?? true {
-            let count = min(limit, Page.limitMaximum)
+            // A first page that was not enough may be followed by many expired messages.
+            let count = oldest == before ? min(limit, Page.limitMaximum) : Page.limitMaximum
             let position = oldest.map(PagePosition.before) ?? .newest
             let page = try await page(of: chat, position, limit: count)
             guard let first = page.entries.first else { break }
@@ -128,6 +136,24 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> EntryPage {
         guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
         return try await perform(.messages(chat, position, limit: limit)).value(EntryPage.self)
+    }
+
+    /// One page of the replies in a thread, or of a chat's messages without such replies. The oldest
+    /// comes first. A deleted message is in a chat's page too, since it may have `replies`.
+    public func messagePage(
+        of chat: ChatID, _ threads: ThreadFilter, _ position: PagePosition = .newest,
+        limit: Int = 50
+    ) async throws(ChatClientFailure) -> EntryPage {
+        guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
+        try await requireThirdFormat()
+        let filter =
+            switch threads {
+            case .everything: ""
+            case .withoutReplies: "&threads=false"
+            case .replies(let first): "&thread=\(first.rawValue)"
+            }
+        let path = APIRoute.onlyMessages(chat, position, limit: limit).target.text ?? ""
+        return try await perform("GET", path + filter).value(EntryPage.self)
     }
 
     /// One page of the messages with all these words, the newest first. It may be empty: go on with

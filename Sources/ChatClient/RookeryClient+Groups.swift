@@ -13,7 +13,13 @@ extension RookeryClient {
 
     /// Changes the title and the settings that are not nil. An empty value clears its field.
     public func changeGroup(_ chat: ChatID, _ edit: GroupEdit) async throws(ChatClientFailure) {
-        try await perform("PATCH", "/v1/chats/\(chat.digits)", GroupEditRequest(edit).encoded())
+        guard !edit.settings.isSealed else { throw .invalid("sealed: \(GroupEdit.sealedRule)") }
+        let body = GroupEditRequest(edit).encoded()
+        let answer = try await perform("PATCH", "/v1/chats/\(chat.digits)", body)
+            .value(GroupEditAnswer.self)
+        guard answer.expireSeconds == edit.settings.expireSeconds else {
+            throw .ignored("expire_s")
+        }
     }
 
     /// Returns the code with which users join.

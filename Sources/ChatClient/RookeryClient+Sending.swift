@@ -90,10 +90,13 @@ extension RookeryClient {
         try require(
             text: message.text, mentions: message.mentions, attachments: message.attachments)
         var draft = MessageDraft(clientID: makeClientID(), text: Bytes(message.text))
-        (draft.replyTo, draft.attachments) = (message.replyTo, message.attachments)
+        // A node that knows no threads then stores an ordinary reply.
+        draft.replyTo = message.replyTo ?? message.thread
+        draft.attachments = message.attachments
         (draft.mentions, draft.mentionsAll) = (message.mentions, message.mentionsAll)
         var extras = MessageExtras()
         (extras.type, extras.data) = (message.type.map { Bytes($0) }, message.data?.encoded())
+        (extras.thread, extras.ciphertext) = (message.thread, message.sealed.map { Ciphertext($0) })
         guard extras != MessageExtras() else { return draft }
         draft.extras = extras
         try require(valid: .send(SendFrame(id: .number(0), chat: ChatID(0), draft: draft)))

@@ -70,7 +70,13 @@ public actor RookeryClient {
     /// What happens from now on. The entries of a chat come in order and once.
     ///
     /// The sequence ends with `close`. It throws `loggedOut`, or `overflow` if 10,000 events wait.
-    public func events() -> AsyncThrowingStream<ChatEvent, any Error> { eventSubscribers.add() }
+    public func events() -> AsyncThrowingStream<ChatEvent, any Error> {
+        let waiting = eventSubscribers.add()
+        return AsyncThrowingStream(unfolding: { @Sendable in
+            for try await event in waiting { return await self.withoutExpiredContent(event) }
+            return nil
+        })
+    }
 
     /// The messages among the `events`, of one chat or of all.
     public func messages(

@@ -121,11 +121,14 @@ public struct ChatClientInstance: Sendable {
         nodeIndex %= nodes.count
     }
 
-    /// A new message id with the current time of the server's clock, as far as it is known.
+    /// The time of the server's clock, as far as it is known.
+    public func serverTime(at now: Moment) -> WallTime {
+        WallTime(milliseconds: max(0, now.wall.milliseconds + clockOffsetMilliseconds))
+    }
+
+    /// A new message id with the server's time.
     public mutating func makeClientID(at now: Moment) -> ClientMessageID {
-        let time = max(0, now.wall.milliseconds + clockOffsetMilliseconds)
-        return ClientMessageID(
-            time: WallTime(milliseconds: time), random: (random.next(), random.next()))
+        ClientMessageID(time: serverTime(at: now), random: (random.next(), random.next()))
     }
 
     /// Sends a text, at once or as soon as there is a connection.

@@ -2,16 +2,10 @@
 import ChatClient
 import Glibc
 
-/// Control characters in other people's texts must not reach the terminal.
-func show(_ text: String, on file: Int32 = STDOUT_FILENO) {
-    let scalars = text.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
-    let line = String(String.UnicodeScalarView(scalars)) + "\n"
-    if write(file, line, line.utf8.count) < 0 { exit(1) }
-}
-
-func fail(_ reason: Any) -> Never {
-    show("terminalchat: \(reason)", on: STDERR_FILENO)
-    exit(1)
+func showExpiry(in settings: GroupSettings?) {
+    guard let seconds = settings?.expireSeconds else { return }
+    let fate = seconds == 0 ? "no longer expire" : "expire after \(seconds) s, but stay on screen"
+    show("* new messages \(fate)")
 }
 
 func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async throws {
@@ -19,9 +13,11 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
     let events = await client.events()
     let history = try await client.history(of: chat, limit: 20)
     func line(_ message: ChatMessage) -> String {
-        "\(message.from == client.user ? "you" : partner): \(message.text)"
+        let place = message.thread == nil ? "" : " (in a thread)"
+        return "\(message.from == client.user ? "you" : partner)\(place): \(message.text)"
     }
     for message in history { show(line(message)) }
+    showExpiry(in: try await client.chat(chat).groupSettings)
     let isRequest = try await client.requests().contains { $0.chat == chat }
     if isRequest { show("* \(partner) asks to chat with you; your first line accepts") }
     show("* chatting with \(partner); Ctrl-D ends")
@@ -29,6 +25,9 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
         switch event {
         case .message(let message) where message.chat == chat:
             if message.seq > history.last?.seq ?? .zero { show(line(message)) }
+        case .entry(let entry) where entry.chat == chat:
+            if entry.isExpired, entry.kind == .message { show("* a message has expired") }
+            showExpiry(in: entry.settings)
         case .connected(let node): show("* connected to \(node)")
         default: break
         }

@@ -16,6 +16,7 @@ struct EveryCallTests {
             try await tour.friends()
             try await tour.groups()
             try await tour.messages()
+            try await tour.sealedChat()
             try await tour.backEnd()
             try await tour.logIns()
             try await tour.forgottenPassword()
@@ -157,6 +158,20 @@ private struct Tour {
             try await anna.send(OutgoingMessage("", data: deep), to: chat)
         }
         #expect(refusal == .invalid("data: is too deep, or has too many values"))
+    }
+
+    func sealedChat() async throws {
+        #expect(try await ben.storeKeyPackages(["once"], lastResort: "again").hasLastResort)
+        #expect(try await ben.storeKeyPackages([]).count == 1)
+        let key = try #require(try await anna.claimKeyPackages(of: [ben.user]).first)
+        #expect(key.package == "once" && !key.isLastResort)
+        #expect(try await anna.claimKeyPackages(of: [ben.user]).map(\.package) == ["again"])
+        let chat = try await anna.createChat(.sealed(with: ben.user))
+        let welcome = CommitWelcome("come in", to: [.init(user: key.user, device: key.device)])
+        let seq = try await anna.commit("add", epoch: 0, welcomes: [welcome], to: chat).seq
+        let expected = ReceivedWelcome(seq: seq, epoch: 0, bytes: "come in")
+        #expect(try await ben.welcomes(in: chat) == [expected])
+        #expect(try await anna.welcomes(in: chat) == [])
     }
 
     func backEnd() async throws {

@@ -44,6 +44,8 @@ class Fitter:
         values |= {"attachment": scene.file, "key": "draft", "refresh": anna["refresh"]}
         values |= {"seq": scene.seq, "reply_to": scene.seq, "client_id": client_id()}
         values |= {"password": PASSWORD, "old": PASSWORD, "new": "battery staple"}
+        values |= {"packages": ["AAEF"], "last_resort": "AAEG", "users": [ben]}
+        values |= {"thread": scene.seq, "sealed": "AAEC"}
         match self.name:
             case "acceptFriend" | "declineFriend" | "requestFriend" | "declineSender":
                 values["user"] = scene.cleo["user"]

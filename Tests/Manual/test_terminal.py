@@ -4,6 +4,7 @@ import time
 import unittest
 
 from manual import ROOT, Cluster, User, needs, url
+from nodes import message
 from terminals import Terminal
 
 
@@ -27,6 +28,18 @@ class TerminalChat(unittest.TestCase):
         anna, ben = self.open(cluster, "anna", "ben"), self.open(cluster, "ben", "anna")
         self.assertEqual([len(anna.lines), len(ben.lines)], [1, 2])
         self.assertIn("anna asks to chat with you", ben.lines[0])
+
+    def test_threads_and_expiry_are_shown(self):
+        cluster = self.start()
+        anna, ben = self.open(cluster, "anna", "ben"), self.users[1]
+        direct = {"kind": "direct", "user": self.users[0].id}
+        chat = "/v1/chats/" + ben.call("POST", "/v1/chats", direct)["chat"]
+        ben.call("PATCH", chat, {"expire_s": 3600})
+        first = ben.call("POST", f"{chat}/messages", message("When?"))["seq"]
+        ben.call("POST", f"{chat}/messages", message("Now") | {"thread": first})
+        for terminal in anna, self.open(cluster, "anna", "ben"):
+            terminal.read_until("* new messages expire after 3600 s")
+            terminal.read_until("ben (in a thread): Now")
 
     @needs("openssl")
     def test_messages_arrive_once_and_in_order_while_the_only_given_node_dies(self):

@@ -20,6 +20,8 @@ class Tour(Scene):
         self.notifications()
         self.profiles()
         self.messages()
+        self.threads_and_expiry()
+        self.sealed_chat()
         self.files()
         self.apps()
         self.groups()
@@ -72,6 +74,25 @@ class Tour(Scene):
         report = {"chat": self.group, "seq": seq, "reason": "spam", "text": "Again"}
         for _ in range(2):
             call(self.ben, "POST /v1/reports", report)
+
+    def threads_and_expiry(self) -> None:
+        call, anna, messages = self.call, self.anna, f"{self.chat}/messages"
+        call(anna, f"PATCH {self.chat}", {"expire_s": 86_400})
+        first = call(anna, f"POST {messages}", message("When?"))["seq"]
+        call(self.ben, f"POST {messages}", message("At nine") | {"thread": first})
+        assert "expires" in call(anna, f"GET {messages}?thread={first}")["entries"][0]
+        assert "replies" in call(anna, f"GET {messages}?threads=false")["entries"][-1]
+
+    def sealed_chat(self) -> None:
+        call, anna, ben = self.call, self.anna, self.ben
+        group = {"kind": "group", "members": [ben["user"]], "sealed": True}
+        chat = "/v1/chats/" + call(anna, "POST /v1/chats", group)["chat"]
+        welcome = {"sealed": "AAED", "to": [{"user": ben["user"], "device": ben["device"]}]}
+        commit = {"sealed": "AAEB", "epoch": 0, "welcomes": [welcome]}
+        for body, error in (commit, ""), (commit, "version_conflict"), ({"sealed": "AAEC"}, ""):
+            call(anna, f"POST {chat}/messages", body | {"client_id": client_id()}, error)
+        assert call(ben, f"GET {chat}/welcomes")["welcomes"]
+        call(ben, f"GET {chat}/messages")
 
     def files(self) -> None:
         call, anna, file = self.call, self.anna, f"/v1/attachments/{self.file}"

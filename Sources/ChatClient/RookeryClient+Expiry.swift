@@ -1,0 +1,31 @@
+import ClientCore
+import SystemIO
+
+// Messages that expire.
+extension RookeryClient {
+    /// Compare `expires` with this time, because the device's clock may be wrong.
+    public var clusterTime: WallTime { instance.serverTime(at: SystemClock.now()) }
+
+    /// Lets later messages expire after so many seconds; 0 turns that off. The admins of a group
+    /// may do it, and both members of a direct chat.
+    public func setExpiry(of chat: ChatID, seconds: UInt32) async throws(ChatClientFailure) {
+        try await changeGroup(chat, GroupEdit(settings: GroupSettings(expireSeconds: seconds)))
+    }
+
+    nonisolated func hasExpired(_ entry: EntryFrame) async -> Bool {
+        guard let end = entry.expires else { return false }
+        return await clusterTime >= end
+    }
+
+    /// The event without content that has expired while it waited for the app.
+    nonisolated func withoutExpiredContent(_ event: ChatEvent) async -> ChatEvent {
+        guard let entry = event.carriedEntry, await hasExpired(entry) else { return event }
+        var rest = EntryFrame(
+            chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time, from: entry.from,
+            kind: entry.kind)
+        (rest.digest, rest.bodyHash, rest.clientID) = (entry.digest, entry.bodyHash, entry.clientID)
+        (rest.target, rest.thread, rest.replies) = (entry.target, entry.thread, entry.replies)
+        (rest.isDeleted, rest.isExpired) = (true, true)
+        return .entry(rest)
+    }
+}
