@@ -138,8 +138,8 @@ extension RookeryClient {
         return try await perform(.messages(chat, position, limit: limit)).value(EntryPage.self)
     }
 
-    /// One page of the replies in a thread, or of a chat's messages without such replies. The oldest
-    /// comes first. A deleted message is in a chat's page too, since it may have `replies`.
+    /// One page of the replies in a thread, or of a chat's messages without such replies. The
+    /// oldest comes first. A chat's page has deleted messages too, since they may have `replies`.
     public func messagePage(
         of chat: ChatID, _ threads: ThreadFilter, _ position: PagePosition = .newest,
         limit: Int = 50

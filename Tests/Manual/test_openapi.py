@@ -15,6 +15,8 @@ from tour import Tour
 needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test-packages")
 # Where a codec writes or reads a member.
 MEMBER = re.compile(r'\b(?:members?|key|fields\.\w+)\(\s*"(\w+)"')
+# Members that a codec reads only to refuse them.
+REFUSED = {"ConversationRequest": {"expire_s"}, "GroupEditRequest": {"sealed"}}
 
 
 def declarations(folder: str) -> Iterator[tuple[str, str]]:
@@ -38,7 +40,7 @@ class OpenAPI(unittest.TestCase):
         self.assertGreater(len(coded.keys() & schemas.keys()), 60)
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
-            self.assertEqual(coded[name] - described, set(), name)
+            self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
         senders = [*declarations("ClusterNode/Hooks"), *declarations("Gateway/LogIns")]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(

@@ -22,7 +22,7 @@ struct EntryUpload {
     private var batchKeys: Set<UInt64> = []
     private var batchBytes = 0
     private var batchFilesCount = 0
-    /// The threads that the cluster has refused, because of something that the export does not show.
+    /// The threads that the cluster has refused, for a reason that the export does not show.
     private var closedThreads: Set<String> = []
 
     init(to chat: StoredChat, _ upload: HistoryUpload) { (self.chat, self.upload) = (chat, upload) }
