@@ -16,7 +16,10 @@ struct PostMessage: Operation {
         "postMessage",
         headers: ["Idempotency-Key?": .idempotencyKey.noting("Only without `client_id`.")],
         body: .messageDraft, answers: [200: .sendReceipt, 201: .sendReceipt],
-        errors: [.clientIDConflict, .clientIDEarly, .clientIDExpired, .outOfOrder, .tooLong])
+        errors: [
+            .clientIDConflict, .clientIDEarly, .clientIDExpired, .outOfOrder, .tooLong,
+            .versionConflict,
+        ])
     private var post: Post
     private var withoutID: PostWithoutID?
 
