@@ -45,8 +45,8 @@ struct MessageFormTests {
 
     @Test func `entries keep their fields, and a preview has no ciphertext`() throws {
         var entry = EntryFrame(
-            chat: ChatID(1), seq: SequenceNumber(5), ord: 4, time: .zero, from: UserID(2),
-            kind: .message)
+            chat: ChatID(1), seq: SequenceNumber(5), ord: 4, time: WallTime(milliseconds: 3),
+            from: UserID(2), kind: .message)
         entry.bodyHash = 7
         var (expired, change) = (entry, entry)
         (entry.text, entry.sealed, entry.epoch) = ("", "abc", 0)
