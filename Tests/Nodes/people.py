@@ -108,14 +108,14 @@ class Person(Caller, nodes.Account):
 class Device:
     """A WebSocket of a person."""
 
-    def __init__(self, person):
+    def __init__(self, person, **hello):
         self.connection = person.cluster.connect("client", person.node)
         self.stream = person.cluster.enter_context(self.connection.makefile("rb"))
         self.frames = []
         self.connection.sendall(nodes.UPGRADE)
         while self.stream.readline().strip():
             pass
-        self.ask(op="hello", token=person.token)
+        self.ask(op="hello", token=person.token, **hello)
 
     def send(self, **frame):
         self.connection.sendall(nodes.frame(**frame))

@@ -9,6 +9,7 @@ import pathlib
 import unittest
 
 import nodes
+from monitored import attempts
 from people import Person, server_key
 from terminals import Terminal
 
@@ -85,6 +86,42 @@ class EarlierClient(unittest.TestCase):
         second = self.open(anna, ben)
         shown = second.texts(ben.name)
         self.assertEqual(shown[:3], ["after a request", "last text", "after amendments"])
+        for one in [terminal, second]:
+            self.assert_follows(one, chat, f"a new device, {one.pid}")
+
+    def write_expiring_thread(self, chat):
+        """Returns when one message of the chat has expired, and others have not."""
+        ben = self.ben
+        ben.call("PATCH", f"/v1/chats/{chat}", {"expire_s": 3600})
+        first = self.amend(chat, self.anna)
+        ben.post(chat, "in a thread", thread=first)
+        ben.call("PATCH", f"/v1/chats/{chat}", {"expire_s": 1})
+        brief = ben.post(chat, "soon gone", thread=first)
+        ben.call("PATCH", f"/v1/chats/{chat}", {"expire_s": 3600})
+        for _ in attempts("the expiry"):
+            if ben.entries(chat)[brief].get("expired"):
+                break
+
+    def test_it_stays_in_chats_with_expiry_and_threads_and_beside_a_sealed_one(self):
+        anna, ben = self.anna, self.ben
+        anna.befriend(ben)
+        chat = ben.direct(anna)
+        terminal = self.open(anna, ben)
+        for one in [chat, ben.group(anna)]:
+            self.write_expiring_thread(one)
+            self.assert_follows(terminal, chat, f"expiry and a thread in {one}")
+        self.assertIn("in a thread", terminal.texts(ben.name))
+
+        sealed = ben.group(anna, sealed=True)
+        welcome = {"sealed": "BBBB", "to": [{"user": anna.id, "device": anna.device}]}
+        ben.post(sealed, sealed="AAAA", epoch=0, welcomes=[welcome])
+        ben.post(sealed, sealed="DDDD", op="edit", seq=ben.post(sealed, sealed="CCCC"))
+        ben.post(sealed, sealed="EEEE" * 8000)
+        self.assert_follows(terminal, chat, "a sealed chat")
+
+        second = self.open(anna, ben)
+        self.assertEqual(second.texts(ben.name)[:2], ["last text", "in a thread"])
+        self.assertNotIn("soon gone", second.texts(ben.name))
         for one in [terminal, second]:
             self.assert_follows(one, chat, f"a new device, {one.pid}")
 
