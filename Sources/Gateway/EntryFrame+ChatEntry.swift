@@ -90,6 +90,12 @@ extension FoundEntry {
         return frame.hasLongCiphertext ? Self.object(frame.preview().encodedTail()) : shortDocument
     }
 
+    /// What `notifyingDocument` has in `sealed`.
+    public var notifyingCiphertext: Bytes? {
+        let frame = EntryFrame(entry, chat: chat)
+        return frame.hasLongCiphertext ? nil : frame.sealed
+    }
+
     private static func object(_ tail: Bytes) -> Bytes { Bytes([UInt8(ascii: "{")] + tail.array) }
 }
 

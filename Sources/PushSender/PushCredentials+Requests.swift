@@ -30,7 +30,7 @@ extension PushCredentials {
             }
             let body = try encrypt(notice, for: subscription)
             let request = PushPost.webPush(
-                notice, encrypted: body, to: subscription, under: settings)
+                notice, encrypted: body, to: subscription, under: settings, at: now)
             return (request, subscription.origin)
         case .fcm(let settings, let account, _):
             let request = PushPost.fcm(notice, of: account, under: settings, at: now)

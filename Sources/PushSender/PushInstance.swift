@@ -21,7 +21,8 @@ public struct PushInstance<Ticket> {
 
     private struct Task {
         let ticket: Ticket
-        let request: PushPost
+        let notice: PushNotice
+        var request: PushPost
         /// Of the service, also if a test has replaced its address.
         let origin: String
         let startDeadline: Instant
@@ -63,7 +64,7 @@ public struct PushInstance<Ticket> {
         do throws(PushRefusal) {
             let (request, origin) = try credentials.request(for: notice, at: now.wall)
             let task = Task(
-                ticket: ticket, request: request, origin: origin,
+                ticket: ticket, notice: notice, request: request, origin: origin,
                 startDeadline: now.monotonic + Self.startTimeout)
             begin(task, at: now, into: &directives)
         } catch {
@@ -89,7 +90,7 @@ public struct PushInstance<Ticket> {
             drop(attempt.authorization, at: now.monotonic), now.monotonic < task.startDeadline
         {
             task.isRepeat = true
-            return begin(task, at: now, into: &directives)
+            return beginLate(task, at: now, into: &directives)
         }
         let answer = response.answer(of: credentials.provider)
         if answer.outcome == .delivered { hosts.delivered(task.origin, at: now.monotonic) }
@@ -138,6 +139,27 @@ public struct PushInstance<Ticket> {
             isHostKnown: isHostKnown)
         if !isHostKnown { unknownAttemptsCount += 1 }
         directives.append(.post(id, task.request.authorized(by: authorization)))
+    }
+
+    /// After a wait for a token, a message that expires has less time to live, or none.
+    private mutating func beginLate(
+        _ task: Task, at now: Moment, into directives: inout [Directive]
+    ) {
+        guard let expires = task.notice.expires else {
+            return begin(task, at: now, into: &directives)
+        }
+        guard now.wall < expires else {
+            // The node reads the chat again, and finds nothing or another message to send.
+            let answer = PushAnswer(.deviceFailed(retryAfter: .zero), reason: "the message expired")
+            return directives.append(.answer(task.ticket, answer))
+        }
+        do throws(PushRefusal) {
+            var task = task
+            task.request = try credentials.request(for: task.notice, at: now.wall).request
+            begin(task, at: now, into: &directives)
+        } catch {
+            directives.append(.answer(task.ticket, error.answer))
+        }
     }
 
     private mutating func takeAttempt(_ id: HTTPTransfer.ID) -> Attempt {
@@ -209,7 +231,7 @@ public struct PushInstance<Ticket> {
         guard now.monotonic < task.startDeadline,
             accessTokens.authorization(at: now.monotonic) != nil
         else { return directives.append(.answer(task.ticket, Self.noAccess("it came too late"))) }
-        begin(task, at: now, into: &directives)
+        beginLate(task, at: now, into: &directives)
     }
 
     private mutating func hold(_ task: Task) {

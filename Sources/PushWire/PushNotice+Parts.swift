@@ -2,10 +2,16 @@ import Base
 
 /// The parts that the payloads of several services share.
 extension PushNotice {
-    /// How long a service keeps a notification for a device that is off.
-    static let lifetimeSeconds: Int64 = 86_400
+    private static let lifetimeSecondsMaximum: Int64 = 86_400
     static let testName = "Rookery"
     static let testText = "This is a test. Notifications reach this device."
+
+    /// How long a service keeps the notification for a device that is off.
+    func lifetimeSeconds(at now: WallTime) -> Int64 {
+        guard let expires else { return Self.lifetimeSecondsMaximum }
+        let left = (expires.milliseconds &- now.milliseconds) / 1_000
+        return min(max(0, left), Self.lifetimeSecondsMaximum)
+    }
 
     /// What apps read: the kind, and what it is about. Ids are strings.
     var members: JSONObject {
@@ -16,6 +22,7 @@ extension PushNotice {
                 "kind": "message", "user": .text(user.digits), "chat": .text(message.chat.digits),
                 "seq": .count(message.seq.rawValue), "sender": .text(message.sender.digits),
             ]
+            message.addRareMembers(to: &members)
         case .read(let chat, let seq):
             members = [
                 "kind": "unread", "user": .text(user.digits), "chat": .text(chat.digits),
@@ -48,6 +55,13 @@ extension PushNotice.Message {
     var shortTitle: String { PushText.cut(chatTitle, to: PushText.nameBytesMaximum) }
     var shortText: String { PushText.cut(text ?? "", to: PushText.textBytesMaximum) }
 
+    fileprivate func addRareMembers(to members: inout JSONObject) {
+        if let thread { members.set("thread", to: .count(thread.rawValue)) }
+        if let expires { members.set("expires", to: .integer(expires.milliseconds)) }
+        if isSealed { members.set("type", to: "sealed") }
+        if let ciphertext { members.set("sealed", to: .text(Base64.text(of: ciphertext))) }
+    }
+
     fileprivate var alert: JSONValue {
         let (name, title, text) = (shortName, shortTitle, shortText)
         let body = text.isEmpty ? summary : text
@@ -62,7 +76,7 @@ extension PushNotice.Message {
 
     private var summary: String {
         switch attachmentsCount {
-        case ...0: "New message"
+        case ...0: isSealed ? "Encrypted message" : "New message"
         case 1: "Sent a file"
         default: "Sent \(attachmentsCount) files"
         }

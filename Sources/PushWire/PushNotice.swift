@@ -14,6 +14,12 @@ public struct PushNotice: Hashable, Sendable {
         /// Nil if the operator leaves texts out. It may be longer than a service allows.
         public var text: String?
         public var attachmentsCount = 0
+        /// Of a reply: the first message of its thread.
+        public var thread: SequenceNumber?
+        public var expires: WallTime?
+        public var isSealed = false
+        /// Up to 2 KiB. Nil for a longer one, and if the operator leaves texts out.
+        public var ciphertext: Bytes?
 
         public init(chat: ChatID, seq: SequenceNumber, time: WallTime, sender: UserID) {
             self.chat = chat
@@ -48,5 +54,10 @@ public struct PushNotice: Hashable, Sendable {
         self.provider = provider
         self.token = token
         self.unreadTotal = unreadTotal
+    }
+
+    /// From this time on, the notice must not be sent.
+    public var expires: WallTime? {
+        if case .message(let message) = content { message.expires } else { nil }
     }
 }

@@ -37,13 +37,18 @@ extension PushNotice {
         var aps: JSONObject = isSilent ? ["content-available": 1] : ["sound": "default"]
         if let unreadTotal { aps.set("badge", to: .count(min(unreadTotal, UInt64(Int32.max)))) }
         if let tag { aps.set("thread-id", to: .text(tag)) }
+        // This lets the app's extension decrypt the message before the phone shows it.
+        if case .message(let message) = content, message.isSealed {
+            aps.set("mutable-content", to: 1)
+        }
         return aps
     }
 
     func apnsHeaders(at now: WallTime) -> [PushPost.Header] {
         // APNs keeps one notification of an app for a device that is off. A silent one must not
         // take that place from one that rings, so it expires at once.
-        let expiration = isSilent ? 0 : now.seconds + Self.lifetimeSeconds
+        let seconds = isSilent ? 0 : lifetimeSeconds(at: now)
+        let expiration = seconds == 0 ? 0 : now.seconds + seconds
         // A payload with a badge counts as an alert.
         let type = isSilent && unreadTotal == nil ? "background" : "alert"
         let headers = [

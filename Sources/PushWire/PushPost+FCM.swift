@@ -10,7 +10,7 @@ extension PushPost {
     ) -> PushPost {
         var message: JSONObject = ["token": .text(notice.token)]
         var android: JSONObject = [
-            "priority": "normal", "ttl": .text("\(PushNotice.lifetimeSeconds)s"),
+            "priority": "normal", "ttl": .text("\(notice.lifetimeSeconds(at: now))s"),
         ]
         if let alert = notice.alert {
             message.set("notification", to: alert)

@@ -9,12 +9,12 @@ extension PushPost {
     /// - Parameter body: the notice's `webPushPayload`, encrypted for the subscription.
     public static func webPush(
         _ notice: PushNotice, encrypted body: Bytes, to subscription: WebPushSubscription,
-        under settings: PushSettings.WebPush
+        under settings: PushSettings.WebPush, at now: WallTime
     ) -> PushPost {
         var headers = [
             Header("content-type", "application/octet-stream"),
             Header("content-encoding", "aes128gcm"),
-            Header("ttl", String(PushNotice.lifetimeSeconds)),
+            Header("ttl", String(notice.lifetimeSeconds(at: now))),
             // With less, a phone that dozes gets the push only when it wakes up.
             Header("urgency", "high"),
         ]
@@ -46,7 +46,11 @@ extension PushNotice {
                 ("name", message.shortName), ("title", message.shortTitle),
                 ("text", message.shortText),
             ]
-            for (key, text) in texts where !text.isEmpty { payload.set(key, to: .text(text)) }
+            // A ciphertext cannot be cut. If it is longer than any text, the names make room.
+            let hasRoom = message.ciphertext?.count ?? 0 <= PushText.textBytesMaximum / 4 * 3
+            for (key, text) in texts where hasRoom && !text.isEmpty {
+                payload.set(key, to: .text(text))
+            }
             if message.attachmentsCount > 0 {
                 payload.set("attachments", to: .integer(Int64(message.attachmentsCount)))
             }

@@ -1,4 +1,4 @@
-/// Cuts what people wrote, so that every payload stays below 3,000 bytes.
+/// Cuts what people wrote, so that a payload with a text stays below 3,000 bytes.
 ///
 /// The services take 4,096. Firefox on Android wraps a push in base64 inside a message of FCM,
 /// which leaves about 3,000, and no lock screen shows as much.

@@ -31,9 +31,9 @@ struct Sender {
 
     var outcomes: [PushAnswer.Outcome?] { (0..<ticketsCount).map { answers[$0 + 1]?.outcome } }
 
-    mutating func send(to token: String = "ab12") {
+    mutating func send(to token: String = "ab12", _ content: PushNotice.Content = .test) {
         ticketsCount += 1
-        let notice = PushNotice(.test, for: UserID(2), provider: provider, token: token)
+        let notice = PushNotice(content, for: UserID(2), provider: provider, token: token)
         instance.send(notice, ticket: ticketsCount, at: now, into: &directives)
         collect()
     }

@@ -14,6 +14,22 @@ struct TokenRenewalTests {
         zip(sender.posts, sender.posts.dropFirst()).map { $0.authorization != $1.authorization }
     }
 
+    @Test func aWaitForATokenShortensTheTimeToLiveOrEndsIt() throws {
+        var sender = try Sender(.fcm)
+        var message = PushNotice.Message(
+            chat: ChatID(1), seq: SequenceNumber(2), time: sender.now.wall, sender: UserID(3))
+        for seconds: Int64 in [5, 60] {
+            message.expires = WallTime(milliseconds: message.time.milliseconds + seconds * 1_000)
+            sender.send(.message(message))
+        }
+        sender.pass(seconds: 5)
+        sender.grant("late")
+        #expect(sender.outcomes == [.deviceFailed(retryAfter: .zero), nil])
+        try #require(sender.posts.count == 2)
+        let sent = try JSONValue.parse(sender.posts[1].request.body)
+        #expect(sent["message"]?["android"]?["ttl"]?.string == "55s")
+    }
+
     @Test func eachOriginKeepsItsVAPIDTokenForSixHours() throws {
         var sender = try Sender(.webPush)
         for seconds: Int64 in [0, 21_599, 1] {

@@ -17,7 +17,8 @@ struct RequestTests {
         -> PushPost
     {
         let subscription = try #require(WebPushSubscription(token: token))
-        return .webPush(notice, encrypted: "", to: subscription, under: Samples.webPush)
+        return .webPush(
+            notice, encrypted: "", to: subscription, under: Samples.webPush, at: Samples.now)
     }
 
     @Test func aBrowserGetsTheMembersThatHaveAValue() {
@@ -47,9 +48,50 @@ struct RequestTests {
         settings.address = HookAddress("http://[::1]:9/ignored")
         let subscription = try #require(WebPushSubscription(token: Samples.token()))
         let request = PushPost.webPush(
-            Samples.message(), encrypted: "", to: subscription, under: settings)
+            Samples.message(), encrypted: "", to: subscription, under: settings, at: Samples.now)
         #expect(request.origin + request.target == "http://[::1]:9/a?b=%2b")
         #expect(request[header: "ttl"] == "86400" && request[header: "urgency"] == "high")
+    }
+
+    private func notice(_ change: (inout PushNotice.Message) -> Void) -> PushNotice {
+        var message = PushNotice.Message(
+            chat: ChatID(1 << 40), seq: SequenceNumber(1 << 30), time: Samples.now,
+            sender: UserID(1 << 40))
+        change(&message)
+        return Samples.notice(.message(message), total: 99_999)
+    }
+
+    @Test(arguments: [(60_900, 60), (900, 0), (-5_000, 0), (1 << 40, 86_400)] as [(Int64, Int64)])
+    func noServiceKeepsAMessageBeyondItsExpiry(milliseconds: Int64, seconds: Int64) throws {
+        let end = WallTime(milliseconds: Samples.now.milliseconds + milliseconds)
+        let notice = notice { $0.expires = end }
+        #expect(try webPush(notice)[header: "ttl"] == String(seconds))
+        let expiration = String(seconds == 0 ? 0 : 1_800_000_000 + seconds)
+        #expect(try apns(notice)[header: "apns-expiration"] == expiration)
+        let message = try JSONValue.parse(fcm(notice).body)["message"]
+        #expect(message?["android"]?["ttl"]?.string == "\(seconds)s")
+        #expect(message?["data"]?["expires"]?.string == String(end.milliseconds))
+    }
+
+    @Test(arguments: [1_536, 2_048])
+    func aCiphertextArrivesWholeAndFitsEachService(bytesCount: Int) throws {
+        let ciphertext = Bytes([UInt8](repeating: 0xFF, count: bytesCount))
+        let name = String(repeating: "n", count: 256)
+        let notice = notice {
+            ($0.senderName, $0.chatTitle, $0.thread, $0.expires) = (name, name, $0.seq, $0.time)
+            ($0.isSealed, $0.ciphertext) = (true, ciphertext)
+        }
+        let (web, apple) = (try #require(notice.webPushPayload), try apns(notice).body)
+        let google = try fcm(notice).body
+        #expect(web.count < 3_000 && apple.count < 4_096 && google.count < 4_096)
+        let data = try JSONValue.parse(google)["message"]?["data"]
+        for members in [try JSONValue.parse(web), try JSONValue.parse(apple), data] {
+            #expect(members?["sealed"]?.string == Base64.text(of: ciphertext))
+            #expect(members?["type"]?.string == "sealed" && members?["thread"] != nil)
+        }
+        let aps = try JSONValue.parse(apple)["aps"]
+        #expect(aps?["mutable-content"]?.integer == 1)
+        #expect(aps?["alert"]?["body"]?.string?.hasSuffix(": Encrypted message") == true)
     }
 
     @Test func anIPhoneRingsAndShowsTheTotal() throws {

@@ -187,7 +187,7 @@ struct HookDispatcher: Sendable {
     private mutating func advance(_ destination: Int, to now: Moment) {
         var hasNewEvents = true
         while hasNewEvents {
-            send(to: destination, at: now.monotonic)
+            send(to: destination, at: now)
             hasNewEvents = false
             for index in running.indices where running[index].destination == destination {
                 var output = HookOutput()
@@ -226,8 +226,10 @@ struct HookDispatcher: Sendable {
     }
 
     /// Starts the requests that may start, and tells the readers what has become of their events.
-    private mutating func send(to index: Int, at now: Instant) {
+    private mutating func send(to index: Int, at moment: Moment) {
+        let now = moment.monotonic
         for queue in destinations[index].queues.indices {
+            destinations[index].queues[queue].giveBackExpired(at: moment)
             while let items = destinations[index].queues[queue].nextRequest(at: now) {
                 lastNumber += 1
                 let request = RequestID(lastNumber)

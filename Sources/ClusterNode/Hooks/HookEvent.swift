@@ -43,6 +43,8 @@ struct HookEvent: Sendable {
     /// Only of a notification.
     let receiver: Receiver?
     let payload: Payload
+    /// When the content in the payload expires.
+    var expires: WallTime?
 
     var lane: Lane {
         if let receiver { return .device(receiver.device.device) }
@@ -68,6 +70,7 @@ extension HookEvent {
             json.key("entry")
             json.raw(found.document)
         }
+        expires = found.entry.storedLifetime?.end
     }
 
     init(_ report: Report) {
@@ -88,6 +91,7 @@ extension HookEvent {
             json.key("entry")
             json.raw(FoundEntry(chat: chat, entry: message.entry).notifyingDocument)
         }
+        expires = message.entry.storedLifetime?.end
     }
 
     init(read seq: SequenceNumber, in chat: ChatID, for receiver: Receiver, total: UInt64?) {

@@ -49,6 +49,8 @@ struct HookQueue: Sendable {
     private var bytes = 0
     private var requestsCount = 0
     private var looksAt = Instant(nanoseconds: 0)
+    /// No waiting event expires earlier.
+    private var firstExpiry: WallTime?
     /// The dispatcher takes them.
     var settled: [Settled] = []
 
@@ -81,7 +83,25 @@ struct HookQueue: Sendable {
             if lines[item.line]?.items.isEmpty != false { turns.append(item.line) }
             lines[item.line, default: Line()].items.append(item)
             (itemsCount, bytes) = (itemsCount + 1, bytes + item.bytes)
+            if let time = item.event.expires { firstExpiry = min(time, firstExpiry ?? time) }
         }
+    }
+
+    /// Call it before `nextRequest`. The readers get back each line with an expired text.
+    mutating func giveBackExpired(at now: Moment) {
+        guard let first = firstExpiry, first <= now.wall else { return }
+        var expired: Set<LineID> = []
+        firstExpiry = nil
+        for id in turns {
+            guard let time = lines[id]?.items.compactMap(\.event.expires).min() else { continue }
+            if time <= now.wall {
+                expired.insert(id)
+            } else {
+                firstExpiry = min(time, firstExpiry ?? time)
+            }
+        }
+        // The group's time may be a little behind, so a read at once could bring the same text.
+        giveBack(at: now.monotonic + Self.lookInterval) { id, _ in expired.contains(id) }
     }
 
     /// The events of the next request; nil if none may be sent now.

@@ -1,4 +1,5 @@
 import Base
+import Gateway
 import Membership
 import Messages
 import PushWire
@@ -50,8 +51,18 @@ struct NotificationTarget: Sendable {
             let start = text.slice(0..<min(text.count, Self.textBytesMaximum))
             shown.text = String(decoding: start.array, as: UTF8.self)
         }
+        if !entry.details.isEmpty {
+            shown.expires = entry.storedLifetime?.end
+            for case .thread(let first) in entry.details { shown.thread = first }
+            for case .ciphertext in entry.details { shown.isSealed = true }
+            if push.showsTexts {
+                shown.ciphertext = FoundEntry(chat: chat, entry: entry).notifyingCiphertext
+            }
+        }
         let payload = Self.payload(.message(shown), for: receiver, on: route, total: total)
-        return HookEvent(chat: chat, seq: entry.seq, receiver: receiver, payload: payload)
+        return HookEvent(
+            chat: chat, seq: entry.seq, receiver: receiver, payload: payload, expires: shown.expires
+        )
     }
 
     func event(
