@@ -103,6 +103,8 @@ public struct StorageStatus: AdminShape {
 
     /// The number of events that a node keeps.
     public static let eventsMaximum = 64
+    /// Expired messages wait no longer, so that their purge begins within a day.
+    public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
     public var node: NodeID
     /// Of the disk with the data directory.
@@ -128,6 +130,10 @@ public struct StorageStatus: AdminShape {
     public var groups: [Group] = []
     /// The newest last; at most `eventsMaximum`.
     public var events: [Event] = []
+    /// Groups that the node leads, and whose purges spare expired messages after a jump of time.
+    public var jumpedGroups: [ReplicaGroupID] = []
+    /// In the answer to a purge: it spares expired messages, since the node knows too few clocks.
+    public var lacksClocks = false
 
     public init(node: NodeID) {
         self.node = node
@@ -151,6 +157,8 @@ public struct StorageStatus: AdminShape {
         json.member("peer_reads", peerReads)
         json.member("groups", groups)
         json.member("events", events)
+        if !jumpedGroups.isEmpty { json.member("jumped_groups", ids: jumpedGroups) }
+        if lacksClocks { json.member("lacks_clocks", true) }
         json.endObject()
     }
 
@@ -172,5 +180,7 @@ public struct StorageStatus: AdminShape {
         peerReads = try fields.number("peer_reads")
         groups = try fields.list("groups")
         events = try fields.list("events")
+        jumpedGroups = try fields.idsIfAny("jumped_groups")
+        lacksClocks = try fields.flagIfAny("lacks_clocks")
     }
 }

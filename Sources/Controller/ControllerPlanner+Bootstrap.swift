@@ -60,6 +60,10 @@ extension ControllerPlanner {
         let rules = picture.facts.rules
         var table = SettingsTable(
             revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
+        // A file's retention counts only for a new cluster: no upgrade may destroy messages.
+        if format < .third || rules == nil && picture.version(of: RookeryPaths.ring) != nil {
+            table.limits.retentionSeconds = 0
+        }
         if !picture.isVacant(RookeryPaths.settings) {
             guard let old = picture.settings, old.replicas == nil, format >= .third,
                 old.revision < UInt64(Int64.max)

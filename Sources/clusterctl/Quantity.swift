@@ -10,6 +10,16 @@ enum Quantity {
         return "\(whole / 86_400)d\(twoDigits(whole / 3_600 % 24))h"
     }
 
+    /// Exact: `30 seconds`, `1 day 6 hours`.
+    static func words(seconds: Int64) -> String {
+        let parts: [(count: Int64, unit: String)] = [
+            (seconds / 86_400, "day"), (seconds / 3_600 % 24, "hour"),
+            (seconds / 60 % 60, "minute"), (seconds % 60, "second"),
+        ]
+        let words = parts.filter { $0.count > 0 }.map { "\($0) \($1)\($0 == 1 ? "" : "s")" }
+        return words.isEmpty ? "0 seconds" : words.joined(separator: " ")
+    }
+
     /// A transaction id, as ZooKeeper's tools print it.
     static func zxid(_ zxid: Int64) -> String {
         "0x" + String(UInt64(bitPattern: zxid), radix: 16)

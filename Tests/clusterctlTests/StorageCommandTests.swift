@@ -29,6 +29,26 @@ struct StorageCommandTests {
         [request: [.init(body: status.encoded())]]
     }
 
+    @Test("a purge says why expired messages stay, and can accept the time first")
+    func purges() throws {
+        let purge = "POST /admin/v1/storage/purge"
+        var (blind, leader) = (Self.status(1), Self.status(2))
+        (blind.lacksClocks, leader.jumpedGroups) = (true, [ReplicaGroupID(101)])
+        for (answer, reason) in [(blind, "too few nodes"), (Self.status(1), "stay in g101")] {
+            let cluster = try TestCluster([
+                Self.script(purge, answer), Self.script(Self.show, leader),
+            ])
+            let (status, _, errors) = cluster.run("storage", "purge", "--node", "1")
+            #expect(status == .bad && errors.contains(reason), "\(errors)")
+        }
+        let reply = [AdminResponder.Reply(body: Self.status(1).encoded())]
+        let cluster = try TestCluster([
+            ["POST /admin/v1/storage/accept-time": reply, purge: reply, Self.show: reply]
+        ])
+        #expect(cluster.run("storage", "purge", "--accept-time").status == .good)
+        #expect(cluster.responders.first??.requests.count == 3)
+    }
+
     @Test("nodes, replicas and events are shown, and a node that is down is named")
     func shows() throws {
         var third = Self.status(3, events: [(1_000, "damaged"), (3_000, "repaired from n1")])

@@ -18,7 +18,7 @@ public enum OperatorIsTold {
     /// Problems that outlast their cause by a minute or more, or come from the machine or the plan.
     private static let lasting = [
         "disk_slow", "clients_refused", "disk_full_soon", "memory_full_soon", "hook_parked",
-        "backup_old", "certificate_ends", "versions_mixed", "node_notice",
+        "backup_old", "certificate_ends", "versions_mixed", "node_notice", "purge_waits",
     ]
 
     /// The problems of a listing that a healed cluster must not have.

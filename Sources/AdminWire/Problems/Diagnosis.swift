@@ -51,6 +51,7 @@ public struct Diagnosis {
                 symptom.node.map { problem(code, "\($0) \(symptom.detail)", on: $0) }
             }
         case .pushFailing: failingServices
+        case .purgeWaits: waitingPurges
         case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused, .diskStalled, .restartBlocked:
             seen(code).compactMap { ofOneNode(code, $0) }
@@ -277,6 +278,18 @@ public struct Diagnosis {
         }
     }
 
+    /// One problem, since a jump of the clocks reaches all groups.
+    private var waitingPurges: [Problem] {
+        let symptoms = seen(.purgeWaits)
+        guard let detail = symptoms.map(\.detail).min() else { return [] }
+        let ids = Set(symptoms.compactMap(\.group)).sorted()
+        return [
+            problem(
+                .purgeWaits, "\(Self.names(ids)): \(detail)", on: nil,
+                seconds: age(.purgeWaits, in: ids))
+        ]
+    }
+
     private var differing: [Problem] {
         let digested = survey.reports.flatMap { $0.health?.digested ?? [] }
         return GroupSummary.summarize(digested, planned: [], queried: []).compactMap { group in
@@ -351,7 +364,7 @@ extension ProblemCode {
         case .historyUnreadable: "clusterctl storage"
         case .restartBlocked: "clusterctl config check"
         case .diskSlow, .clientsRefused: "clusterctl top"
-        case .clockOff: "timedatectl"
+        case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .linkBroken: "clusterctl events --level warn"
         case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer, .groupLarge:

@@ -27,6 +27,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
+    case purgeWaits = "purge_waits"
     case groupLarge = "group_large"
     case nodeDraining = "node_draining"
     case nodeNotice = "node_notice"
@@ -48,7 +49,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
-            .hookParked, .pushFailing, .changeStuck, .filesDiffer:
+            .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice: .notice
         }
@@ -60,7 +61,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
-            .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining:
+            .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits:
             0
         case .groupLeaderless: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -114,6 +115,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .hookParked: "A hook has failed for 10 minutes."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
+        case .purgeWaits:
+            "A group's time has jumped by over a day: most clocks did, or the group stood still."
         case .nodeNotice:
             "A node ignores a limit in its file, or has left out an event that a hook refused."
         }
@@ -157,6 +160,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .hookParked: "Its events wait, and its notifications are late."
         case .pushFailing: "Its notifications are late, and those that it rejects are lost."
+        case .purgeWaits: "Expired messages are hidden, but stay on the disks and in backups."
         case .nodeNotice: "The cluster works, but perhaps not as you expect."
         }
     }
@@ -213,6 +217,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .pushFailing:
             "Check the section `push`, the service's secret, and the node's clock and firewall."
                 + " Then try `clusterctl push test`."
+        case .purgeWaits:
+            "If the clocks are wrong, set them right. Otherwise run `clusterctl storage purge"
+                + " --accept-time`."
         case .nodeNotice:
             "Make the file agree with `clusterctl settings`, or repair the hook. Then restart"
                 + " the node."

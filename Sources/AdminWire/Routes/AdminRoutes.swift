@@ -69,8 +69,11 @@ public enum AdminRoutes {
     public static let storage = Read<StorageStatus>(.get, "/admin/v1/storage")
     /// Begins a scrub of all files of this node now.
     public static let scrub = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/scrub")
-    /// Orders all message groups to take deleted texts out of their runs now.
+    /// Orders all message groups to take deleted and expired texts out of their runs now.
     public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
+    /// Tells all message groups that their time is right, although it has jumped.
+    public static let acceptTime = AdminRoute<NoInput, StorageStatus>(
+        .post, "/admin/v1/storage/accept-time")
     /// Steps that read a state or a run answer with its bytes instead.
     public static let backup = AdminRoute<BackupRequest, BackupStatus>(.post, "/admin/v1/backup")
     /// Linearizable. Only the group's leader can answer.

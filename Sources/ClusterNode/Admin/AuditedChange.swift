@@ -22,6 +22,7 @@ public struct AuditedChange: Hashable, Sendable {
         case account(UserID, action: String)
         case backup
         case purge
+        case acceptTime
         /// From a list of erasures.
         case deletion(ChatID, SequenceNumber)
         /// The format that the cluster should write.
@@ -100,6 +101,7 @@ extension AuditedChange: Loggable {
                 )
             case .backup: ("audit.requested_backup", "make a backup", [])
             case .purge: ("audit.requested_purge", "purge deleted texts", [])
+            case .acceptTime: ("audit.requested_purge", "accept the time for purges", [])
             case .deletion(let chat, let seq):
                 ("audit.requested_deletion", "delete \(chat):\(seq.digits)", [])
             case .upgrade(let format):

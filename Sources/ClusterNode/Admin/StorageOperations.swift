@@ -9,7 +9,7 @@ extension AdminOperations {
     /// Chats, files and backups.
     static let storage: [any AdminOperation.Type] = [
         ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
-        ListErasures.self, ApplyErasure.self,
+        ListErasures.self, ApplyErasure.self, AcceptTime.self,
     ]
 }
 
@@ -62,11 +62,15 @@ struct ShowChat: AdminOperation {
 struct ShowStorage: AdminOperation {
     static let route = AdminRoutes.storage
     let input: NoInput
+    fileprivate var lacksClocks = false
+
+    init(input: NoInput) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let status = StorageStatus(
+        var status = StorageStatus(
             node: node.plan.node, space: node.storage.space, history: node.history,
             replicas: node.replicas, repairs: node.repairs)
+        status.lacksClocks = lacksClocks
         return [respond(status)]
     }
 }
@@ -83,13 +87,51 @@ struct BeginScrub: AdminOperation {
 struct Purge: AdminOperation {
     static let route = AdminRoutes.purge
     let input: NoInput
+    private var waitsLeft = 10
+
+    init(input: NoInput) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        var command = MessageCommand.purge
-        if node.tables.format >= .third, let time = node.peers.reachedTime(at: moment) {
-            command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
+        var (command, last) = (MessageCommand.purge, ShowStorage(input: input))
+        if node.tables.format >= .third {
+            if let group = Self.groupWithOldRetention(on: node) { return [wait(for: group)] }
+            if let time = node.peers.reachedTime(at: moment) {
+                command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
+            } else {
+                last.lacksClocks = true
+            }
         }
-        return [.run(TellEveryGroup(command, as: .purge, then: ShowStorage(input: input)))]
+        return [.run(TellEveryGroup(command, as: .purge, then: last))]
+    }
+
+    /// A purge right after `clusterctl set` must not destroy by the value before.
+    private static func groupWithOldRetention(on node: borrowing NodeInstance) -> ReplicaGroupID? {
+        let (seconds, replicas) = (node.limits.retentionSeconds, node.replicas)
+        return node.tables.partitions.messageGroups.first { group in
+            replicas.loggedRules(of: group).map { $0.limits.retentionSeconds != seconds } == true
+        }
+    }
+
+    private func wait(for group: ReplicaGroupID) -> AdminDirective {
+        guard waitsLeft > 0 else {
+            let message = "\(group) does not follow the new retention yet; try again"
+            return .respond(.refusal(503, "not_ready", message))
+        }
+        var again = self
+        again.waitsLeft -= 1
+        return .runSoon(again)
+    }
+}
+
+struct AcceptTime: AdminOperation {
+    static let route = AdminRoutes.acceptTime
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let last = ShowStorage(input: input)
+        // Before format 3 nothing expires, so no purge waits.
+        guard node.tables.format >= .third else { return [.run(last)] }
+        return [.run(TellEveryGroup(.expiry(.acceptTime), as: .acceptTime, then: last))]
     }
 }
 

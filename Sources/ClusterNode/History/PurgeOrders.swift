@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Messages
 import Placement
@@ -5,9 +6,6 @@ import Settings
 
 /// Decides when the leader of a message group orders a purge, and what else expiry needs of it.
 struct PurgeOrders {
-    /// Expired messages wait no longer, so that their purge begins within a day.
-    private static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
-
     /// The time on which the nodes agree.
     let now: WallTime
     /// The time that the clocks of most nodes have reached. Nil if too few of them are known.
@@ -29,7 +27,7 @@ struct PurgeOrders {
         guard let reached, let first = machine.firstUnpurgedExpiry else {
             return hasDeleted ? .purge : nil
         }
-        let delay = min(purgeDelay, Self.expiryDelayMaximum)
+        let delay = min(purgeDelay, StorageStatus.expiryDelayMaximum)
         guard hasDeleted || first <= reached.earlier(by: delay) else { return nil }
         let grace = UInt32(clamping: delay.components.seconds)
         return .expiry(.purge(ExpiryOrder(through: reached, graceSeconds: grace)))
@@ -43,5 +41,13 @@ struct PurgeOrders {
         return byGroup.map { group, claims in
             .propose(.expiry(.releaseFiles(ExpiredFiles(claims, by: files.order))), group)
         }
+    }
+}
+
+extension ReplicaSet {
+    /// Nil unless this node leads the group, and its purges wait for the operator.
+    func timeBeforeJump(of group: ReplicaGroupID) -> WallTime? {
+        guard isCaughtUpLeader(of: group), end(of: group) == nil else { return nil }
+        return withMachine(of: group) { $0.timeBeforeJump } ?? nil
     }
 }

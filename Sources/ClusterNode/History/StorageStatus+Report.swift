@@ -24,6 +24,7 @@ extension StorageStatus {
         }
         groups = replicas.messages.map { Group($0, history: history) }
         events = repairs.events
+        jumpedGroups = groups.map(\.group).filter { replicas.timeBeforeJump(of: $0) != nil }
     }
 }
 

@@ -3,6 +3,7 @@ import Base
 import Peering
 import Placement
 import Raft
+import Replication
 import Settings
 
 /// The thresholds that `ProblemCode.when` describes.
@@ -37,7 +38,7 @@ struct SymptomFinder {
         var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
         seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
-        seen += backupSymptoms(plan.settings) + readings.largeGroups
+        seen += backupSymptoms(plan.settings) + readings.largeGroups + purgeSymptoms(replicas)
         for node in readings.nodes where node != plan.node {
             guard let silence = peers.silence(of: node, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node)
@@ -69,6 +70,14 @@ struct SymptomFinder {
             }
         }
         return (seen, lags)
+    }
+
+    private func purgeSymptoms(_ replicas: ReplicaSet) -> [Symptom] {
+        replicas.messages.compactMap { replica in
+            guard let time = replicas.timeBeforeJump(of: replica.group) else { return nil }
+            let detail = "purges of expired messages wait: the time jumped from \(time.iso8601)"
+            return Symptom(.purgeWaits, group: replica.group, detail: detail)
+        }
     }
 
     private var serviceSymptoms: [Symptom] {

@@ -117,7 +117,8 @@ extension UpgradeStatus {
 
 extension SettingsStatus {
     init(_ plan: NodePlan, tables: ClusterTables, isFenced: Bool) {
-        let table = tables.settings ?? SettingsTable(revision: 0, limits: plan.settings.limits)
+        var table = tables.settings ?? SettingsTable(revision: 0, limits: plan.settings.limits)
+        if tables.format < .third { table.limits.retentionSeconds = 0 }
         self.init(table, node: plan.node, isFenced: isFenced)
     }
 }

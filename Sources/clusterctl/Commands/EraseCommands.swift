@@ -45,22 +45,50 @@ struct UserEraseCommand: Command {
 /// `clusterctl storage purge`
 struct StoragePurgeCommand: Command {
     static let description = CommandDescription(
-        path: ["storage", "purge"], summary: "Takes deleted texts off the disks now.",
+        path: ["storage", "purge"], summary: "Takes deleted and expired texts off the disks now.",
+        options: [.init("--accept-time", help: "the clocks are right, although the time jumped")],
         details: """
-            Each group with deleted or erased texts rewrites all its runs. It also does so by itself,
-            history.purgeDelaySeconds after the first deletion. The command returns when all groups
-            have the order. Each node logs history.finished_purge when it is done.
-            JSON: one node, as of "clusterctl storage".
+            Each group with deleted, erased or expired texts rewrites all its runs. It also does so
+            by itself, history.purgeDelaySeconds after the first deletion, and within a day of an
+            expiry. What chats.retentionSeconds hides is then lost. The command returns when all
+            groups have the order. Each node logs history.finished_purge when it is done.
+            Exits with 1 if expired messages stay: after a jump of the time by over a day, or while
+            the clocks of too few nodes are known. JSON: one node, as of "clusterctl storage".
             """)
 
-    init(_ arguments: CommandArguments) {}
+    private let acceptsTime: Bool
+
+    init(_ arguments: CommandArguments) { acceptsTime = arguments.has("--accept-time") }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let status = try options.endpoints().askAny(AdminRoutes.purge())
-            .mapError { $0.asControlFailure() }.get()
+        let endpoints = try options.endpoints()
+        func ask(_ call: AdminCall<StorageStatus>) throws(ControlFailure) -> StorageStatus {
+            try endpoints.askAny(call).mapError { $0.asControlFailure() }.get()
+        }
+        if acceptsTime { _ = try ask(AdminRoutes.acceptTime()) }
+        let status = try ask(AdminRoutes.purge())
         console.write(options.printsJSON ? status.encoded().line : "all groups have the order\n")
-        return .good
+        guard !status.lacksClocks else {
+            throw .bad(
+                "expired messages stay: \(status.node) knows the clocks of too few nodes. Purge"
+                    + " again when more than half of all nodes run")
+        }
+        let jumped = try Self.jumpedGroups(options).map { "\($0)" }
+        guard !jumped.isEmpty else { return .good }
+        throw .bad(
+            "expired messages stay in \(jumped.joined(separator: ", ")): the time has jumped by"
+                + " over a day. If the nodes' clocks are right, add --accept-time")
+    }
+
+    /// Only a group's leader says so, and that may be any node.
+    private static func jumpedGroups(_ options: GlobalOptions) throws(ControlFailure)
+        -> [ReplicaGroupID]
+    {
+        let all = try AdminEndpoints(
+            try options.configuration(), only: nil, timeout: options.timeout)
+        let answers = try all.askStorage(AdminRoutes.storage()).answered
+        return Set(answers.flatMap(\.value.jumpedGroups)).sorted()
     }
 }

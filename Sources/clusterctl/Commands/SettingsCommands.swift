@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Configuration
+import Settings
 
 /// `clusterctl settings`
 struct SettingsCommand: Command {
@@ -38,8 +39,9 @@ struct SetCommand: Command {
         ],
         details: """
             Every group follows the new value from one position of its log on, the same on all
-            replicas. What was accepted before stays. After a change of "replicas" the controller
-            adds or removes voters. JSON: as of "clusterctl settings".
+            replicas. What was accepted before stays, except that chats.retentionSeconds hides all
+            older messages at once, and a purge destroys them. After a change of "replicas" the
+            controller adds or removes voters. JSON: as of "clusterctl settings".
             """)
 
     private static var keys: [String] {
@@ -80,9 +82,25 @@ struct SetCommand: Command {
         switch try endpoints.askLeader(AdminRoutes.changeSetting(setting)) {
         case .success(let settings):
             console.write(options.printsJSON ? settings.encoded().line : settings.table)
+            if setting.key == MachineLimits.retention.name {
+                let history = try options.configuration().settings.node.history
+                console.writeError(retentionNote(purgeDelay: history.purgeDelay))
+            }
             return .good
         case .failure(let failure): throw failure.asControlFailure()
         }
+    }
+
+    /// An operator who meant days must notice it while the messages are only hidden.
+    private func retentionNote(purgeDelay: Duration) -> String {
+        guard setting.value > 0 else {
+            return "the retention is off: what it hid is back, unless a purge has destroyed it"
+        }
+        let delay = min(purgeDelay, StorageStatus.expiryDelayMaximum).components.seconds
+        return "all messages older than \(Quantity.words(seconds: setting.value)) are hidden now,"
+            + " with their files. They are destroyed \(Quantity.words(seconds: delay)) after the"
+            + " value was changed, or by \"clusterctl storage purge\". Until then"
+            + " \"clusterctl set \(setting.key) 0\" brings them back"
     }
 }
 

@@ -143,7 +143,7 @@ struct StorageScrubCommand: Command {
 }
 
 extension AdminEndpoints {
-    fileprivate func askStorage(
+    func askStorage(
         _ call: AdminCall<StorageStatus>
     ) throws(ControlFailure) -> NodeResponses<StorageStatus> {
         NodeResponses(try askAll(call)) { answer throws(AdminCallFailure) in
