@@ -32,6 +32,9 @@ extension Cluster {
             let result = WorkResult.history(nodes[node].perform(step))
             finish(DiskWork(step.urgency), with: .workCompleted(work, result), on: node)
         case .storage(_, let storage): for step in storage { perform(step, of: node) }
+        case .work(let work, .post(let post)) where hook.held != nil:
+            guard let answer = hook.receive(post) else { return }
+            hook.held?.append(.workCompleted(work, .posted(answer)))
         case .work(let work, let request):
             if let result = result(request, on: node) { tell(node, .workCompleted(work, result)) }
         case .observe(let observation): nodes[node].observations.append(observation)

@@ -54,8 +54,11 @@ struct FormatThirdTests {
             cases: "accountQuery", FormatValues.consentQueries + [.partition(.timeline)])
         try recording.add(
             cases: "accountReply", [MembershipReply.partition(.again), .restated(next: 62)])
-        try recording.add(cases: "messageCommand", FormatValues.presentCommands)
-        try recording.add(cases: "entryDetail", FormatValues.presentDetails)
+        try recording.add(
+            cases: "messageCommand",
+            FormatValues.presentCommands + FormatValues.expiryMessageCommands)
+        try recording.add(
+            cases: "entryDetail", FormatValues.presentDetails + FormatValues.expiryDetails())
         try recording.add(
             cases: "event",
             [
@@ -65,11 +68,18 @@ struct FormatThirdTests {
         try recording.add(cases: "accountAnswer", accountAnswers + FormatValues.consentAnswers)
         try recording.add(cases: "appQuery", [AppQuery.accounts(before: UserID(63), limit: 64)])
         try recording.add(cases: "appAnswer", [AppAnswer.accounts([Self.listedAccount])])
-        try recording.add(cases: "action", [MembershipChange.Action.repair(Self.image)])
         try recording.add(
-            cases: "query", surveys.map(MessageQuery.survey) + FormatValues.presentQueries)
-        try recording.add(cases: "answer", answers + FormatValues.presentAnswers)
+            cases: "action",
+            [MembershipChange.Action.repair(Self.image)] + FormatValues.expiryActions)
+        try recording.add(
+            cases: "query",
+            surveys.map(MessageQuery.survey) + FormatValues.presentQueries
+                + FormatValues.expiryQueries)
+        try recording.add(
+            cases: "answer", answers + FormatValues.presentAnswers + [FormatValues.welcomes])
         try recording.add(cases: "accountChange", FormatValues.pushChanges)
+        try recording.add(
+            cases: "refusal", [MessageRefusal.tooManyReplies, .wrongEpoch(commitsCount: 70)])
         try recording.compare(with: "cases.txt", of: .third)
     }
 
@@ -110,6 +120,25 @@ struct FormatThirdTests {
         var recording = FormatRecording()
         recording.add("rules", rules.encoded())
         try recording.compare(with: "succession-rows.txt", of: .third)
+    }
+
+    @Test("expiry, threads and commits are read and written the same")
+    func expiryRows() throws {
+        var rules = MachineRules(version: MachineRules.secondVersion)
+        rules.limits.retentionSeconds = 1
+        var replica = RecordedReplica(rules: rules)
+        replica.recording.add("rules", rules.encoded())
+        let creation = FormatValues.with(FormatValues.newGroup) { $0.isSealed = true }
+        #expect(try CreateGroup(decoding: creation.encoded()) == creation)
+        replica.recording.add("creation", creation.encoded())
+        try replica.recording.add(cases: "expiryCommand", FormatValues.expiryCommands)
+        try replica.recording.add(cases: "threadFilter", FormatValues.threadFilters)
+        for commands in FormatValues.expiryHistory {
+            for command in commands { try replica.apply(command) }
+            try replica.recordSnapshot("open")
+            try replica.seal()
+        }
+        try replica.recording.compare(with: "expiry-rows.txt", of: .third)
     }
 
     @Test("requests, choices, the tree of amendments and holds are read and written the same")

@@ -289,7 +289,26 @@ enum LargestSamples {
     private static let claims = [AttachmentClaim](
         repeating: AttachmentClaim(file, for: .messages(of: chat)), count: 768)
 
+    private static let sealed = bytes(Ciphertext.bytesMaximum)
+    private static let welcomed = CommitWelcome.Recipient(user: user, device: DeviceID(.max))
+    private static let commit = Ciphertext(
+        sealed, epoch: .max,
+        welcomes: [CommitWelcome](
+            repeating: CommitWelcome(
+                bytes(CommitWelcome.totalBytesMaximum / CommitWelcome.recipientsMaximum + 1),
+                to: [welcomed]), count: CommitWelcome.recipientsMaximum))
+    private static let expiredFiles = ExpiredFiles(
+        [AttachmentClaim](repeating: claims[0], count: 2_048),
+        by: ExpiryOrder(through: entry.time, graceSeconds: .max))
+
     static let messages: [MessageCommand] = [
+        .expiry(.date([EntryPlace](repeating: found.place, count: 2_048))),
+        .expiry(.releaseFiles(expiredFiles)), .expiry(.forgetFiles(expiredFiles.claims)),
+        // A ciphertext stands in place of the text.
+        .post(
+            FormatValues.with(FormatValues.post) {
+                $0.extras = FormatValues.with(MessageExtras()) { $0.ciphertext = commit }
+            }),
         .change(MembershipChange(chat: chat, version: .max, actor: user, action: .repair(image))),
         .attachment(.append(file, by: user, offset: .max, part, chunkEnd: .max)),
         .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
@@ -320,7 +339,9 @@ enum LargestSamples {
         .shownRow(chat: chat, user: user, cleared: seq),
         .shownTotals([ShownChats](repeating: shown, count: PushRecipient.usersMaximum)),
         .filtered(
-            chat: chat, user: user, anchor: .at(seq), limit: .max, PageFilter(isOnlyMessages: true)),
+            chat: chat, user: user, anchor: .at(seq), limit: .max,
+            PageFilter(threads: .replies(to: seq))),
+        .welcomes(chat: chat, for: welcomed),
         .notices(
             [WantedNotice](
                 repeating: WantedNotice(
@@ -349,6 +370,8 @@ enum LargestSamples {
     ]
 
     static let messageAnswers: [MessageAnswer] = [
+        .welcomes(
+            Array(repeating: ReceivedWelcome(seq: seq, epoch: .max, bytes: sealed), count: 3)),
         .notices([entry, entry].map { NoticeMessage($0, chatTitle: title) }),
         .authored(
             AuthoredPage(

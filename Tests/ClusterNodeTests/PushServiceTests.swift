@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import ChatWire
 import ClusterNode
 import PushWire
 import Settings
@@ -48,6 +49,47 @@ struct PushServiceTests {
         #expect(notice.token == "740f" && notice.user == scene.ben.user && notice.unreadTotal == 1)
         #expect(notice.message?.senderName == "Anna K" && notice.message?.chatTitle == "Team")
         #expect(notice.message?.text == (showsTexts ? "hello" : nil))
+    }
+
+    @Test(arguments: [2_048, 2_049])
+    func `a sealed reply has its thread, its end and a short ciphertext`(bytesCount: Int) throws {
+        var scene = try Self.scene()
+        let members = [scene.ben, try scene.person(token: "x", provider: "fcm")].map(\.user)
+        var group = GroupRequest(members: members)
+        group.isSealed = true
+        let created: ConversationAnswer = try scene.cluster.get(
+            .createChat, ConversationRequest.group(group).encoded(), by: scene.anna, at: 0)
+        try scene.cluster.expire(created.chat, afterSeconds: 60, by: scene.anna)
+        let bytes = LargestSamples.bytes(bytesCount)
+        var receipts: [SendReceipt] = []
+        for number: UInt64 in [1, 2] {
+            var draft = try MessageDraft(decoding: scene.cluster.draft(number, ""))
+            (draft.mentions, draft.extras) = (members, MessageExtras())
+            draft.extras?.ciphertext = Ciphertext(bytes)
+            draft.extras?.thread = receipts.first?.seq
+            receipts.append(
+                try scene.cluster.get(
+                    .postMessage(created.chat), draft.encoded(), by: scene.anna, at: 0))
+        }
+        scene.cluster.pass(.seconds(6))
+        let message = try #require(scene.cluster.hook.notices.last?.message)
+        let entry = try #require(scene.cluster.hook.accepted.last?["entry"])
+        let end = receipts[1].time.milliseconds + 60_000
+        #expect(message.isSealed && message.ciphertext == (bytesCount == 2_048 ? bytes : nil))
+        #expect(entry["sealed"]?.string == message.ciphertext.map { Base64.text(of: $0) })
+        #expect(message.thread == receipts[0].seq && entry["thread"] != nil)
+        #expect(message.expires?.milliseconds == end && entry["expires"]?.integer == end)
+    }
+
+    @Test func `no retry outlasts its message`() throws {
+        var scene = try Self.scene()
+        try scene.cluster.expire(scene.chat, afterSeconds: 8, by: scene.anna)
+        scene.cluster.hook.outcome = { _ in .serviceFailed(retryAfter: .zero) }
+        try scene.write("brief")
+        scene.cluster.pass(.seconds(8))
+        let tried = scene.cluster.hook.notices.count
+        scene.cluster.pass(.seconds(20))
+        #expect(tried > 1 && scene.cluster.hook.notices.count == tried)
     }
 
     @Test func `reading elsewhere brings the new total once, and never by Web Push`() throws {

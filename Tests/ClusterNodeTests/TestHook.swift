@@ -8,6 +8,8 @@ import Testing
 struct TestHook {
     /// Nil if the request hangs.
     var answer: (HookPost) -> HookAnswer? = { _ in .status(204) }
+    /// The answers that have not reached the node; nil while they arrive at once.
+    var held: [NodeEvent]?
     private(set) var posts: [HookPost] = []
     private(set) var accepted: [JSONValue] = []
     /// The same for the push services.

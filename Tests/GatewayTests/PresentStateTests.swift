@@ -92,6 +92,40 @@ struct PresentStateTests {
         #expect(answers[1] == ["2 gap 2", "3 gap 3", "4 delete", "5 delete"])
     }
 
+    /// The first message lasts for two seconds, and the second one for an hour.
+    private mutating func deliverExpiring(from seq: UInt64) {
+        for (seq, seconds): (UInt64, Int64) in [(seq, 2), (seq + 1, 3_600)] {
+            var message = entry(seq, from: ada, "lasts \(seconds)")
+            let end = WallTime(milliseconds: rig.now.wall.milliseconds + seconds * 1_000)
+            message.details = [.lifetime(Lifetime(start: rig.now.wall, end: end))]
+            deliver(message)
+        }
+    }
+
+    @Test(arguments: [(1, "4 lasts 2"), (2, "4 gap 4")])
+    mutating func `a waiting push becomes a gap when it expires`(seconds: Int, push: String) throws
+    {
+        let pushes = try resumed {
+            $0.deliverExpiring(from: 4)
+            $0.rig.pass(.seconds(seconds))
+        }
+        #expect(pushes.suffix(2) == [push, "5 lasts 3600"])
+    }
+
+    @Test mutating func `a repeated poll has a gap in place of an expired text`() throws {
+        let welcome = try body(on: try call("/v1/poll", .post, body: #"{"op":"hello"}"#))
+        let session = try #require(JSONValue.parse(welcome)["session"]?.string)
+        deliverExpiring(from: 1)
+        for first in ["1 lasts 2", "1 gap 1"] {
+            let answer = try body(on: try call("/v1/poll/\(session)?ack=0"))
+            let frames = try PolledFrames(decoding: answer).frames.map {
+                try ServerFrame.decode($0)
+            }
+            #expect(summary(frames) == [first, "2 lasts 3600"])
+            rig.pass(.seconds(2))
+        }
+    }
+
     @Test mutating func `an edit has its hash and the fields that it empties`() throws {
         let client = try rig.session(ada)
         var edit = amendment(3, of: 1, text: "")

@@ -1,0 +1,177 @@
+import AdminWire
+import Base
+import ClusterNode
+import Gateway
+import HTTPWire
+import Placement
+import Settings
+import Testing
+
+extension Cluster {
+    mutating func expire(_ chat: ChatID, afterSeconds seconds: Int, by person: Person) throws {
+        try perform("PATCH /v1/chats/\(chat.digits)", #"{"expire_s":\#(seconds)}"#, by: person)
+    }
+}
+
+/// Anna has written "kept", and then a text and a file that expire.
+private struct ExpiryScene {
+    static let dayMilliseconds: Int64 = 86_400_000
+
+    var cluster: Cluster
+    let anna: Person
+    let chat: ChatID
+
+    init(lasting seconds: Int, nodes: Int = 3, replicas: Int? = nil) throws {
+        cluster = try Cluster(nodes, shards: 1, replicas: replicas) {
+            $0.history.purgeDelay = .seconds(6)
+        }
+        anna = try cluster.register("anna")
+        chat = try cluster.createGroup(anna, [], at: 0)
+        _ = try cluster.post(1, "kept", to: chat, by: anna, at: 0)
+        try cluster.expire(chat, afterSeconds: seconds, by: anna)
+        let file = try cluster.upload("a secret", by: anna)
+        try cluster.send([file], number: 2, to: chat, by: anna)
+        _ = try cluster.post(3, "a secret", to: chat, by: anna, at: 0)
+    }
+
+    var isStored: Bool { !cluster.files(with: "a secret").isEmpty }
+
+    mutating func isShown(at node: Int = 0) throws -> Bool {
+        try cluster.texts(of: chat, by: anna, at: node).contains("a secret")
+    }
+
+    @discardableResult
+    mutating func order<Answer: AdminShape>(_ call: AdminCall<Answer>, at node: Int = 0) throws
+        -> Answer
+    {
+        let response = try cluster.ask(call, at: node)
+        try #require(response.status == 200, "\(response.body.text ?? "")")
+        return try Answer.decode(response.body)
+    }
+
+    mutating func retain(seconds: Int64) throws {
+        let setting = SettingsStatus.Setting(key: MachineLimits.retention.name, value: seconds)
+        try order(AdminRoutes.changeSetting(setting))
+    }
+
+    mutating func setAllClocks(aheadDays days: Int64) {
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].wallOffset = days * Self.dayMilliseconds
+        }
+        cluster.tend(seconds: 4)
+    }
+
+    mutating func purgesWait() throws -> Bool {
+        let leader = try #require(cluster.leader(of: cluster.group(of: chat)))
+        let groups = try order(AdminRoutes.storage(), at: leader).jumpedGroups
+        let problems = Diagnosis.problems(in: try order(AdminRoutes.overview()).survey)
+        #expect(problems.count { $0.code == "purge_waits" } == groups.count)
+        return !groups.isEmpty
+    }
+}
+
+@Suite("Expiry in a cluster")
+struct ExpiryTests {
+    @Test func `a purge follows by itself after the delay`() throws {
+        var scene = try ExpiryScene(lasting: 3)
+        #expect(try scene.isShown())
+        scene.cluster.tend(seconds: 5)
+        #expect(try !scene.isShown() && scene.isStored)
+        scene.cluster.tend(seconds: 20)
+        #expect(scene.cluster.files(with: "a secret") == [])
+        #expect(try scene.cluster.texts(of: scene.chat, by: scene.anna, at: 0) == ["kept"])
+    }
+
+    @Test(arguments: [5, 3 * 365 * 24] as [Int64], [true, false])
+    func `one clock that jumps ahead hides and destroys nothing`(hours: Int64, leads: Bool) throws {
+        var scene = try ExpiryScene(lasting: 600)
+        try scene.retain(seconds: 3_600)
+        scene.cluster.tend(seconds: 1)
+        let leader = try #require(scene.cluster.leader(of: scene.cluster.group(of: scene.chat)))
+        let wrong = leads ? leader : (leader + 1) % 3
+        // The first round comes before the peers have reported their clocks again.
+        for offset in [hours * 3_600_000, hours * 3_600_000, 0] {
+            scene.cluster.nodes[wrong].wallOffset = offset
+            #expect(try scene.isShown(at: (wrong + 1) % 3))
+            try scene.order(AdminRoutes.purge(), at: wrong)
+            scene.cluster.tend(seconds: 3)
+        }
+        #expect(try scene.isShown() && scene.isStored)
+    }
+
+    @Test func `after all clocks jump, purges wait for the clocks or the operator`() throws {
+        var scene = try ExpiryScene(lasting: 600)
+        for node in 0..<3 {
+            scene.cluster.nodes[node].instance?.beginMonitoring(pages: [], replicasCount: 3)
+        }
+        scene.setAllClocks(aheadDays: 2)
+        try scene.order(AdminRoutes.purge())
+        scene.cluster.tend(seconds: 8)
+        #expect(try scene.purgesWait() && scene.isStored)
+        scene.setAllClocks(aheadDays: 0)
+        #expect(try !scene.purgesWait() && scene.isShown())
+
+        scene.setAllClocks(aheadDays: 2)
+        try scene.order(AdminRoutes.acceptTime())
+        try scene.order(AdminRoutes.purge())
+        scene.cluster.tend(seconds: 6)
+        #expect(try !scene.purgesWait() && !scene.isStored)
+        let log = try scene.cluster.ask(AdminRoutes.audit(AuditQuery()), at: 0).body.text
+        #expect(log?.contains("accept the time for purges") == true)
+    }
+
+    @Test func `a purge says when it knows too few clocks`() throws {
+        var scene = try ExpiryScene(lasting: 5, nodes: 2, replicas: 1)
+        #expect(try !scene.order(AdminRoutes.purge()).lacksClocks)
+        scene.cluster.kill(1)
+        scene.cluster.tend(seconds: 15)
+        #expect(try scene.order(AdminRoutes.purge()).lacksClocks)
+        scene.cluster.tend(seconds: 3)
+        #expect(try !scene.isShown() && scene.isStored)
+    }
+
+    @Test func `a retention can be undone within the delay, also just before a purge`() throws {
+        var scene = try ExpiryScene(lasting: 600)
+        try scene.retain(seconds: 1)
+        scene.cluster.tend(seconds: 4)
+        #expect(try !scene.isShown())
+        try scene.retain(seconds: 0)
+        try scene.order(AdminRoutes.purge())
+        scene.cluster.tend(seconds: 4)
+        #expect(try scene.isShown())
+        try scene.retain(seconds: 1)
+        scene.cluster.tend(seconds: 22)
+        #expect(!scene.isStored)
+    }
+
+    @Test(arguments: [ClusterFormat.first, .rules, .third])
+    func `a file's retention counts only for a new cluster`(format: ClusterFormat) throws {
+        var plans = Cluster.plans(1, shards: 1) { $0.limits.retentionSeconds = 30 }
+        plans[0].formats = ClusterFormat.first...format
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(format)
+        try cluster.install(ClusterFormat.supported, at: 0)
+        cluster.pass(.seconds(10))
+        _ = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
+        cluster.waitForFormat(.third)
+        cluster.pass(.seconds(2))
+        let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
+        #expect(rules?.format == .third)
+        #expect(rules?.limits.retentionSeconds == (format == .third ? 30 : 0))
+    }
+
+    @Test func `a text that expires in a hook's queue is not sent`() throws {
+        var scene = try HookScene("notify")
+        let chats = try (1...9).map { try scene.group(tokens: ["t\($0)"]) }
+        try scene.cluster.expire(scene.chat, afterSeconds: 5, by: scene.anna)
+        scene.cluster.hook.held = []
+        for chat in chats + [scene.chat] {
+            try scene.write(chat == scene.chat ? "brief" : "kept", to: chat)
+            scene.cluster.pass(.milliseconds(400))
+        }
+        scene.cluster.pass(.seconds(5))
+        #expect(scene.cluster.hook.posts.count == 8)
+        for answer in scene.cluster.hook.held.take() ?? [] { scene.cluster.tell(0, answer) }
+        #expect(scene.texts(after: 5) == chats.map { _ in "kept" })
+    }
+}
