@@ -45,12 +45,15 @@ extension ChatState {
     ) throws(MessageRefusal) -> OpenThread? {
         // Members who may not write must still renew their keys.
         let ban = post.isCommit ? nil : refusalToWrite(by: member, at: now, isMessage: true)
-        if let refusal = ban ?? refusal(of: post.body, by: member, under: rules) { throw refusal }
-        if isEarly(post, at: now, knowing: findings) { throw .previousMissing }
-        if let refusal = refusalOfContent(in: post) { throw refusal }
-        return try openThread(
+        if let ban { throw ban }
+        // It comes before `replyTo`, in which clients may repeat the thread.
+        let thread = try openThread(
             of: post.extras?.thread, from: lowestReadable(by: member),
             knowing: (findings.target, findings.amendments), under: rules)
+        if let refusal = refusal(of: post.body, by: member, under: rules) { throw refusal }
+        if isEarly(post, at: now, knowing: findings) { throw .previousMissing }
+        if let refusal = refusalOfContent(in: post) { throw refusal }
+        return thread
     }
 
     /// Adds a checked message. Returns its lifetime; nil for a commit.
