@@ -90,6 +90,12 @@ extension FoundEntry {
         return frame.hasLongCiphertext ? Self.object(frame.preview().encodedTail()) : shortDocument
     }
 
+    /// What `notifyingDocument` has in `sealed`.
+    public var notifyingCiphertext: Bytes? {
+        let frame = EntryFrame(entry, chat: chat)
+        return frame.hasLongCiphertext ? nil : frame.sealed
+    }
+
     private static func object(_ tail: Bytes) -> Bytes { Bytes([UInt8(ascii: "{")] + tail.array) }
 }
 
@@ -111,6 +117,19 @@ extension EncodedEntry {
         guard let (id, text) = plainMessage else { return nil }
         return PlainEntry(
             chat: chat, seq: seq, ord: ord, time: time, from: from, message: (id, text, digest))
+    }
+
+    /// Writes the entry as a page has it. It decodes no plain message and no plain reply.
+    func write(in chat: ChatID, into json: inout JSONWriter) {
+        if let plain = plain(in: chat) { return json.value(plain) }
+        if let reply = plainReply {
+            let plain = PlainEntry(
+                chat: chat, seq: seq, ord: ord, time: time, from: from,
+                message: (reply.id, reply.text, digest))
+            let hash = EntryDigest.bodyHash(of: reply)
+            if plain.write(inThread: reply.thread, bodyHash: hash, into: &json) { return }
+        }
+        json.value(EntryFrame(decoded, chat: chat))
     }
 }
 
