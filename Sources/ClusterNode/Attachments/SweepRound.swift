@@ -14,12 +14,17 @@ struct SweepRound: Sendable {
         case propose(MessageCommand, ReplicaGroupID)
     }
 
+    /// How far a round has come in one group.
+    private struct Progress: Sendable {
+        let group: ReplicaGroupID
+        let madeBefore: WallTime
+        /// Where it goes on; nil after its last attachment.
+        var cursor: AttachmentID? = AttachmentID(0)
+    }
+
     private var nextStart: Instant?
     /// The first one is being swept.
-    private var groups: [ReplicaGroupID] = []
-    /// Where it goes on; nil after its last attachment.
-    private var cursor: AttachmentID?
-    private var madeBefore = WallTime(milliseconds: 0)
+    private var groups: [Progress] = []
     /// While there is one, it waits for an answer.
     @OnHeap private var sweep: AttachmentSweep?
     /// They come before the next sweep. The first one waits for an answer.
@@ -42,8 +47,8 @@ struct SweepRound: Sendable {
         nextStart = due
         if groups.isEmpty, due <= now.monotonic {
             nextStart = now.monotonic + interval
-            (groups, cursor) = (led, AttachmentID(0))
-            madeBefore = now.wall.earlier(by: settings.unusedAttachmentLifetime)
+            let end = now.wall.earlier(by: settings.unusedAttachmentLifetime)
+            groups = led.map { Progress(group: $0, madeBefore: end) }
         }
         releases = led.compactMap { group in
             replicas.withMachine(of: group) { FileRelease(of: $0, partitions) } ?? nil
@@ -78,17 +83,16 @@ struct SweepRound: Sendable {
     private mutating func beginSweep(_ replicas: ReplicaSet, _ partitions: PartitionMap)
         -> [Directive]
     {
-        let end = madeBefore
-        while let group = groups.first {
-            guard let start = cursor, replicas.isCaughtUpLeader(of: group),
+        while let first = groups.first {
+            let (group, end) = (first.group, first.madeBefore)
+            guard let start = first.cursor, replicas.isCaughtUpLeader(of: group),
                 let found = replicas.withMachine(
                     of: group, { $0.claims(madeBefore: end, from: start) })
             else {
                 groups.removeFirst()
-                cursor = AttachmentID(0)
                 continue
             }
-            cursor = found.next
+            groups[0].cursor = found.next
             if found.claims.isEmpty, found.next == nil { continue }
             sweep = AttachmentSweep(found.claims)
             return continueSweep(partitions)
@@ -103,7 +107,8 @@ struct SweepRound: Sendable {
             return [.ask(question)]
         }
         guard !current.unused.isEmpty else { return [] }
-        return [.propose(.attachment(.release(current.unused, madeBefore: madeBefore)), own)]
+        let release = AttachmentCommand.release(current.unused, madeBefore: own.madeBefore)
+        return [.propose(.attachment(release), own.group)]
     }
 }
 
