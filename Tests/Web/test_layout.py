@@ -3,7 +3,7 @@
 from playwright.sync_api import expect
 
 from harness.check import PHONE, Check
-from harness.users import busy_user, in_parallel
+from harness.users import PASSWORD, busy_user, in_parallel
 from harness.waiting import wait_for
 
 # The last one is 1280 x 800 at a zoom of 400 %.
@@ -113,6 +113,27 @@ class Layout(Check):
             return tab.texts()[-1]
 
         wait_for(scroll_down, "Message 3000")
+
+    def test_a_jump_holds_although_the_page_of_an_earlier_one_is_on_its_way(self):
+        user, chat = busy_user()
+        jump_twice = """async ([name, password, chat]) => {
+            const { connect } = await import("./client.js");
+            const client = await connect({ name, password, storage: null });
+            await client.chats.refresh(chat);
+            const timeline = client.open(chat);
+            await timeline.jump();
+            const send = WebSocket.prototype.send;
+            await new Promise((resolve) => {
+                WebSocket.prototype.send = function (text) {
+                    send.call(this, text);
+                    if (JSON.parse(text).at === 1500) resolve(timeline.jump(20));
+                };
+                timeline.jump(1500);
+            });
+            return timeline.entries.map(({ seq }) => seq);
+        }"""
+        tab = self.log_in(self.anna)
+        self.assertIn(20, tab.page.evaluate(jump_twice, [user.name, PASSWORD, chat]))
 
     def test_new_messages_do_not_move_what_the_user_reads(self):
         self.mara.send_numbered(self.chat, 35)

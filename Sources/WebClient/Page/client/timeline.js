@@ -198,13 +198,15 @@ export class Timeline {
   }
 
   async #fetchWindow() {
-    const at = this.isFollowing ? undefined : (this.#wantedSeq ?? this.#lastSeq) || undefined;
+    const wanted = this.#wantedSeq;
+    const at = this.isFollowing ? undefined : (wanted ?? this.#lastSeq) || undefined;
     const page = await this.#fetch({ at });
     this.#changedThrough = Math.max(this.#changedThrough, page[0]?.asOf ?? 0);
-    if (at && this.#wantedSeq) this.#window = page;
+    if (at && wanted) this.#window = page;
     else if (this.isFollowing) this.#extend(page);
     else this.#window = this.#fitting(this.#joined(page) ?? page);
-    this.#wantedSeq = undefined;
+    // Another jump may have begun meanwhile.
+    if (this.#wantedSeq === wanted) this.#wantedSeq = undefined;
     this.isLoaded = true;
   }
 
