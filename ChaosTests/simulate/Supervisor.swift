@@ -130,7 +130,11 @@ struct Supervisor {
     private mutating func end(_ index: Int) throws(OptionsFailure) {
         let worker = workers.remove(at: index)
         guard let signal = worker.reap() else { return }
-        note(worker.seed, "the process ended by signal \(signal); see its output above")
+        let problem =
+            signal == SIGALRM
+            ? "RunEnds: the run did not end within \(Worker.runSecondsMaximum) s of real time"
+            : "the process ended by signal \(signal); see its output above"
+        note(worker.seed, problem)
         let (next, hasOverflowed) = worker.seed.addingReportingOverflow(workersCount)
         if options.keepsGoing, !hasOverflowed, next <= worker.last {
             workers.append(try WorkerProcess.start(options, from: next, stride: workersCount))

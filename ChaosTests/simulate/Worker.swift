@@ -4,6 +4,9 @@ import Settings
 
 /// Runs seeds one after the other and prints a line for each result, which the supervisor reads.
 struct Worker {
+    /// A run that takes longer is in an endless loop. `SIGALRM` then ends the process.
+    static let runSecondsMaximum: UInt32 = 900
+
     let options: Options
     let plan: FaultPlan
 
@@ -55,7 +58,10 @@ struct Worker {
     }
 
     private func simulate(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {
-        PlantedFault.plant(options.planted) { runSubject(seed, detail) }
+        // A reader of all events may hold up the output.
+        if !options.isVerbose { alarm(Self.runSecondsMaximum) }
+        defer { alarm(0) }
+        return PlantedFault.plant(options.planted) { runSubject(seed, detail) }
     }
 
     private func runSubject(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {

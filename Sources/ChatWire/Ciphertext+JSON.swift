@@ -34,9 +34,13 @@ extension Ciphertext {
                 throw report
             }
         }
-        guard all.reduce(0, { $0 + $1.recipients.count }) <= CommitWelcome.recipientsMaximum else {
+        let recipients = all.flatMap(\.recipients)
+        let (inAll, ofUser) = (CommitWelcome.recipientsMaximum, CommitWelcome.userDevicesMaximum)
+        guard recipients.count <= inAll,
+            Dictionary(grouping: recipients, by: \.user).values.allSatisfy({ $0.count <= ofUser })
+        else {
             throw .invalidField(
-                "welcomes", "must name \(CommitWelcome.recipientsMaximum) devices at most")
+                "welcomes", "must name \(inAll) devices at most, \(ofUser) of a user")
         }
         let bytesCount = all.reduce(0) { $0 + $1.bytes.count }
         guard bytesCount <= CommitWelcome.totalBytesMaximum else {

@@ -2,23 +2,34 @@ import Base
 import Settings
 
 /// The offsets of the peers' wall clocks, so that no single clock can move a group's log time far
-/// ahead.
-struct PeerClocks: Sendable {
+/// from the others.
+package struct PeerClocks: Sendable {
     private struct Reading: Sendable {
-        var offsetMilliseconds: Int64
+        let offsetMilliseconds: Int64
         var receivedAt: Instant
         /// When `offsetMilliseconds` was measured.
         let measuredAt: Moment
+        /// Since when all of the peer's frames have looked late.
+        var lateSince: Instant?
 
-        /// How far this node's clock was set forward since then.
+        /// How far this node's clock was set forward since `measuredAt`.
         func ownJumpMilliseconds(at moment: Moment) -> Int64 {
             let elapsed = moment.monotonic.nanoseconds - measuredAt.monotonic.nanoseconds
             return moment.wall.milliseconds &- measuredAt.wall.milliseconds &- elapsed / 1_000_000
         }
+
+        /// Whether a frame with this offset may have waited on its way, or during a pause of this
+        /// process.
+        func looksLate(_ offset: Int64, at moment: Moment) -> Bool {
+            let behind = offsetMilliseconds &- ownJumpMilliseconds(at: moment) &- offset
+            let waitMaximum = moment.monotonic - measuredAt.monotonic + overtakingMaximum
+            return behind > behindMaximumMilliseconds && .milliseconds(behind) <= waitMaximum
+        }
     }
 
-    /// A leader's stamps stay within this of the voters' median.
+    /// A leader's stamps stay within these two of the voters' median.
     private static let aheadMaximumMilliseconds: Int64 = 1_000
+    private static let behindMaximumMilliseconds: Int64 = 100
     private static let offMaximumMilliseconds: Int64 = 5_000
     /// Frames that were under way for different times look like smaller jumps.
     private static let jumpMinimumMilliseconds: Int64 = 1_000
@@ -28,48 +39,42 @@ struct PeerClocks: Sendable {
     /// Between two reports of the same deviation.
     private static let reportInterval: Duration = .seconds(60)
 
-    /// A node takes a turn at least once a second, so a longer gap is a pause of its process.
-    private static let pauseMinimum: Duration = .seconds(3)
-    /// How long a node may read frames that have waited in its sockets during a pause.
-    private static let afterPause: Duration = .seconds(1)
+    /// If frames look late for so long, their sender's clock was set back, or the link is slow.
+    private static let lateMaximum: Duration = .seconds(1)
+    /// How far the frames on one connection may be ahead of those on the other.
+    private static let overtakingMaximum: Duration = .seconds(30)
 
-    private var runningAt: Instant?
-    private var resumedAt: Instant?
     private var reportedAt: Instant?
     private var readings: SortedMap<NodeID, Reading> = SortedMap()
 
-    /// Call it in every turn.
-    mutating func noteRunning(at now: Instant) {
-        if let runningAt, now - runningAt > Self.pauseMinimum { resumedAt = now }
-        runningAt = now
-    }
+    package init() {}
 
     /// Returns whether one of the two clocks was set since the last reading.
-    mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
-        noteRunning(at: moment.monotonic)
-        // A frame that has waited shows an old time. No newer one follows if its sender has closed
-        // the link meanwhile.
-        if let resumedAt, moment.monotonic - resumedAt < Self.afterPause {
-            readings[node]?.receivedAt = moment.monotonic
-            return false
-        }
+    package mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
         // No clock is a thousand years off. Larger numbers would overflow sums.
         let bound: Int64 = 1 << 45
         let offset = min(max(wall.milliseconds &- moment.wall.milliseconds, -bound), bound)
-        let earlier = readings[node]?.offsetMilliseconds ?? 0
-        readings[node] = Reading(
-            offsetMilliseconds: offset, receivedAt: moment.monotonic, measuredAt: moment)
-        return abs(offset - earlier) > Self.jumpMinimumMilliseconds
+        let (earlier, now) = (readings[node], moment.monotonic)
+        // Believing a late frame would set this node's time back, and show expired messages again.
+        if var kept = earlier, kept.looksLate(offset, at: moment),
+            now - (kept.lateSince ?? now) < Self.lateMaximum
+        {
+            (kept.receivedAt, kept.lateSince) = (now, kept.lateSince ?? now)
+            readings[node] = kept
+            return false
+        }
+        readings[node] = Reading(offsetMilliseconds: offset, receivedAt: now, measuredAt: moment)
+        return abs(offset - (earlier?.offsetMilliseconds ?? 0)) > Self.jumpMinimumMilliseconds
     }
 
     func lastReceived(from node: NodeID) -> Instant? { readings[node]?.receivedAt }
 
     /// The time that this node may put into the log of a group with these voters.
-    func clock(for voters: [NodeID], own: NodeID, at moment: Moment) -> WallTime {
+    package func clock(for voters: [NodeID], own: NodeID, at moment: Moment) -> WallTime {
         let median = medianOffset(of: voters, own: own, at: moment)
-        let ahead = median &+ Self.aheadMaximumMilliseconds
-        return ahead >= 0
-            ? moment.wall : WallTime(milliseconds: moment.wall.milliseconds &+ ahead)
+        let least = median &- Self.behindMaximumMilliseconds
+        let correction = min(max(0, least), median &+ Self.aheadMaximumMilliseconds)
+        return WallTime(milliseconds: moment.wall.milliseconds &+ correction)
     }
 
     /// The earliest time that the clocks of a majority of `voters` have not passed; nil if too few
@@ -160,7 +165,7 @@ struct PeerClocks: Sendable {
     /// Nil for this node, and for nodes whose last reading is too old.
     private func offset(of voter: NodeID, own: NodeID, at moment: Moment) -> Int64? {
         guard voter != own, let reading = readings[voter],
-            moment.monotonic - reading.receivedAt <= Self.freshness
+            moment.monotonic - reading.measuredAt.monotonic <= Self.freshness
         else { return nil }
         // Otherwise the peers would seem to jump with this node's clock, until they report again.
         let jump = reading.ownJumpMilliseconds(at: moment)

@@ -199,7 +199,6 @@ package struct PeerLinks: Sendable {
     /// - Parameter durableFrame: how far the log is durable.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
-        clocks.noteRunning(at: moment.monotonic)
         for route in outgoing.keys {
             var sections: [PeerSection] = []
             outgoing.update(route) { if !$0.isEmpty { swap(&sections, &$0) } }

@@ -53,12 +53,16 @@ extension ErrorReport {
         case .wrongEpoch(let count):
             self.init(.versionConflict, "epoch: the chat has \(count) commits; read them first")
             (field, version) = ("epoch", count)
+        case .attachmentUnseen(let id):
+            self = .invalidField(
+                "attachments", "\(id.text) is no complete upload that this user can see")
         case .attachmentMissing: self.init(.notFound, "attachment not found")
         // `ExplainedOperation` knows the quota, and reports it.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
+            // The upload itself has one of the claims.
             let limit = ReachedLimit(
-                of: .attachment, AttachmentClaim.countMaximum, "chats and pictures that use it")
+                of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
         case .chunkTooLong: self = .invalidField("body", "ends after the size of the attachment")
         case .chunkTooShort: self = .invalidField("body", "must have 64 KiB, or end the attachment")
@@ -78,10 +82,11 @@ extension ErrorReport {
         case "kind": "must not be an edit or a deletion"
         case "thread":
             "must be the seq of a message that the caller can read, and neither a reply in a thread"
-                + " nor a commit"
+                + " nor a commit; a deleted or expired message begins no thread"
         case "text": "cannot go into a sealed chat, which takes only sealed"
         case "sealed": "needs a group that was created with sealed: true"
-        case "epoch": "makes a commit, which has no thread, reply_to, mentions or attachments"
+        case "epoch":
+            "makes a commit, which is no edit and has no thread, reply_to, mentions or attachments"
         case "welcomes": "must be for members of the chat; add them first"
         case "seq": "must not be a commit"
         case "on": "changes nothing"

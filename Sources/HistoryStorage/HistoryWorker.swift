@@ -160,6 +160,7 @@ public struct HistoryWorker: Sendable {
             }
         }
         var damage: RunDamage?
+        var last: SealedPlace?
         do throws(SealedPlace) {
             return .bytes(
                 try reading.run { (place) throws(SealedPlace) in
@@ -173,7 +174,8 @@ public struct HistoryWorker: Sendable {
                         ]
                     }
                     do throws(RunReader.Failure) {
-                        return try reader.chunks(at: place, in: runs, cluster: cluster, from: files)
+                        return try reader.chunks(
+                            at: place, after: &last, in: runs, cluster: cluster, from: files)
                     } catch {
                         if case .damage(let found) = error { damage = found }
                         if damage == nil, isPlanted(.holeTakenForEmpty) {

@@ -174,6 +174,9 @@ public struct RefusedCommand: Sendable {
             switch command.change {
             case .silence: return "admins may silence members, and the owner may change roles"
             case .ban: return "the owner may ban any other user, and admins may ban members"
+            case .edit(let edit) where edit.isOnlyExpiry:
+                return
+                    "admins of a group may set the expiry, and those who may write in a direct chat"
             case .edit, .createInvite, .revokeInvite, .unban:
                 return "only admins of a group may do this"
             case .join: return nil

@@ -154,18 +154,26 @@ extension ChatEntry: ByteCodable {
     /// The zeros after the text of a message that has nothing else.
     static let emptyFieldsBytes = 14
 
+    /// Nil unless `bytes` begin like the content of a message with an id and a text. They may end
+    /// before the text does.
+    @inline(__always)
+    static func messageText(in bytes: UnsafeRawBufferPointer) -> Range<Int>? {
+        guard bytes.count >= textOffset, isMessage(bytes), bytes[kindOffset + 1] == 1,
+            bytes[textOffset - 5] == 1
+        else { return nil }
+        let count = bytes.loadUnaligned(fromByteOffset: textOffset - 4, as: UInt32.self)
+        return textOffset..<textOffset + Int(UInt32(littleEndian: count))
+    }
+
     /// Nil unless `bytes`, which may be anything, begin with the content of a message that has only
     /// a text. It may also have the source of an import, which neither readers nor digests see.
     static func plainMessage(in bytes: UnsafeRawBufferPointer) -> (text: Range<Int>, end: Int)? {
         func number(at offset: Int) -> Int {
             Int(UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self)))
         }
-        guard bytes.count >= textOffset, isMessage(bytes), bytes[kindOffset + 1] == 1,
-            bytes[textOffset - 5] == 1
-        else { return nil }
+        guard let text = messageText(in: bytes) else { return nil }
         // After the text: a flag for `replyTo`, counts of mentions, attachments and users, and a
         // flag for `role`. Then perhaps a count of details, and each with its tag.
-        let text = textOffset..<textOffset + number(at: textOffset - 4)
         let (fields, details) = (text.upperBound, text.upperBound + emptyFieldsBytes)
         guard details <= bytes.count, bytes[fields] | bytes[details - 1] == 0,
             number(at: fields + 1) | number(at: fields + 5) == 0

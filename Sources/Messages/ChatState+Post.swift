@@ -119,7 +119,8 @@ extension ChatState {
             to: members.count <= Self.recipientsMembersMaximum ? readers : [])
     }
 
-    /// The refusal of the post's id, or the answer to a repeat. Nil for a new id.
+    /// The refusal of the post's id, or the answer to a repeat. Nil for a new id, unless the post
+    /// may only be a repeat.
     @inline(__always)
     func outcome(ofIDIn post: Post, at now: WallTime, knowing findings: Findings) -> MessageOutcome?
     {
@@ -131,7 +132,8 @@ extension ChatState {
             if let original = findings.original ?? original(of: post) { return answer(original) }
         default: break
         }
-        return refusal.map { .refused($0) }
+        if let refusal { return .refused(refusal) }
+        return post.extras?.unseenAttachment.map { .refused(.attachmentUnseen($0)) }
     }
 
     /// Whether the message that the post follows is not in the chat, and could still be added.

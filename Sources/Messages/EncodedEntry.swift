@@ -53,8 +53,10 @@ extension EncodedEntry: ByteCodable {
             content = try reader.readRaw(end)
         } else {
             var ahead = reader
-            if case nil = try PlainReply(contentFrom: &ahead) {
-                ahead = reader
+            if let reply = reader.withRest(PlainReply.Layout.init) {
+                try ahead.skip(reply.streakOffset)
+                _ = try ReplyStreak(from: &ahead)
+            } else {
                 _ = try ChatEntry(contentFrom: &ahead)
             }
             content = try reader.readRaw(ahead.offset - reader.offset)

@@ -41,6 +41,8 @@ public enum EntryDetail: Hashable, Sendable {
 
 extension EntryDetail: ByteCodable {
     static var sourceTag: UInt8 { 7 }
+    static var threadTag: UInt8 { 98 }
+    static var streakTag: UInt8 { 100 }
 
     var tag: UInt8 {
         switch self {
@@ -54,9 +56,9 @@ extension EntryDetail: ByteCodable {
         case .source: Self.sourceTag
         case .replaces: 96
         case .by: 97
-        case .thread: 98
+        case .thread: Self.threadTag
         case .ciphertext: 99
-        case .streak: 100
+        case .streak: Self.streakTag
         case .lifetime: 101
         case .expired: 102
         case .replies: 103
@@ -100,9 +102,9 @@ extension EntryDetail: ByteCodable {
         case Self.sourceTag: self = .source(try reader.readCounted())
         case 96: self = .replaces(try reader.read())
         case 97: self = .by(try reader.read())
-        case 98: self = .thread(try reader.read())
+        case Self.threadTag: self = .thread(try reader.read())
         case 99: self = .ciphertext(try reader.read())
-        case 100: self = .streak(try reader.read())
+        case Self.streakTag: self = .streak(try reader.read())
         case 101: self = .lifetime(try reader.read())
         case 102: self = .expired
         case 103: self = .replies(try reader.read())

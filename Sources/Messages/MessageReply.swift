@@ -72,10 +72,12 @@ public enum MessageRefusal: Hashable, Error {
     /// It ends after the attachment.
     case chunkTooLong
     case chunkTooShort
-    /// Since format 3, like `wrongEpoch`.
+    /// Since format 3, like the next two.
     case tooManyReplies
     /// A commit names another epoch than this one.
     case wrongEpoch(commitsCount: UInt64)
+    /// Of a new message with `MessageExtras.unseenAttachment`.
+    case attachmentUnseen(AttachmentID)
 }
 
 extension MessageReply: ByteCodable {
@@ -173,6 +175,7 @@ extension MessageRefusal: ByteCodable {
         case .tooSoon(let milliseconds): writer.write(tag: 66, milliseconds)
         case .tooManyReplies: writer.write(tag: 96)
         case .wrongEpoch(let count): writer.write(tag: 97, count)
+        case .attachmentUnseen(let id): writer.write(tag: 98, id)
         }
     }
 
@@ -203,6 +206,7 @@ extension MessageRefusal: ByteCodable {
         case 66: self = .tooSoon(afterMilliseconds: try reader.read())
         case 96: self = .tooManyReplies
         case 97: self = .wrongEpoch(commitsCount: try reader.read())
+        case 98: self = .attachmentUnseen(try reader.read())
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

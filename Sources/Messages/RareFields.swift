@@ -4,8 +4,8 @@ internal import Base
 struct RareFields: Sendable {
     var lastReply: LastReply?
     var commits = Commits()
-    /// Of the messages that will expire, and are pinned or count as mentions. It can have further
-    /// messages until the next seal.
+    /// Of the messages that will expire, and count as mentions. It can have further messages
+    /// until the next seal.
     var lifetimes = SortedMap<SequenceNumber, Lifetime>()
 
     init() {}
@@ -35,12 +35,12 @@ extension ChatState {
         }
     }
 
-    /// The message at `seq` was pinned, or mentions somebody.
+    /// The message at `seq` mentions somebody.
     mutating func note(_ lifetime: Lifetime?, of seq: SequenceNumber, _ expiry: Expiry) {
         if let lifetime, expiry.end(of: lifetime) != nil { rare.lifetimes[seq] = lifetime }
     }
 
-    /// Those of some pins or mentions that are not known to have expired. It reads no entry.
+    /// Those of some mentions that are not known to have expired. It reads no entry.
     func unexpired(_ messages: [SequenceNumber], _ expiry: Expiry) -> [SequenceNumber] {
         guard let lifetimes = storedRare.first?.lifetimes else { return messages }
         return messages.filter { !expiry.hasEnded(lifetimes[$0]) }

@@ -43,6 +43,13 @@ struct MessageFormTests {
         #expect(reply.extras?.ciphertext?.bytes.array == [0xFB, 0xFF])
     }
 
+    @Test func `a commit welcomes 32 devices of a user at most`() throws {
+        let sizes = [Int](repeating: 1, count: 32)
+        try roundTrip(MessageDraft.self, commit(welcomes: sizes))
+        #expect(
+            refusal(MessageDraft.self, commit(welcomes: sizes + [1])) == "invalid_field welcomes")
+    }
+
     @Test func `entries keep their fields, and a preview has no ciphertext`() throws {
         var entry = EntryFrame(
             chat: ChatID(1), seq: SequenceNumber(5), ord: 4, time: WallTime(milliseconds: 3),

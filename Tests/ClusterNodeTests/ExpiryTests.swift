@@ -99,6 +99,14 @@ struct ExpiryTests {
         #expect(try scene.isShown() && scene.isStored)
     }
 
+    @Test func `a leader whose clock is behind hides on time`() throws {
+        var scene = try ExpiryScene(lasting: 2)
+        let leader = try #require(scene.cluster.leader(of: scene.cluster.group(of: scene.chat)))
+        scene.cluster.nodes[leader].wallOffset = -4_000
+        scene.cluster.tend(seconds: 3)
+        #expect(try !scene.isShown())
+    }
+
     @Test func `after all clocks jump, purges wait for the clocks or the operator`() throws {
         var scene = try ExpiryScene(lasting: 600)
         for node in 0..<3 {

@@ -83,7 +83,11 @@ struct FormatThirdTests {
             cases: "answer", answers + FormatValues.presentAnswers + [FormatValues.welcomes])
         try recording.add(cases: "accountChange", FormatValues.pushChanges)
         try recording.add(
-            cases: "refusal", [MessageRefusal.tooManyReplies, .wrongEpoch(commitsCount: 70)])
+            cases: "refusal",
+            [
+                MessageRefusal.tooManyReplies, .wrongEpoch(commitsCount: 70),
+                .attachmentUnseen(FormatValues.attachment),
+            ])
         try recording.compare(with: "cases.txt", of: .third)
     }
 

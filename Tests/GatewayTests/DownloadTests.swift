@@ -21,6 +21,8 @@ struct DownloadTests {
     private var index: UInt64 = 0
     /// Whether the groups' leaders are programs of format 2.
     private var hasOlderLeaders = false
+    /// Replaces the answers about the expiry of files.
+    private var expiryAnswer: ClusterResponse?
 
     init() {
         for group in Self.partitions.messageGroups {
@@ -95,6 +97,7 @@ struct DownloadTests {
         if hasOlderLeaders, case .attachment(.isShown) = query {
             return .page(.refused(.undecodable))
         }
+        if let expiryAnswer, case .attachment(.isUnexpired) = query { return expiryAnswer }
         let machine = try #require(machines[Self.partitions.group(of: chat)])
         return .page(try MessageAnswer(decoding: machine.answer(query.encoded())))
     }
@@ -104,8 +107,14 @@ struct DownloadTests {
         try rig.request(
             .get, "/v1/attachments/\(Self.file.text)", token: Rig.token(UserID(user)),
             on: connection)
+        return try finishCall(on: connection)
+    }
+
+    private mutating func finishCall(on connection: ConnectionID) throws -> (
+        status: Int?, requestsCount: Int
+    ) {
         var count = 0
-        while let request = rig.asked.first?.question {
+        while count < 1_000, let request = rig.asked.first?.question {
             count += 1
             rig.answer(try response(to: request))
         }
@@ -123,6 +132,27 @@ struct DownloadTests {
                 zip(counts, earlier ?? counts).allSatisfy { $0 <= 2 * $1 && $0 <= 4 }, "\(counts)")
             earlier = counts
         }
+    }
+
+    @Test mutating func `by the owner need the chat's group, unless that knows no expiry`() throws {
+        send(to: 1...1)
+        expiryAnswer = .failed(.noQuorum)
+        #expect(try download(by: Self.owner.rawValue).status == 503)
+        expiryAnswer = .page(.refused(.undecodable))
+        #expect(try download(by: Self.owner.rawValue).status == 200)
+    }
+
+    /// All commands time out here.
+    @Test(arguments: [500, 1_001] as [UInt64])
+    mutating func `end a message whose hold of the file fails`(sender: UInt64) throws {
+        send(to: 1...1)
+        let (id, connection) = (ClientMessageID(time: rig.now.wall, random: (8, 9)), rig.connect())
+        let body = #"{"client_id":"\#(id)","text":"a","attachments":["\#(Self.file.text)"]}"#
+        try rig.request(
+            .post, "/v1/chats/1/messages", body: body, token: Rig.token(UserID(sender)),
+            on: connection)
+        let call = try finishCall(on: connection)
+        #expect(call.status == 504 && call.requestsCount <= 4)
     }
 
     @Test mutating func `follow the edits of a message, for those who can read it`() throws {

@@ -112,6 +112,16 @@ struct PresentStateTests {
         #expect(pushes.suffix(2) == [push, "5 lasts 3600"])
     }
 
+    @Test(arguments: [(2, -600_000), (0, 2_000)] as [(Int, Int64)])
+    mutating func `a push expires by the later of two clocks`(seconds: Int, offset: Int64) throws {
+        let pushes = try resumed {
+            $0.deliverExpiring(from: 4)
+            $0.rig.pass(.seconds(seconds))
+            $0.rig.gateway.clockOffsetMilliseconds = offset
+        }
+        #expect(pushes.suffix(2) == ["4 gap 4", "5 lasts 3600"])
+    }
+
     @Test mutating func `a repeated poll has a gap in place of an expired text`() throws {
         let welcome = try body(on: try call("/v1/poll", .post, body: #"{"op":"hello"}"#))
         let session = try #require(JSONValue.parse(welcome)["session"]?.string)

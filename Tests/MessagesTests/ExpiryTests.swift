@@ -182,16 +182,54 @@ struct ExpiryTests {
         #expect(group.machine.expiredFiles?.unused.claims == [claim])
     }
 
-    @Test func `give their pins' places to other messages`() throws {
+    @Test func `keep their files hidden when they are deleted, also without the retention`() throws
+    {
+        var group = try TestGroup.current()
+        _ = try group.send(MessageBody(text: "ferry", attachments: [Self.file.text]), nil, by: 1)
+        group.setRetention(seconds: 60)
+        group.wait(seconds: 60)
+        #expect(try group.amend(2, .delete, by: 1).seq == 3)
+        group.setRetention(seconds: 0)
+        try group.restart(isSealed: false)
+        let place = AttachmentPlace.messages(of: TestGroup.chat)
+        let forOwner = try group.ask(.attachment(.isUnexpired(Self.file, in: [place])))
+        #expect(try !showsFile(group) && forOwner == .attachment(.notShown(elsewhere: [])))
+        try group.purge()
+        #expect(group.machine.expiredFiles?.listed == [AttachmentClaim(Self.file, for: place)])
+    }
+
+    @Test func `can be repeated when their file is gone, but not sent anew`() throws {
         var group = try TestGroup.current()
         try group.setExpiry(seconds: 60)
+        let (body, id) = (
+            MessageBody(text: "ferry", attachments: [Self.file.text]), group.freshID()
+        )
+        _ = try group.send(body, nil, by: 1, id: id)
+        group.wait(seconds: 60)
+        var extras = MessageExtras()
+        extras.unseenAttachment = Self.file
+        for _ in 1...2 {
+            #expect(try group.send(body, extras, by: 1, id: id).posted?.isDuplicate == true)
+            #expect(try group.send(body, extras, by: 1) == .refused(.attachmentUnseen(Self.file)))
+            try group.purge()
+        }
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `give their pins' places to other messages`(isRetained: Bool, isSealed: Bool) throws {
+        var group = try isRetained ? TestGroup(users: [1, 2]) : TestGroup.current()
+        if !isRetained { try group.setExpiry(seconds: 60) }
         for _ in 0..<Amendment.pinsMaximum {
             _ = try group.amend(try group.post(by: 1).seq, .pin(isOn: true), by: 1)
+        }
+        if isRetained {
+            group = TestGroup(upgrading: group)
+            group.setRetention(seconds: 60)
         }
         group.wait(seconds: 59)
         let seq = try group.post(by: 1).seq
         #expect(try group.amend(seq, .pin(isOn: true), by: 1) == .refused(.tooManyPins))
-        try group.restart(isSealed: true)
+        try group.restart(isSealed: isSealed)
         group.wait(seconds: 1)
         #expect(try group.amend(seq, .pin(isOn: true), by: 1).seq == seq + 1)
         try group.restart(isSealed: false)

@@ -122,6 +122,41 @@ struct ThreadTests {
         #expect(try group.post("reply", by: 2, id: id) == .refused(.clientIDConflict))
     }
 
+    @Test func `have room again when expired replies are purged`() throws {
+        var group = try TestGroup.current()
+        _ = try group.post(by: 1)
+        try group.setExpiry(seconds: 60)
+        _ = try group.reply(to: 2, by: 3)
+        try group.setExpiry(seconds: 0)
+        for _ in 1..<Replies.countMaximum { _ = try group.reply(to: 2, by: 2) }
+        #expect(try group.reply(to: 2, by: 1) == .refused(.tooManyReplies))
+        group.wait(seconds: 60)
+        try group.purge()
+        let last = SequenceNumber(try group.reply(to: 2, by: 1).seq)
+        #expect(try group.reply(to: 2, by: 1) == .refused(.tooManyReplies))
+        let all = Replies(count: 50_000, last: last, users: [UserID(2), UserID(1)])
+        #expect(try group.shownEntry(2).shownReplies == all)
+    }
+
+    @Test(arguments: [false, true])
+    func `take damaged bytes of a reply only if they decode`(isImported: Bool) throws {
+        var group = try TestGroup.current()
+        _ = try [group.post(by: 1), group.reply(to: 2, by: 2)]
+        var reply = try group.shownEntry(3)
+        if isImported { reply.details.insert(.source("7"), at: 1) }
+        #expect(EncodedEntry(reply).plainReply?.text == "reply")
+        let whole = reply.encoded().array
+        for place in whole.indices {
+            var flipped = whole
+            flipped[place] ^= 0x81
+            for bytes in [Bytes(flipped), Bytes(Array(whole[..<place]))] {
+                #expect(
+                    (try? EncodedEntry(decoding: bytes))?.decoded
+                        == (try? ChatEntry(decoding: bytes)))
+            }
+        }
+    }
+
     @Test func `ring for their authors and for those who are mentioned`() throws {
         var group = try TestGroup.current(users: [1, 2, 3, 4, 5])
         _ = try [group.post(by: 1), group.reply(to: 2, by: 2)]

@@ -18,7 +18,7 @@ from typing import Any
 import monitored
 import nodes
 from monitored import attempts
-from people import Device, Person
+from people import Device, Person, server_key
 
 OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE")
 # All that should expire has this word.
@@ -72,7 +72,7 @@ class Cluster(monitored.Cluster):
         """Returns when no disk has the secret."""
         next_order = 0.0
         for _ in attempts("clean disks"):
-            # After a stall a node takes its peers' clocks for late, and a purge stops short.
+            # On slow links a node takes its peers' clocks for late, and a purge stops short.
             if time.monotonic() >= next_order:
                 self.order("storage", "purge")
                 next_order = time.monotonic() + 20
@@ -270,6 +270,23 @@ class Retention(Scene):
         wait_until("the later messages", lambda: len(self.ben.found(KEPT)) == 2)
         wait_until("the end of the retention", lambda: '"expires"' not in self.pages())
         self.assert_hidden()
+
+    def test_an_import_can_be_repeated_after_its_file_has_expired(self) -> None:
+        cluster = self.enterContext(Cluster())
+        cluster.start()
+        anna, key = Person(cluster, "anna"), server_key(cluster, "import")
+        chat, file = anna.group(), anna.upload(FILE)
+        entry = {"kind": "message", "time": time.time_ns() // 10**6, "from": anna.id, "text": "a"}
+
+        def load(*sources: str) -> list[Any]:
+            body = {"entries": [entry | {"source": one, "attachments": [file]} for one in sources]}
+            answer = key.call("POST", f"/v1/chats/{chat}/import", body)
+            return [one.get("seq") or one["error"]["field"] for one in answer["entries"]]
+
+        self.assertEqual(load("first"), [2])
+        cluster.retain(1)
+        wait_until("the expiry", lambda: anna.download(file)[0] == 404)
+        self.assertEqual(load("first", "second"), [2, "attachments"])
 
     def assert_new_fields_are_refused(self) -> None:
         chat = f"/v1/chats/{self.chats[0]}"

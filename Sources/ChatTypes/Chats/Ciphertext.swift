@@ -45,6 +45,9 @@ public struct CommitWelcome: Hashable, Sendable, ByteCodable {
     /// Both limits count for all welcomes of a commit together.
     public static let recipientsMaximum: Int = 1_000
     public static let totalBytesMaximum: Int = 256 << 10
+    /// Of one user in a commit, and as many as she can have. Invented devices would displace her
+    /// earlier welcomes.
+    public static let userDevicesMaximum: Int = 32
 
     public var bytes: Bytes
     public var recipients: [Recipient]

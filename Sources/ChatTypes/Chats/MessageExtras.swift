@@ -27,10 +27,13 @@ public struct MessageExtras: Hashable, Sendable {
     public var thread: SequenceNumber?
     /// Stands in place of the text, `type` and `data` in a sealed chat.
     public var ciphertext: Ciphertext?
+    /// An attachment that the sender cannot see, as the gateway has found. The chat then refuses
+    /// the message unless it is a repeat.
+    public var unseenAttachment: AttachmentID?
 
     public var needsThirdFormat: Bool {
         !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty || thread != nil
-            || ciphertext != nil
+            || ciphertext != nil || unseenAttachment != nil
     }
 
     public init(amendment: Amendment? = nil, type: Bytes? = nil, data: Bytes? = nil) {
@@ -44,11 +47,15 @@ public struct MessageExtras: Hashable, Sendable {
 extension MessageExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(addition: thread)
-        writer.write(amendment, type, data)
+        writer.write(optional: amendment)
+        writer.write(addition: unseenAttachment)
+        writer.write(type, data)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         thread = try reader.readAddition()
-        (amendment, type, data) = try reader.readFields()
+        amendment = try reader.readOptional()
+        unseenAttachment = try reader.readAddition()
+        (type, data) = try reader.readFields()
     }
 }

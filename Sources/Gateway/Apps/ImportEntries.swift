@@ -19,7 +19,7 @@ struct ImportEntries: Operation {
     private var batch: EntryImport
     private let limits: MachineLimits
     private var needsFormerMembers: Bool
-    /// Those that are not held yet.
+    /// For each entry, up to the last one whose attachments are not held yet.
     private var claims: [AttachmentClaims] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -52,6 +52,7 @@ struct ImportEntries: Operation {
                 "is not known until the cluster's upgrade is finished")
         }
         claims = try Self.claims(of: batch)
+        dropHeldClaims()
         guard batch.encoded().count <= Self.batchBytesMaximum else {
             let limit = ReachedLimit(of: .request, Self.batchBytesMaximum, "bytes of entries")
             throw ErrorReport(.tooLarge, "entries: \(limit); send fewer")
@@ -66,7 +67,10 @@ struct ImportEntries: Operation {
         guard !batch.isDryRun else { return [] }
         let place = AttachmentPlace.messages(of: batch.chat)
         return batch.entries.map { AttachmentClaims($0.body.attachments, for: place, by: $0.from) }
-            .filter { !$0.isDone }
+    }
+
+    private mutating func dropHeldClaims() {
+        while claims.last?.isDone == true { claims.removeLast() }
     }
 
     func start() -> Step {
@@ -84,8 +88,9 @@ struct ImportEntries: Operation {
             return start()
         }
         guard let last = claims.indices.last else { return end(with: answer) }
-        if let step = claims[last].next(answer) { return step }
-        claims.removeLast()
+        if let step = claims[last].next(answer), claims[last].unseen == nil { return step }
+        batch.entries[last].extras.unseenAttachment = claims.removeLast().unseen
+        dropHeldClaims()
         return start()
     }
 

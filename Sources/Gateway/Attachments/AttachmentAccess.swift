@@ -52,11 +52,8 @@ struct AttachmentAccess: Sendable {
         guard let upload else { return described(answer) }
         switch (asked, answer) {
         case (.expiry, .page(.attachment(.notShown(let others)))): return askExpiry(in: others)
-        // Also if a chat's group fails, or its program knows no expiry.
-        case (.expiry, _):
-            // The caller also passes on the failure of its next step. That must not grant again.
-            asked = .description
-            return .granted(upload)
+        // The group's program knows no expiry.
+        case (.expiry, .page(.refused(.undecodable))): return .granted(upload)
         case (.partitions, .found(.chatList(let list))): keepPlaces(in: list.partitions)
         // The chats can answer without the membership group.
         case (.partitions, _): break

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import Messages
 
@@ -8,6 +9,8 @@ struct AttachmentClaims: Sendable {
     private let user: UserID
     private let place: AttachmentPlace
     private var left: [AttachmentAccess]
+    /// The attachment for which `next` has refused the call.
+    private(set) var unseen: AttachmentID?
 
     init(_ ids: [String], for place: AttachmentPlace, by user: UserID) {
         self.user = user
@@ -31,33 +34,51 @@ struct AttachmentClaims: Sendable {
         case .message(.marked):
             left.removeFirst()
             return start()
-        case .message(.refused(.attachmentMissing)): return refusal
+        case .message(.refused(.attachmentMissing)): return refuse()
         default: break
         }
         switch left[0].next(answer) {
         case .ask(let question): return .ask(question)
         case .granted(let upload):
             // A picture is public, which only the owner may decide.
-            guard !place.isPicture || upload.owner == user else { return refusal }
+            guard !place.isPicture || upload.owner == user else { return refuse() }
             return .hold(AttachmentClaim(left[0].id, for: place))
-        case .denied: return refusal
+        case .denied: return refuse()
         case .failed: return .end(.refused(ErrorReport(answer)))
         }
     }
 
-    private var refusal: Step {
-        let (field, whose) =
-            place.isPicture ? ("avatar", "of this user") : ("attachments", "that this user can see")
-        return .end(
-            .refused(.invalidField(field, "\(left[0].id.text) is no complete upload \(whose)")))
+    private mutating func refuse() -> Step {
+        let id = left[0].id
+        unseen = id
+        let report: ErrorReport =
+            place.isPicture
+            ? .invalidField("avatar", "\(id.text) is no complete upload of this user")
+            : ErrorReport(MessageRefusal.attachmentUnseen(id))
+        return .end(.refused(report))
     }
 }
 
 /// A message or an edit with attachments.
 struct PostWithAttachments: RunningOperation {
-    let post: Post
-    var claims: AttachmentClaims
+    private var post: Post
+    private let format: ClusterFormat
+    private(set) var claims: AttachmentClaims
+
+    init(_ post: Post, in format: ClusterFormat) {
+        (self.post, self.format) = (post, format)
+        claims = AttachmentClaims(
+            post.body.attachments, for: .messages(of: post.chat), by: post.sender)
+    }
 
     func start() -> Step { claims.start() ?? .postHeld(post, []) }
-    mutating func next(_ answer: ClusterResponse) -> Step? { claims.next(answer) ?? start() }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        let step = claims.next(answer) ?? start()
+        guard let unseen = claims.unseen, format >= .third else { return step }
+        // A repeat gets its first answer, also after its file has expired or was deleted.
+        post.extras = post.extras ?? MessageExtras()
+        post.extras?.unseenAttachment = unseen
+        return .postHeld(post, [])
+    }
 }

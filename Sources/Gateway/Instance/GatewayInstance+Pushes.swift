@@ -76,7 +76,7 @@ extension GatewayInstance {
     mutating func sendNow(
         _ push: ClientSession.Push, _ number: UInt64, to connection: ConnectionID
     ) {
-        if let gap = push.replacement(at: now.wall) { return sendNow(gap, number, to: connection) }
+        if let gap = push.replacement(at: pushTime) { return sendNow(gap, number, to: connection) }
         switch push {
         case .entry(_, _, let tail), .described(_, _, let tail, _):
             if PollTable.owns(connection), let entry = push.pushedEntry {

@@ -44,6 +44,7 @@ struct PostMessage: Operation {
 }
 
 /// A message or an edit with mentions. They do not count for those who have blocked the sender.
+/// Since format 3.
 struct PostWithMentions: RunningOperation {
     private var post: Post
     /// The steps after the look-up.
@@ -70,17 +71,8 @@ struct PostWithMentions: RunningOperation {
             post.extras = post.extras ?? MessageExtras()
             post.extras?.blockers = blockers
         }
-        rest = PostWithAttachments(post)
+        rest = PostWithAttachments(post, in: .third)
         return rest?.start()
-    }
-}
-
-extension PostWithAttachments {
-    init(_ post: Post) {
-        let place = AttachmentPlace.messages(of: post.chat)
-        self.init(
-            post: post, claims: AttachmentClaims(post.body.attachments, for: place, by: post.sender)
-        )
     }
 }
 

@@ -112,8 +112,8 @@ extension GatewayInstance {
         let woken = polls.woken
         (polls.replaced, polls.woken) = ([], [])
         for connection in woken {
-            let state = connections[connection]
-            if let answer = polls.sessions[connection]?.takeAnswer(of: state, at: now.wall) {
+            let (state, time) = (connections[connection], pushTime)
+            if let answer = polls.sessions[connection]?.takeAnswer(of: state, at: time) {
                 polls.deadlines.cancel(connection)
                 answers.append(answer)
             }

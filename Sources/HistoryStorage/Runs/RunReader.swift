@@ -34,15 +34,20 @@ struct RunReader: Sendable {
     /// The chunks of the block with the entry.
     ///
     /// - Parameter runs: the first one that covers a seal is read.
+    /// - Parameter last: the entry that the same reading found before, with a seal of its run. The
+    ///   search for an earlier entry of that chat begins there.
     mutating func chunks(
-        at place: SealedPlace, in runs: [Run], cluster: UInt64, from files: some RunFiles
+        at place: SealedPlace, after last: inout SealedPlace?, in runs: [Run], cluster: UInt64,
+        from files: some RunFiles
     ) throws(Failure) -> [EntryChunk] {
         var seal = place.seal
+        if let last, last.chat == place.chat, place.seq <= last.seq { seal = min(seal, last.seal) }
         while let run = runs.first(where: { $0.name.seals.contains(seal) }) {
             do throws(RunDamage) {
                 let directory = try directory(of: run, cluster: cluster, from: files)
                 let block = try block(at: place, in: directory, from: files)
                 if block.first <= place.seq {
+                    last = SealedPlace(chat: place.chat, seq: place.seq, seal: seal)
                     return try directory.file.chunks(
                         of: block, in: try directory.file.read(block.range, from: files))
                 }

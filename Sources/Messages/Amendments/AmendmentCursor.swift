@@ -99,11 +99,14 @@ struct AmendmentCursor {
     {
         var (copies, last) = ([EncodedEntry](), UInt64(0))
         let sealedHead = history.sealedEnd.head
-        for reply in replies where reply.seq <= sealedHead && reply.bundle != last {
+        copies.reserveCapacity(replies.count)
+        // The newest first, since each run names only the one before.
+        for reply in replies.reversed() where reply.seq <= sealedHead && reply.bundle != last {
             last = reply.bundle
             let place = NodePlace(number: last, level: ReplyCopies.level)
-            copies += try read(at: place, load, as: ReplyCopies.unpack) ?? []
+            copies += (try read(at: place, load, as: ReplyCopies.unpack) ?? []).reversed()
         }
+        copies.reverse()
         return copies
     }
 

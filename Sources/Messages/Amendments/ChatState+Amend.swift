@@ -162,8 +162,18 @@ extension ChatState {
         case .pin(let isOn):
             if isOn, amending.isThirdFormat, rules.erased[author] != nil { return unchanged }
             guard pins.contains(amendment.target) != isOn else { return unchanged }
-            let isFull = unexpired(pins, rules.expiry).count >= Amendment.pinsMaximum
+            let isFull = keptPins(for: amending, rules.expiry).count >= Amendment.pinsMaximum
             return isOn && isFull ? .refused(.tooManyPins) : nil
+        }
+    }
+
+    /// Pins of expired messages give way only when there is no room, since a retention can be
+    /// undone.
+    private func keptPins(for amending: Amending, _ expiry: Expiry) -> [SequenceNumber] {
+        guard pins.count >= Amendment.pinsMaximum, expiry.isUsed else { return pins }
+        return pins.filter { seq in
+            amending.sealed.index?.expiredPins.contains(seq) != true
+                && !expiry.hasEnded(openTarget(at: seq)?.facts?.lifetime)
         }
     }
 
@@ -215,9 +225,7 @@ extension ChatState {
         entry.details[0] = .amendment(amending.amendment)
         let lifetime = amending.facts?.lifetime
         if entry.kind == .edit, !isPlanted(.editOutlivesMessage) { entry.setLifetime(lifetime) }
-        if entry.kind == .pin, pins.count >= Amendment.pinsMaximum {
-            pins = unexpired(pins, expiry)
-        }
+        if amending.amendment.action == .pin(isOn: true) { pins = keptPins(for: amending, expiry) }
         entries.beginTree()
         append(entry)
         if let record = entries.amendments.last { summary.follow(record) }
@@ -232,9 +240,7 @@ extension ChatState {
             if let first = amending.facts?.thread {
                 removeReply(target, from: first, knowing: sealed)
             }
-        case .pin(isOn: true):
-            authors.note(target, by: author)
-            note(lifetime, of: target, expiry)
+        case .pin(isOn: true): authors.note(target, by: author)
         case .pin, .react: break
         }
     }

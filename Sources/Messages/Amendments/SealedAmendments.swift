@@ -14,6 +14,8 @@ struct SealedAmendments: Hashable, Sendable {
     /// Of the message, for an edit that replaces only one of the two fields.
     var mentions: [UserID] = []
     var mentionsAll = false
+    /// For a pin in a chat that has no room for it: the pinned messages that have expired.
+    var expiredPins: [SequenceNumber] = []
 
     struct Recorded: Hashable, Sendable {
         let target: SequenceNumber
@@ -39,7 +41,9 @@ extension SealedAmendments: ByteCodable {
             nodes[place]?.encode(at: place.level, into: &writer)
         }
         writer.writeList(recorded) { $0.write($1.target, $1.summary) }
-        writer.write(mentions, mentionsAll)
+        writer.write(list: mentions)
+        writer.write(addition: expiredPins.isEmpty ? nil : expiredPins)
+        writer.write(mentionsAll)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -52,7 +56,9 @@ extension SealedAmendments: ByteCodable {
         recorded = try reader.readList { (reader) throws(DecodeFailure) in
             Recorded(target: try reader.read(), summary: try reader.read())
         }
-        (mentions, mentionsAll) = try reader.readFields()
+        mentions = try reader.readList()
+        expiredPins = try reader.readAddition() ?? []
+        mentionsAll = try reader.readBool()
     }
 }
 
@@ -70,6 +76,8 @@ struct AmendmentLookup: Sendable {
     var needsMentions = false
     /// Whether it also changes the threads in which its targets are replies.
     var needsThreads = false
+    /// The pinned messages of which the command must know whether they have expired.
+    var pins: [SequenceNumber] = []
 
     /// - Parameter isOpen: whether the newest log of `history` is the open one.
     init(of targets: [SequenceNumber], in history: ChatHistory, isOpen: Bool) {
@@ -80,7 +88,9 @@ struct AmendmentLookup: Sendable {
     }
 
     var isNeeded: Bool {
-        !targets.isEmpty && (sealed.amendments.count > 0 || needsMentions && sealed.head > .zero)
+        let needsEntries = needsMentions || !pins.isEmpty
+        return !targets.isEmpty
+            && (sealed.amendments.count > 0 || needsEntries && sealed.head > .zero)
     }
 
     /// Nil if the open log has everything.
@@ -88,10 +98,13 @@ struct AmendmentLookup: Sendable {
         var (found, bytes) = (SealedAmendments(), 0)
         var cursor = AmendmentCursor(history)
         var records = RecordCursor(history, asOf: sealed.amendments)
+        var entries = EntryCursor(history)
+        for seq in pins where try entries.entry(at: seq, load).isExpired {
+            found.expiredPins.append(seq)
+        }
         for target in targets where target > .zero && bytes < Self.bytesMaximum {
             let isInTree = try addPath(to: target, to: &found, counting: &bytes, &cursor, load)
             guard target <= sealed.head else { continue }
-            var entries = EntryCursor(history)
             // The open log has the path to the thread of each open reply.
             if needsThreads, let first = try entries.entry(at: target, load).thread {
                 _ = try addPath(to: first, to: &found, counting: &bytes, &cursor, load)

@@ -66,6 +66,14 @@ struct AttachmentUses: Sendable {
         undatedCount -= 1
     }
 
+    /// Makes the expiry of a message final, whatever the clocks and the retention say later.
+    /// Returns false if the message has not expired, or has no attachments.
+    mutating func confirmExpiry(of seq: SequenceNumber, in chat: ChatID, _ expiry: Expiry) -> Bool {
+        guard expiry.hasEnded(messages[chat]?[seq]?.lifetime) else { return false }
+        messages.update(chat) { $0[seq]?.lifetime?.end = .zero }
+        return true
+    }
+
     /// Returns the claims for which no message remains.
     mutating func removeAll(where isOver: (Lifetime) -> Bool) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []

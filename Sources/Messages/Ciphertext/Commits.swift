@@ -11,7 +11,8 @@ struct Commits: Sendable {
     /// For a device. The newest welcome may be of a commit that clients pass over as invalid.
     private static let deviceWelcomesMaximum = 3
     /// For a member. This group does not know which devices exist.
-    private static let userWelcomesMaximum = 128
+    private static let userWelcomesMaximum =
+        (deviceWelcomesMaximum + 1) * CommitWelcome.userDevicesMaximum
 
     private(set) var count: UInt64 = 0
     /// Of members, the oldest first.

@@ -21,7 +21,12 @@ extension MessageMachine {
             if let lifetime = entry.storedLifetime { noteEnd(of: lifetime) }
             noteUses(of: entry, in: chat, lasting: entry.lifetime)
         case .delete?:
-            uses.remove(target, in: chat)
+            // Without their message, expired files would be ordinary uploads again.
+            if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
+                chats.erasures.schedule.note(end: applied.time)
+            } else {
+                uses.remove(target, in: chat)
+            }
             chats.erasures.noteDeletion(of: target, in: chat, at: applied.time)
         case .edit?:
             if entry.editedFields.contains(.attachments) {

@@ -36,6 +36,7 @@ extension ChatState {
         guard imported.time >= .zero else { return .refused(.invalidField("time")) }
         let key = imported.key
         if let seq = found.seq ?? index.position(of: key, in: entries) { return .stored(seq) }
+        if let id = imported.extras.unseenAttachment { return .refused(.attachmentUnseen(id)) }
         guard imported.time >= entries.end.time, imported.time <= now else {
             return .refused(.invalidField("time"))
         }

@@ -113,8 +113,11 @@ extension MessageMachine {
     private func plan(target: SequenceNumber, of post: Post, in lookup: inout Lookup) {
         chats.withChat(post.chat) { state, isOpen -> Void? in
             let sealed = isOpen ? state.entries.base : state.entries.end
+            let needsRoom =
+                post.extras?.amendment?.action == .pin(isOn: true)
+                && state.pins.count >= Amendment.pinsMaximum && chats.expiry.isUsed
             guard target > .zero, post.isByKey || state.memberIndex(of: post.sender) != nil,
-                target <= sealed.head || sealed.amendments.hasTree
+                target <= sealed.head || sealed.amendments.hasTree || needsRoom
             else { return () }
             let history = chats.history(of: state)
             let hasTree = state.isThirdFormat(under: rules) || post.extras?.needsThirdFormat == true
@@ -129,6 +132,7 @@ extension MessageMachine {
             path.needsMentions = !given.isEmpty && given != .anyMentions
             let hasThreads = state.rare.lastReply != nil
             path.needsThreads = hasThreads && post.extras?.amendment?.action == .delete
+            if needsRoom { path.pins = state.pins }
             if hasTree, path.isNeeded { lookup.amendments = [path] }
             return ()
         }

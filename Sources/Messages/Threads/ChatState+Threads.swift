@@ -31,6 +31,9 @@ extension ChatState {
             }
             summary.thread = MessageThread(startedBy: author)
         }
+        if !rules.expiry.horizons.isEmpty, summary.thread?.isFull == true {
+            summary.thread?.removePurged(rules.expiry)
+        }
         guard summary.thread?.isFull == false else { throw .tooManyReplies }
         return OpenThread(first: first, summary: summary, sealed: sealed.index)
     }

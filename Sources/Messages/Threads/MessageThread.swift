@@ -78,6 +78,18 @@ struct MessageThread: Hashable, Sendable {
         authors[author].count -= 1
     }
 
+    /// Makes room in a full thread. It keeps replies that are only hidden, since they may return.
+    mutating func removePurged(_ expiry: Expiry) {
+        // Only used for look-ups.
+        var counts: [UserID: Int] = [:]
+        pieces = pieces.flatMap { piece in
+            let kept = Self.unpack(piece).filter { !expiry.isPurged($0.lifetime) }
+            for reply in kept { counts[reply.author, default: 0] += 1 }
+            return Self.pack(kept)
+        }
+        authors = authors.map { Author(user: $0.user, count: counts[$0.user] ?? 0) }
+    }
+
     // MARK: Reading
 
     /// Nil if no reply is left.

@@ -7,32 +7,37 @@ public struct PlainReply: Sendable {
     /// The first message of its thread, which is also its `reply_to`.
     public let thread: SequenceNumber
 
-    /// Reads what `ChatEntry.encodeContent` writes. For any other entry it returns nil, and leaves
-    /// the reader anywhere.
-    init?(contentFrom reader: inout ByteReader) throws(DecodeFailure) {
-        try reader.skip(ChatEntry.kindOffset)
-        guard try reader.read(ChatEntry.Kind.self) == .message, try reader.readBool() else {
-            return nil
-        }
-        id = try ClientMessageID(from: &reader)
-        guard try reader.readBool() else { return nil }
-        text = try reader.readCounted()
-        guard try reader.readBool() else { return nil }
-        thread = try SequenceNumber(from: &reader)
-        // No mentions, attachments, users or role.
-        guard try reader.read(UInt64.self) == 0,
-            try reader.read(UInt32.self) == ChatEntry.detailsBit,
-            try !reader.readBool()
-        else { return nil }
-        let detailsCount = try reader.read(UInt32.self)
-        guard detailsCount > 0, case .thread(thread) = try EntryDetail(from: &reader) else {
-            return nil
-        }
-        for _ in 1..<detailsCount {
-            switch try EntryDetail(from: &reader) {
-            case .source, .streak: continue
-            default: return nil
+    /// Where the parts of such a reply are, in what `ChatEntry.encodeContent` writes.
+    struct Layout {
+        let text: Range<Int>
+        let thread: SequenceNumber
+        /// Of the `ReplyStreak`, with which the content ends.
+        let streakOffset: Int
+
+        /// Nil unless `bytes`, which may be anything, begin with a plain reply.
+        init?(in bytes: UnsafeRawBufferPointer) {
+            func number<Value: FixedWidthInteger>(_: Value.Type, at offset: Int) -> Value {
+                Value(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: Value.self))
             }
+            guard let text = ChatEntry.messageText(in: bytes) else { return nil }
+            // After the text: `replyTo` with its flag, counts of mentions, attachments and users,
+            // a flag for `role`, and the count of details. These are the thread, perhaps the source
+            // of an import, and the streak.
+            let (fields, details) = (text.upperBound, text.upperBound + 26)
+            var (next, detailsCount): (Int, UInt32) = (details + 9, 2)
+            guard next < bytes.count, bytes[fields] == 1, number(UInt64.self, at: fields + 9) == 0,
+                number(UInt32.self, at: fields + 17) == ChatEntry.detailsBit,
+                bytes[fields + 21] == 0, bytes[details] == EntryDetail.threadTag,
+                number(UInt64.self, at: details + 1) == number(UInt64.self, at: fields + 1)
+            else { return nil }
+            if bytes[next] == EntryDetail.sourceTag, next + 5 <= bytes.count {
+                (next, detailsCount) = (next + 5 + Int(number(UInt32.self, at: next + 1)), 3)
+            }
+            guard next < bytes.count, bytes[next] == EntryDetail.streakTag,
+                number(UInt32.self, at: details - 4) == detailsCount
+            else { return nil }
+            (self.text, streakOffset) = (text, next + 1)
+            thread = SequenceNumber(number(UInt64.self, at: details + 1))
         }
     }
 }
@@ -40,11 +45,9 @@ public struct PlainReply: Sendable {
 extension EncodedEntry {
     /// Nil for all other entries.
     public var plainReply: PlainReply? {
-        do throws(DecodeFailure) {
-            var reader = ByteReader(content)
-            return try PlainReply(contentFrom: &reader)
-        } catch {
-            unreachable("the stored entry \(seq) does not decode: \(error)")
-        }
+        guard let layout = content.withUnsafeBytes(PlainReply.Layout.init) else { return nil }
+        return PlainReply(
+            id: content.withUnsafeBytes(ChatEntry.clientID), text: content.slice(layout.text),
+            thread: layout.thread)
     }
 }

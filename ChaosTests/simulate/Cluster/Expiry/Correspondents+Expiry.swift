@@ -109,9 +109,7 @@ extension Correspondents {
         guard !isFound || answer.response.body == file.content.bytes else {
             throw Violation("FilesAreWhole", "\(file.id) is \(answer.response.body.text ?? "")")
         }
-        // An owner gets her file while the group of its chat fails to say whether it has expired.
         let isOwner = person == message.draft.author
-        if isOwner, isFound, !isCalm { return }
         let call = "\(isOwner ? "the owner's" : "a") download of \(file.id)"
         let duty = try judge(call, isFound ? .show : .hide, message, of: chat, answer.times)
         if duty != .either { count(duty == .show ? .liveFiles : .expiredFiles) }

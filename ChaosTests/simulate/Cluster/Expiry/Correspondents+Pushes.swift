@@ -1,6 +1,5 @@
 import Base
 import ChatWire
-import ClusterNode
 import FaultTesting
 import HTTPWire
 
@@ -11,30 +10,17 @@ struct Poll {
 }
 
 extension Correspondents {
-    /// A gateway's time can step back during a call, when it compares the clocks anew.
-    private static let pushLateMilliseconds: Int64 = 1_000
-
-    /// A gateway judges pushes by the time that it tells its clients. That is behind when the
-    /// peers' frames come late, and just after its clock was set back.
-    private var slowestGatewayTime: WallTime {
-        cluster.nodes.reduce(wall) { slowest, node in
-            let told = node.process.first?.clientTime(at: node.clock.moment(at: cluster.now))
-            return min(slowest, told ?? slowest)
-        }
-    }
-
     mutating func readPushes() throws(Violation) {
         guard let poll else {
             let opened = race([(Request("POST", "/v1/poll", ["op": "hello"]), 0)])[0]
             guard let opened, opened.status == 201 else { return }
             return self.poll = try parse(opened.body)["session"]?.string.map { Poll(session: $0) }
         }
-        let before = slowestGatewayTime
+        let began = wall
         let request = Request("GET", "/v1/poll/\(poll.session)?ack=\(poll.ack)&wait_ms=0")
         guard let response = race([(request, 0)])[0], response.status == 200 else {
             return self.poll = nil
         }
-        let began = min(before, slowestGatewayTime)
         let body = try parse(response.body)
         for frame in body["frames"]?.array ?? [] { try check(push: frame, during: began...wall) }
         if random.chance(0.1), let ack = body["ack"]?.integer { self.poll?.ack = ack }
@@ -51,7 +37,7 @@ extension Correspondents {
         // A push knows only the retention that was in force when it was made.
         let end = message.isSentUnderRetention ? chat.latestEnd(of: message) : message.ownEnd
         let hasContent = frame["text"] != nil || frame["sealed"] != nil
-        guard let end, end.adding(milliseconds: Self.pushLateMilliseconds) <= times.lowerBound
+        guard let end, end.adding(milliseconds: KnownChat.lateMilliseconds) <= times.lowerBound
         else { return count(.liveInPushes, hasContent ? 1 : 0) }
         guard hasContent else { return count(.expiredInPushes, frame["op"] == "gap" ? 1 : 0) }
         throw Violation(

@@ -34,10 +34,12 @@ extension Correspondents {
         try write(draft, to: chat)
     }
 
-    /// Deletions spare messages with files, which their owners would keep for a day.
+    /// Deletions spare unexpired messages with files, which their owners would keep for a day.
     mutating func amend(_ kind: EntryKind, in chat: Int) throws(Violation) {
-        let target = someMessage(of: chat) {
-            !$0.isDeleted && (kind == .edit || $0.draft.file == nil)
+        let target = someMessage(of: chat) { [known = chats[chat], now = wall...wall] in
+            !$0.isDeleted
+                && (kind == .edit || $0.draft.file == nil
+                    || known.duty(for: $0, during: now) == .hide)
         }
         guard let target else { return }
         let draft = KnownChat.Draft(
@@ -61,17 +63,11 @@ extension Correspondents {
         try catchUp(with: chat)
         let isInLog = chats[chat].drafts[id] == nil
         if !isInLog, mayRefuse(draft, in: chats[chat], answer) { return }
-        // An attempt without an answer may have added a message whose file has expired since.
-        if isInLog, draft.file != nil, let added = chats[chat].messages.last?.value,
-            chats[chat].duty(for: added, during: answer.times) != .show
-        {
-            return
-        }
         let receipt: SendReceipt = try decode(answer)
         guard isInLog else {
             throw Violation("AcceptedIsNeverLost", "\(chats[chat].id):\(receipt.seq) is missing")
         }
-        guard draft.kind == .message, draft.file == nil else { return }
+        guard draft.kind == .message else { return }
         accepted.append(
             AcceptedPost(request: request, author: draft.author, receipt: receipt, isCommit: false))
     }

@@ -23,8 +23,6 @@ struct Correspondents: Caller {
     var accepted: [AcceptedPost] = []
     var keys = KeyLedger()
     var poll: Poll?
-    /// Whether all groups serve again after the faults.
-    private(set) var isCalm = false
     private var markersCount = 0
     private var attemptBegan = VirtualClock.wall(at: .start)
 
@@ -134,7 +132,6 @@ struct Correspondents: Caller {
     private mutating func actAfterFaults() throws(Violation) {
         // The run fails if this takes too long.
         repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !isSettled && step()
-        isCalm = true
         try setExpiry(of: Self.changingChat, to: 1)
         try sendFile(to: Self.changingChat)
         let first = try sendMessage(to: Self.lastingChat)

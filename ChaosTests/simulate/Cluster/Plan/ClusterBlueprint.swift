@@ -28,6 +28,10 @@ struct ClusterBlueprint: Sendable {
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
+        // Only a scrub finds the harm to a file that nobody reads on its node.
+        if !hasSmallLimits, plan.nemeses?.contains(.harmRun) == true {
+            settings.history.scrubInterval = .seconds(10)
+        }
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
