@@ -6,7 +6,6 @@ import Testing
 @Suite("The fields of expiry, threads and sealed chats")
 struct MessageFormTests {
     private static let id = #""client_id":"01912d68-783e-7a03-8467-5661c1243ad4""#
-    private static let device = #"{"user":"2","device":"5"}"#
 
     @discardableResult
     private func roundTrip<Value: Body>(_: Value.Type, _ text: String) throws -> Value {
@@ -20,14 +19,16 @@ struct MessageFormTests {
         return failure.map { "\($0.report.code.rawValue) \($0.report.field ?? "")" } ?? ""
     }
 
-    /// A commit of so many bytes, with a welcome of each size.
-    private func commit(bytes: Int = 1, welcomes: [Int]) -> String {
+    /// A commit of so many bytes, with a welcome of each size. The users get them in turn.
+    private func commit(bytes: Int = 1, welcomes: [Int], usersCount: Int = 100) -> String {
         func sealed(_ count: Int) -> String {
             let rest = ["", "AA==", "AAA="][count % 3]
             return #""sealed":"\#(String(repeating: "AAAA", count: count / 3))\#(rest)""#
         }
-        let list = welcomes.map { #"{\#(sealed($0)),"to":[\#(Self.device)]}"# }
-            .joined(separator: ",")
+        let list = welcomes.enumerated().map {
+            #"{\#(sealed($1)),"to":[{"user":"\#($0 % usersCount + 1)","device":"5"}]}"#
+        }
+        .joined(separator: ",")
         return #"{\#(Self.id),\#(sealed(bytes)),"epoch":0,"welcomes":[\#(list)]}"#
     }
 
@@ -45,9 +46,9 @@ struct MessageFormTests {
 
     @Test func `a commit welcomes 32 devices of a user at most`() throws {
         let sizes = [Int](repeating: 1, count: 32)
-        try roundTrip(MessageDraft.self, commit(welcomes: sizes))
-        #expect(
-            refusal(MessageDraft.self, commit(welcomes: sizes + [1])) == "invalid_field welcomes")
+        try roundTrip(MessageDraft.self, commit(welcomes: sizes, usersCount: 1))
+        let tooMany = commit(welcomes: sizes + [1], usersCount: 1)
+        #expect(refusal(MessageDraft.self, tooMany) == "invalid_field welcomes")
     }
 
     @Test func `entries keep their fields, and a preview has no ciphertext`() throws {

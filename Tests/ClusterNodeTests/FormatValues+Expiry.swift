@@ -16,6 +16,7 @@ extension FormatValues {
 
     static let expiryMessageCommands: [MessageCommand] = [
         .expiry(.tick), sealedPost(1, commit), sealedPost(2, thread: seq),
+        sealedPost(3, unseen: attachment),
     ]
 
     static let expiryActions: [MembershipChange.Action] = [
@@ -54,7 +55,8 @@ extension FormatValues {
     ]
 
     private static func sealedPost(
-        _ number: UInt64, _ ciphertext: Ciphertext = Ciphertext("x"), thread: SequenceNumber? = nil
+        _ number: UInt64, _ ciphertext: Ciphertext = Ciphertext("x"), thread: SequenceNumber? = nil,
+        unseen: AttachmentID? = nil
     ) -> MessageCommand {
         let body =
             ciphertext.epoch == nil
@@ -62,6 +64,7 @@ extension FormatValues {
             : MessageBody(text: "")
         var post = Post(chat: chat, sender: anna, clientID: clientID(number), body: body)
         post.extras = with(MessageExtras()) { ($0.ciphertext, $0.thread) = (ciphertext, thread) }
+        post.extras?.unseenAttachment = unseen
         return .post(post)
     }
 }

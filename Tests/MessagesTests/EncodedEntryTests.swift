@@ -31,9 +31,18 @@ struct EncodedEntryTests {
         #expect(EncodedEntry(message([.source("m1"), .deleted])).plainMessage == nil)
     }
 
-    @Test(arguments: [[], [EntryDetail.source("m1")]])
-    func `accepts the same cut and flipped bytes as the entry`(details: [EntryDetail]) throws {
-        let whole = message(details).encoded().array
+    @Test(arguments: [[], [EntryDetail.source("m1")]], [false, true])
+    func `accepts the same cut and flipped bytes as the entry`(
+        details: [EntryDetail], isReply: Bool
+    ) throws {
+        var sample = message(details)
+        if isReply {
+            let (first, streak) = (SequenceNumber(2), try ReplyStreak(decoding: Bytes([8, 7])))
+            sample.body?.replyTo = first
+            sample.details = [.thread(first)] + details + [.streak(streak)]
+            #expect(EncodedEntry(sample).plainReply?.text == "ferry")
+        }
+        let whole = sample.encoded().array
         let flipped = (0..<8 * whole.count).map { bit in
             var bytes = whole
             bytes[bit / 8] ^= 1 << (bit % 8)

@@ -138,25 +138,6 @@ struct ThreadTests {
         #expect(try group.shownEntry(2).shownReplies == all)
     }
 
-    @Test(arguments: [false, true])
-    func `take damaged bytes of a reply only if they decode`(isImported: Bool) throws {
-        var group = try TestGroup.current()
-        _ = try [group.post(by: 1), group.reply(to: 2, by: 2)]
-        var reply = try group.shownEntry(3)
-        if isImported { reply.details.insert(.source("7"), at: 1) }
-        #expect(EncodedEntry(reply).plainReply?.text == "reply")
-        let whole = reply.encoded().array
-        for place in whole.indices {
-            var flipped = whole
-            flipped[place] ^= 0x81
-            for bytes in [Bytes(flipped), Bytes(Array(whole[..<place]))] {
-                #expect(
-                    (try? EncodedEntry(decoding: bytes))?.decoded
-                        == (try? ChatEntry(decoding: bytes)))
-            }
-        }
-    }
-
     @Test func `ring for their authors and for those who are mentioned`() throws {
         var group = try TestGroup.current(users: [1, 2, 3, 4, 5])
         _ = try [group.post(by: 1), group.reply(to: 2, by: 2)]
