@@ -8,10 +8,10 @@ from nodes import PASSWORD, PROGRAMS
 
 
 class Terminal(subprocess.Popen):
-    def __init__(self, cluster, *arguments, programs=PROGRAMS, **variables):
+    def __init__(self, cluster, *arguments, program=PROGRAMS / "terminalchat", **variables):
         usual = {"PASSWORD": PASSWORD, "SSL_CERT_FILE": str(cluster.folder / "ca.pem")}
         super().__init__(
-            [programs / "terminalchat", *arguments], env=os.environ | usual | variables, text=True,
+            [program, *arguments], env=os.environ | usual | variables, text=True,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )
         timeout = threading.Timer(90, self.kill)

@@ -1,19 +1,27 @@
-"""`terminalchat` of an earlier release takes part in chats with all that is new since.
+"""`terminalchat` and /client.js of an earlier release take part in chats with all that is new.
 
-Its library follows all chats of its user. It connects again, for ever, at an entry that it cannot
-read. ROOKERY_OLD_CHATNODE names that release's `chatnode`, and `terminalchat` must lie beside it.
+The library of `terminalchat` follows all chats of its user. It connects again, for ever, at an
+entry that it cannot read. ROOKERY_OLD_CHATNODE names that release's `chatnode`, and `terminalchat`
+must lie beside it.
 """
 
 import os
 import pathlib
+import shutil
 import unittest
+import urllib.request
 
+import monitored
 import nodes
 from monitored import attempts
 from people import Person, server_key
 from terminals import Terminal
 
 OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE")
+
+
+def url(cluster):
+    return "http://{}:{}".format(*cluster.address("client"))
 
 
 @unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
@@ -27,9 +35,11 @@ class EarlierClient(unittest.TestCase):
         self.key = server_key(self.cluster, "write")
 
     def open(self, person, partner):
-        url = "http://{}:{}".format(*self.cluster.address("client"))
-        programs = pathlib.Path(OLD_CHATNODE).parent
-        terminal = Terminal(self.cluster, url, person.name, partner.name, programs=programs)
+        program = pathlib.Path(OLD_CHATNODE).with_name("terminalchat")
+        return self.launch(program, url(self.cluster), person.name, partner.name)
+
+    def launch(self, program, *arguments):
+        terminal = Terminal(self.cluster, *arguments, program=program)
         terminal.read_until("* chatting")
         return terminal
 
@@ -103,10 +113,24 @@ class EarlierClient(unittest.TestCase):
                 break
 
     def test_it_stays_in_chats_with_expiry_and_threads_and_beside_a_sealed_one(self):
+        self.assert_stays(lambda: self.open(self.anna, self.ben))
+
+    @unittest.skipUnless(shutil.which("node"), "needs Node.js")
+    def test_the_javascript_library_stays_too(self):
+        library = self.cluster.folder / "client.mjs"
+        with monitored.Cluster() as earlier:
+            earlier.start_node(0, OLD_CHATNODE)
+            earlier.start()
+            urllib.request.urlretrieve(f"{url(earlier)}/client.js", library)
+        reader = pathlib.Path(__file__).with_name("reader.mjs")
+        command = ["node", "--experimental-websocket", reader, library, url(self.cluster)]
+        self.assert_stays(lambda: self.launch(*command, self.anna.name, self.ben.name, self.ben.id))
+
+    def assert_stays(self, open_device):
         anna, ben = self.anna, self.ben
         anna.befriend(ben)
         chat = ben.direct(anna)
-        terminal = self.open(anna, ben)
+        terminal = open_device()
         for one in [chat, ben.group(anna)]:
             self.write_expiring_thread(one)
             self.assert_follows(terminal, chat, f"expiry and a thread in {one}")
@@ -119,7 +143,7 @@ class EarlierClient(unittest.TestCase):
         ben.post(sealed, sealed="EEEE" * 8000)
         self.assert_follows(terminal, chat, "a sealed chat")
 
-        second = self.open(anna, ben)
+        second = open_device()
         self.assertEqual(second.texts(ben.name)[:2], ["last text", "in a thread"])
         self.assertNotIn("soon gone", second.texts(ben.name))
         for one in [terminal, second]:
