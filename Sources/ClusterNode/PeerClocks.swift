@@ -55,16 +55,20 @@ package struct PeerClocks: Sendable {
         let bound: Int64 = 1 << 45
         let offset = min(max(wall.milliseconds &- moment.wall.milliseconds, -bound), bound)
         let (earlier, now) = (readings[node], moment.monotonic)
+        // If both clocks were set alike, the offset does not show it.
+        let hasJumped =
+            abs(earlier?.ownJumpMilliseconds(at: moment) ?? 0) > Self.jumpMinimumMilliseconds
         // Believing a late frame would set this node's time back, and show expired messages again.
         if var kept = earlier, kept.looksLate(offset, at: moment),
             now - (kept.lateSince ?? now) < Self.lateMaximum
         {
             (kept.receivedAt, kept.lateSince) = (now, kept.lateSince ?? now)
             readings[node] = kept
-            return false
+            return hasJumped
         }
         readings[node] = Reading(offsetMilliseconds: offset, receivedAt: now, measuredAt: moment)
-        return abs(offset - (earlier?.offsetMilliseconds ?? 0)) > Self.jumpMinimumMilliseconds
+        return hasJumped
+            || abs(offset - (earlier?.offsetMilliseconds ?? 0)) > Self.jumpMinimumMilliseconds
     }
 
     func lastReceived(from node: NodeID) -> Instant? { readings[node]?.receivedAt }

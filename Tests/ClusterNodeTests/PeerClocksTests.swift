@@ -51,6 +51,16 @@ struct PeerClocksTests {
         #expect(receive(0, 0, after: 100) == -100)
     }
 
+    @Test(arguments: [-600_000, 600_000] as [Int64])
+    mutating func `it notices once that all clocks were set alike`(step: Int64) {
+        receive(0, 0)
+        ownError = step
+        let notices = (1...2).map { _ in
+            clocks.received(moment.wall, from: Self.nodes[1], at: moment)
+        }
+        #expect(notices == [true, false])
+    }
+
     @Test mutating func `one peer cannot move its time ahead`() {
         #expect(receive(3_600_000) == 0)
         #expect(receive(3_600_000, 0) == 0)
