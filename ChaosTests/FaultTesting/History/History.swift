@@ -265,8 +265,8 @@ public struct History: Sendable {
     /// Each page as it came, in runs with amendments.
     var pages: [(user: UserID, page: EntryPage)] = []
     var counts: [CountsAreExact.Told] = []
-    /// The user who never connects, and since when that one has push notifications.
-    var away: (user: UserID, since: WorldTime)?
+    /// The user who never connects, and since when that one is sure to get push notifications.
+    public var away: (user: UserID, since: WorldTime)?
     /// The chats that this user has muted, and since when.
     var mutes = SortedMap<ChatID, WorldTime>()
     /// When clients sent without faults for the first time.

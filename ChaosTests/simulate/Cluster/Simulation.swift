@@ -176,6 +176,7 @@ public struct Simulation: Sendable {
         if plan.isLive, cluster.hook.record.since == nil, cluster.busyReadersCount() != nil {
             cluster.hook.record.since = cluster.now
         }
+        if plan.isLive, cluster.hasExpiredLogIns { workload.history.away?.since = cluster.now }
         // The workload's users must have the first ids.
         if !stage.hasBegun, cluster.hook.record.since != nil, workload.hasAllUsers {
             stage.begin(&cluster)

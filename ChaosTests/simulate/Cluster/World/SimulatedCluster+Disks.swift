@@ -69,7 +69,7 @@ extension SimulatedCluster {
             if case .complete(let token)? = list.last { notify(node, .storageOutOfSpace(token)) }
             return
         }
-        if hasReserve(node) {
+        if hasReserve(node), !isLargeSalvage(list, node) {
             violations.append(
                 Violation("FullDiskIsSurvived", "n\(node + 1) has used up its log's reserve"))
         }
@@ -83,6 +83,16 @@ extension SimulatedCluster {
         let settings = plans[node].settings.log
         return settings.segmentBytes >= 64 << 10 && settings.spareSegments > 1
             && nodes[node].disk.usedBytes > 0
+    }
+
+    /// A node that starts with a damaged log copies all that it can save. The reserve covers only
+    /// a copy that fits into one segment.
+    private func isLargeSalvage(_ list: [StorageDirective], _ node: Int) -> Bool {
+        guard nodes[node].hasLostData, nodes[node].startedAt == now else { return false }
+        let segmentBytes = plans[node].settings.log.segmentBytes
+        return list.contains {
+            if case .create(_, let count) = $0 { count > segmentBytes } else { false }
+        }
     }
 
     /// A process measures its disk once a second, and at once when the nemesis has changed it.

@@ -74,6 +74,17 @@ extension SimulatedCluster {
         return (.pushed(reaction.pushAnswer), end)
     }
 
+    /// Whether a node's agreed time is so far ahead that the first log-ins have expired. Their
+    /// devices then get no notifications.
+    var hasExpiredLogIns: Bool {
+        let lifetime =
+            plans[0].settings.gateway.refreshLifetime.nanoseconds / Nanoseconds.millisecond
+        let end = VirtualClock.wall(at: .start).adding(milliseconds: lifetime)
+        return nodes.contains { node in
+            node.process.contains { $0.clientTime(at: node.clock.moment(at: now)) > end }
+        }
+    }
+
     /// In how many readers events wait; nil if a group has no leader or no positions.
     ///
     /// - Parameter held: the chats whose notifications never end.
