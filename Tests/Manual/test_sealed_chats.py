@@ -179,10 +179,14 @@ class OneNode(unittest.TestCase):
             self.assertEqual(follow(text, self.cluster), text.split("```\n")[-2])
 
     def test_plain_text_and_each_size_past_its_limit_are_refused_with_the_field(self) -> None:
-        chat, largest = self.anna.group(sealed=True), 96 << 10
+        members = [people.Person(self.cluster, "member") for _ in range(32)]
+        chat, largest = self.anna.group(*members, sealed=True), 96 << 10
 
-        def commit(*sizes: int, devices_count: int = 1, user: str = self.anna.id) -> Json:
-            to = [{"user": user, "device": str(n + 1)} for n in range(devices_count)]
+        def commit(*sizes: int, devices_count: int = 1, user: str = "") -> Json:
+            to = [
+                {"user": user or members[n % len(members)].id, "device": str(n + 1)}
+                for n in range(devices_count)
+            ]
             welcomes = [{"sealed": noise(size), "to": to} for size in sizes]
             return {"sealed": noise(largest), "epoch": 0, "welcomes": welcomes}
 
@@ -198,6 +202,7 @@ class OneNode(unittest.TestCase):
             (commit(largest + 1), "too_large", "welcomes"),
             (commit(largest, largest, (64 << 10) + 1), "too_large", "welcomes"),
             (commit(9, devices_count=1_001), "invalid_field", "welcomes"),
+            (commit(9, devices_count=33, user=self.anna.id), "invalid_field", "welcomes"),
             (commit(9, user=self.ben.id), "invalid_field", "welcomes"),
             (commit(9) | {"epoch": 1}, "version_conflict", "epoch"),
         ])
