@@ -174,6 +174,13 @@ struct HistoryFileTests {
         #expect(found.map(\.checker) == [checker])
     }
 
+    @Test("finds a notification of a muted chat also before a log-in has expired")
+    func mutedBeforeExpiredLogIn() throws {
+        var history = try read(sample.replacing(#""mute","key":"18""#, with: #""mute","key":"17""#))
+        history.away?.since = WorldTime(nanoseconds: .max)
+        #expect(violations(in: history).map(\.checker) == ["HooksGetEverything"])
+    }
+
     @Test(
         "is refused with the line of its mistake",
         arguments: [

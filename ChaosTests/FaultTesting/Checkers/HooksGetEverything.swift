@@ -28,13 +28,14 @@ enum HooksGetEverything {
             if received[send.chat]?.contains(seq) != true {
                 report("\(send.chat):\(seq) never came")
             }
-            guard let away = history.away, send.invoked > away.since else { continue }
+            guard let away = history.away else { continue }
             let isNotified = notified.contains(EntryPlace(chat: send.chat, seq: seq))
             if let mutedAt = history.mutes[send.chat] {
                 if isNotified, send.invoked > mutedAt {
                     report("\(send.chat):\(seq) is muted, but notified")
                 }
-            } else if !isNotified, let row = rows[send.chat]?.first, row.unread > 0, row.head == seq
+            } else if !isNotified, send.invoked > away.since, let row = rows[send.chat]?.first,
+                row.unread > 0, row.head == seq
             {
                 report("\(away.user) was not notified of \(send.chat):\(seq)")
             }
