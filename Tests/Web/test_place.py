@@ -5,6 +5,18 @@ from playwright.sync_api import expect
 from harness.check import PHONE, Check
 from harness.waiting import wait_for
 
+# The page that ends with Message 55 waits until the check calls `release()`.
+HOLD_PAGE = """
+const { set } = Object.getOwnPropertyDescriptor(WebSocket.prototype, "onmessage");
+Object.defineProperty(WebSocket.prototype, "onmessage", {
+    set(receive) {
+        set.call(this, (event) => {
+            if (JSON.parse(event.data).entries?.at(-1)?.text !== "Message 55") receive(event);
+            else window.release = () => receive(event);
+        });
+    },
+});"""
+
 
 def message(tab, text):
     return tab.messages.get_by_text(text, exact=True)
@@ -48,6 +60,24 @@ class Place(Check):
         expect(tab.button("To the newest message")).to_have_text("35")
         tab.page.evaluate("delete document.hasFocus; dispatchEvent(new Event('focus'))")
         self.expect_first_of_unread(tab, 35)
+
+    def test_the_last_page_does_not_carry_a_scrolling_user_past_unread_messages(self):
+        self.mara.send_numbered(self.chat, 55)
+        device = self.new_device(viewport={"width": 1280, "height": 400})
+        device.add_init_script(HOLD_PAGE)
+        tab = self.log_in(self.anna, device=device)
+        tab.row(self.chat).click()
+        self.expect_first_of_unread(tab, 55)
+        last = tab.texts()[-1]
+        scroller = tab.page.locator(".scroller")
+        scroller.evaluate("(log) => { log.scrollTop = log.scrollHeight }")
+        tab.wait_until("Boolean(window.release)")
+        tab.next_frame()
+        # The scroll event comes after the page has arrived, and before it is drawn.
+        scroller.evaluate("(log) => { log.scrollTop -= 1; release() }")
+        expect(message(tab, "Message 55")).to_be_attached()
+        expect(message(tab, last)).to_be_in_viewport()
+        expect(message(tab, "Message 55")).not_to_be_in_viewport()
 
     def test_a_chat_is_marked_as_unread_on_all_devices_until_it_is_opened(self):
         tab, other = self.log_in(self.anna, self.chat), self.log_in(self.anna)

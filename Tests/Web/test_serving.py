@@ -152,6 +152,31 @@ class Library(Check):
         self.cluster.cut()
         self.assertEqual(self.tab.page.evaluate("first"), 1)
 
+    def test_a_slow_store_does_not_take_back_messages_that_came_meanwhile(self):
+        self.connect("anna", self.anna)
+        script = """async (chat) => {
+            window.timeline = anna.open(chat);
+            await timeline.jump();
+            const { get } = IDBObjectStore.prototype;
+            IDBObjectStore.prototype.get = function (key) {
+                IDBObjectStore.prototype.get = get;
+                const request = get.call(this, key);
+                request.addEventListener("success", (event) => {
+                    event.stopImmediatePropagation();
+                    window.release = request.onsuccess;
+                });
+                return request;
+            };
+            window.jumped = timeline.jump();
+            window.counts = [];
+            timeline.onChange(() => counts.push(timeline.entries.length));
+        }"""
+        self.tab.page.evaluate(script, self.chat)
+        self.mara.send_numbered(self.chat, 3)
+        self.tab.wait_until("Boolean(window.release) && counts.includes(4)")
+        counts = self.tab.page.evaluate("release(), jumped.then(() => counts)")
+        self.assertEqual(counts, sorted(counts))
+
     def test_a_closed_client_refuses_messages(self):
         self.connect("anna", self.anna)
         self.tab.page.evaluate("anna.close()")

@@ -99,7 +99,8 @@ export class Timeline {
     return this.#load(async () => {
       const stored = await this.#context.history.read(this.chat);
       const index = seq ? stored.findIndex((entry) => entry.seq === seq) : stored.length - 1;
-      if (index >= 0) {
+      // Pushes can overtake the store's answer.
+      if (index >= 0 && (seq || stored[index].seq >= this.#lastSeq)) {
         this.#window = stored.slice(0, index + PAGE_ENTRIES / 2).slice(-PAGE_ENTRIES);
         this.isLoaded = true;
         this.#changed();

@@ -65,6 +65,8 @@ export class MessageLog {
   /** On a narrow screen, a thread or the details cover the log. */
   #isCovered = false;
   #drawnHead;
+  /** Whether the rows reach the end. The timeline has a page one frame before they show it. */
+  #isEndDrawn = false;
   #isPaging = false;
   #barePagesLeft = { loadOlder: BARE_PAGES_MAXIMUM, loadNewer: BARE_PAGES_MAXIMUM };
   #openThread;
@@ -173,6 +175,7 @@ export class MessageLog {
     const change = () => {
       this.pinned?.draw();
       this.#rows.draw();
+      this.#isEndDrawn = !this.#timeline.hasNewer;
       this.#drawStart();
       this.#drawEnd();
     };
@@ -306,7 +309,7 @@ export class MessageLog {
     const wantedSeq = this.#wantedSeq ?? this.#wantedPlace?.seq;
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
     if (!isAtEnd) timeline.isFollowing = false;
-    else if (!timeline.hasNewer && !isJumping) timeline.isFollowing = true;
+    else if (this.#isEndDrawn && !timeline.hasNewer && !isJumping) timeline.isFollowing = true;
     const counts = timeline.thread ? {} : this.#client.chats.get(timeline.chat);
     const { unread = 0, mentions = 0 } = counts;
     const badge = () => unread > 0 && element("span.count", `${unread}`);
