@@ -9,6 +9,21 @@ from harness.cluster import Cluster
 from harness.users import PASSWORD, User, unused_name
 from harness.waiting import wait_for
 
+# Playwright keeps Chromium from freezing a page, so the debugger stops it after the same event.
+FREEZE_IN_TRANSACTION = """(mode) => {
+    const { get } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.get = function (key) {
+        if (this.transaction.mode !== mode) return get.call(this, key);
+        IDBObjectStore.prototype.get = get;
+        queueMicrotask(() => {
+            document.dispatchEvent(new Event("freeze"));
+            window.isFrozen = true;
+            debugger;
+        });
+        return get.call(this, key);
+    };
+}"""
+
 
 class Sessions(Check):
     def expect_logged_out(self, tab):
@@ -60,16 +75,28 @@ class Sessions(Check):
         self.set_offline(second, False)
         self.expect_history(second, ["One", "Two", "Three"])
 
-    def test_a_tab_takes_over_from_a_suspended_one(self):
-        first = self.log_in(self.anna, self.chat)
+    def test_a_tab_takes_over_from_one_that_is_frozen_while_it_reads(self):
+        self.take_over_from_frozen_tab("readonly")
+
+    def test_a_tab_takes_over_from_one_that_is_frozen_while_it_writes(self):
+        self.take_over_from_frozen_tab("readwrite")
+
+    def take_over_from_frozen_tab(self, mode):
+        def evaluate(script):
+            return debugger.send("Runtime.evaluate", {"expression": script})["result"].get("value")
+
+        first = self.log_in(self.anna)
         first.wait_until_installed()
         debugger = first.page.context.new_cdp_session(first.page)
         debugger.send("Debugger.enable")
-        debugger.send("Debugger.pause")
-        second = self.new_tab(first.page.context)
-        second.write("One")
-        self.expect_history(second, ["One"])
-        debugger.detach()
+        try:
+            evaluate(f"({FREEZE_IN_TRANSACTION})('{mode}'); location.hash = '#/{self.chat}'")
+            wait_for(lambda: evaluate("window.isFrozen"))
+            second = self.new_tab(first.page.context, f"{self.cluster.url}/#/{self.chat}")
+            second.write("One")
+            self.expect_history(second, ["One"])
+        finally:
+            debugger.detach()
         first.write("Two")
         self.expect_history(second, ["One", "Two"])
         wait_for(self.cluster.socket_count, 1)

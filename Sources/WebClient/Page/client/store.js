@@ -22,6 +22,17 @@ class DatabaseStore {
   #database = null;
   /** The reads that are started together share this transaction. */
   #reading = null;
+  /** Reads without an answer yet. Their transactions end only if this page goes on running. */
+  #lookups = new Set();
+  #interrupted = new WeakSet();
+  /** A frozen page's transactions would block all tabs. It aborts them, and repeats them later. */
+  #onFreeze = () => {
+    for (const { transaction } of this.#lookups) {
+      if (!this.#interrupted.has(transaction)) transaction.abort();
+      this.#interrupted.add(transaction);
+    }
+    this.#reading = null;
+  };
 
   constructor(name) {
     this.name = name;
@@ -35,6 +46,7 @@ class DatabaseStore {
       this.close();
       this.onErased?.();
     };
+    globalThis.document?.addEventListener("freeze", this.#onFreeze);
     return this;
   }
 
@@ -67,9 +79,10 @@ class DatabaseStore {
   update(key, change) {
     return this.#write((values) => {
       const outcome = {};
-      values.get(key).onsuccess = ({ target }) => {
+      this.#track(values.get(key)).onsuccess = ({ target }) => {
         outcome.result = change(target.result);
         if (outcome.result !== undefined) values.put(outcome.result, key);
+        values.transaction.commit();
       };
       return outcome;
     });
@@ -83,20 +96,36 @@ class DatabaseStore {
   }
 
   clear() {
-    return this.#write((values) => values.clear());
+    return this.#write((values) => {
+      values.clear();
+      values.transaction.commit();
+    });
   }
 
   /** A closed store ignores all calls, so that late work leaves no data after a log-out. */
   close() {
     this.#database?.close();
     this.#database = null;
+    globalThis.document?.removeEventListener("freeze", this.#onFreeze);
+  }
+
+  /** @param {IDBRequest} lookup */
+  #track(lookup) {
+    this.#lookups.add(lookup);
+    const forget = () => this.#lookups.delete(lookup);
+    for (const name of ["success", "error"]) lookup.addEventListener(name, forget);
+    return lookup;
   }
 
   async #read(work) {
     if (!this.#database) return undefined;
     this.#reading ??= this.#database.transaction("values");
     queueMicrotask(() => (this.#reading = null));
-    return resultOf(work(this.#reading.objectStore("values")));
+    const lookup = this.#track(work(this.#reading.objectStore("values")));
+    return resultOf(lookup).catch((error) => {
+      if (!this.#interrupted.has(lookup.transaction)) throw error;
+      return this.#read(work);
+    });
   }
 
   async #write(work) {
@@ -107,7 +136,10 @@ class DatabaseStore {
     const request = work(transaction.objectStore("values"));
     return new Promise((resolve, reject) => {
       transaction.oncomplete = () => resolve(request?.result);
-      transaction.onabort = () => reject(transaction.error);
+      transaction.onabort = () => {
+        if (this.#interrupted.has(transaction)) resolve(this.#write(work));
+        else reject(transaction.error);
+      };
     });
   }
 }
