@@ -10,17 +10,19 @@ from harness.users import PASSWORD, User, unused_name
 from harness.waiting import wait_for
 
 # Playwright keeps Chromium from freezing a page, so the debugger stops it after the same event.
-FREEZE_IN_TRANSACTION = """(mode) => {
-    const { get } = IDBObjectStore.prototype;
-    IDBObjectStore.prototype.get = function (key) {
-        if (this.transaction.mode !== mode) return get.call(this, key);
-        IDBObjectStore.prototype.get = get;
+FREEZE_IN_TRANSACTION = """(method, mode) => {
+    const original = IDBObjectStore.prototype[method];
+    IDBObjectStore.prototype[method] = function (...values) {
+        const request = original.apply(this, values);
+        const isHistory = values.at(-1).startsWith("entries/");
+        if (!isHistory || this.transaction.mode !== mode) return request;
+        IDBObjectStore.prototype[method] = original;
         queueMicrotask(() => {
             document.dispatchEvent(new Event("freeze"));
             window.isFrozen = true;
             debugger;
         });
-        return get.call(this, key);
+        return request;
     };
 }"""
 
@@ -76,12 +78,15 @@ class Sessions(Check):
         self.expect_history(second, ["One", "Two", "Three"])
 
     def test_a_tab_takes_over_from_one_that_is_frozen_while_it_reads(self):
-        self.take_over_from_frozen_tab("readonly")
+        self.take_over_from_frozen_tab("get", "readonly")
+
+    def test_a_tab_takes_over_from_one_that_is_frozen_before_it_writes(self):
+        self.take_over_from_frozen_tab("get", "readwrite")
 
     def test_a_tab_takes_over_from_one_that_is_frozen_while_it_writes(self):
-        self.take_over_from_frozen_tab("readwrite")
+        self.take_over_from_frozen_tab("put", "readwrite")
 
-    def take_over_from_frozen_tab(self, mode):
+    def take_over_from_frozen_tab(self, method, mode):
         def evaluate(script):
             return debugger.send("Runtime.evaluate", {"expression": script})["result"].get("value")
 
@@ -90,7 +95,8 @@ class Sessions(Check):
         debugger = first.page.context.new_cdp_session(first.page)
         debugger.send("Debugger.enable")
         try:
-            evaluate(f"({FREEZE_IN_TRANSACTION})('{mode}'); location.hash = '#/{self.chat}'")
+            evaluate(f"({FREEZE_IN_TRANSACTION})('{method}', '{mode}')")
+            evaluate(f"location.hash = '#/{self.chat}'")
             wait_for(lambda: evaluate("window.isFrozen"))
             second = self.new_tab(first.page.context, f"{self.cluster.url}/#/{self.chat}")
             second.write("One")
