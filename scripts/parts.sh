@@ -54,6 +54,23 @@ await_parts() {
     done
 }
 
+# Shows log $1, and repeats its first failures below it. Thousands of tests that pass may follow a
+# failure, and terminals and CI services keep only the end of the output.
+show_failed_log() {
+    local failures
+    cat "$1"
+    failures="$(awk '
+        # Swift Testing: an issue and its details. Also a crash.
+        /^✘ .* recorded an issue|Fatal error|Program crashed/ { print; is_issue = 1; next }
+        is_issue && /^(↳|  )/ { print; next }
+        { is_issue = 0 }
+        # unittest: the name, the last place of the traceback, and the error.
+        /^(FAIL|ERROR): / { print; is_report = 1; place = "" }
+        is_report && /^  File / { place = $0 }
+        place && /^[^ ]/ { print place; print; place = "" }' "$1" | sed --quiet 1,20p)"
+    [[ -z "$failures" ]] || printf '== the first failures in %s\n%.6000s\n' "$1" "$failures"
+}
+
 report_next_part() {
     local status seconds name log
     read -r -u "$part_results" status seconds name
@@ -62,7 +79,7 @@ report_next_part() {
     # A build may have left its line of progress on the terminal.
     [[ ! -t 1 ]] || printf '\r\e[K'
     if ((status != 0)); then
-        [[ ! -f "$log" ]] || cat "$log"
+        [[ ! -f "$log" ]] || show_failed_log "$log"
         echo "== $name: FAILED after $(duration "$seconds"), with exit status $status" >&2
         exit 1
     fi

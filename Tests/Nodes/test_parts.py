@@ -1,0 +1,57 @@
+"""The end of the gate's output says which test failed, and why."""
+
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+PARTS = Path(__file__).resolve().parents[2] / "scripts/parts.sh"
+
+FAILING_TEST = """
+import unittest
+
+class Kettle(unittest.TestCase):
+    def test_boils(self):
+        self.fail("too cold" + "\\na line of the kettle's log" * 1000)
+
+unittest.main()
+"""
+
+
+def last_lines(*command):
+    with tempfile.TemporaryDirectory() as folder:
+        run = subprocess.run(
+            ["bash", "-c", 'source "$0"; start_part tea "$@"; await_parts', PARTS, *command],
+            cwd=folder,
+            capture_output=True,
+            encoding="utf-8",
+            timeout=60,
+            check=False,
+        )
+    assert run.returncode == 1 and "== tea: FAILED" in run.stderr, run.stderr
+    return run.stdout.splitlines()[-3:]
+
+
+def last_lines_of_log(lines):
+    return last_lines("sh", "-c", 'printf "%s\\n" "$@"; exit 1', "sh", *lines)
+
+
+class FailedPart(unittest.TestCase):
+    def test_repeats_an_issue_of_swift_testing(self):
+        issue = ['✘ Test "boils" recorded an issue at Kettle.swift:4:9: cold', "↳ 20 °C", "  or so"]
+        passes = ['✔ Test "pours" passed after 0.001 seconds.', "↳ a comment"] * 1000
+        self.assertEqual(last_lines_of_log(passes + issue + passes), issue)
+
+    def test_repeats_a_failure_of_unittest(self):
+        name, place, error = last_lines(sys.executable, "-c", FAILING_TEST)
+        self.assertIn("FAIL: test_boils", name)
+        self.assertIn("line 6, in test_boils", place)
+        self.assertEqual(error, "AssertionError: too cold")
+
+    def test_repeats_only_the_first_of_many_failures(self):
+        failures = [f"FAIL: test_{number}" for number in range(10_000)]
+        self.assertEqual(last_lines_of_log(failures), failures[17:20])
+
+    def test_adds_nothing_to_other_output(self):
+        self.assertEqual(last_lines_of_log(["a", "b", "c"]), ["a", "b", "c"])
