@@ -12,7 +12,8 @@ final class HTTPTransfersTests {
     /// With HTTP/1.1 it answers as the path says. With HTTP/2 it needs no header, so it decodes
     /// none: it answers with the client's port, and never to the body `hang`.
     private static let server = #"""
-        import socketserver, ssl, sys
+        import socketserver, ssl, sys, threading
+        FOUR = threading.Barrier(4)
         OK = b"HTTP/1.1 200 OK\r\n"
         def whole(body): return OK + b"Content-Length: %d\r\n\r\n" % len(body) + body
         class Server(socketserver.StreamRequestHandler):
@@ -29,7 +30,8 @@ final class HTTPTransfersTests {
                     what = head.split(b"/")[1].split()[0]
                     if what == b"close": return
                     if what == b"echo": send(whole(head + body))
-                    if what == b"port": send(whole(self.port))
+                    if what == b"four": FOUR.wait()
+                    if what in (b"port", b"four"): send(whole(self.port))
                     if what == b"raw": return send(body)
                     if what == b"body": send(OK + b"\r\n")
                     while what == b"body": send(b"x" * 9000)
@@ -180,9 +182,10 @@ final class HTTPTransfersTests {
     @Test func `connections are kept, and bounded`() throws {
         try start()
         let transfers = try HTTPTransfers(curl, connectionsMaximum: 4)
-        let first = try bodies(post(to: url("port"), count: 40, with: transfers))
+        // The server answers four requests at a time. Else a quick connection might carry them all.
+        let first = try bodies(post(to: url("four"), count: 40, with: transfers))
         #expect(first.count == 4)
-        #expect(try bodies(post(to: url("port"), count: 40, with: transfers)) == first)
+        #expect(try bodies(post(to: url("four"), count: 40, with: transfers)) == first)
     }
 
     @Test func `the time limit includes the wait for a connection`() throws {
