@@ -1,4 +1,6 @@
+import Base
 import Glibc
+import SystemIO
 
 /// The few files that programs read or create before a node runs.
 enum FileAccess {
@@ -108,7 +110,10 @@ enum FileAccess {
 
     /// How many seconds ago the file was written.
     static func age(of path: String) throws(Failure) -> Int {
-        time(nil) - (try status(of: path)).st_mtim.tv_sec
+        let writtenSeconds = try status(of: path).st_mtim.tv_sec
+        // The C function `time` lags by up to a tick of the kernel. With it, a new file could
+        // have a negative age.
+        return Int(SystemClock.now().wall.milliseconds / 1_000) - writtenSeconds
     }
 
     /// Throws unless `path` belongs to this user or to root, its group may at most read it, and
