@@ -25,12 +25,26 @@ UPGRADE = (
     b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
     b"Sec-WebSocket-Protocol: rookery.v1\r\n\r\n"
 )
+# Each claim takes a descriptor, so a process keeps only its newest ones.
+CLAIMS_MAXIMUM = 200
+claims = []
+
+
+def claim_port(port):
+    """Raises OSError if a test of any process has the port, even while its node is down."""
+    with socket.socket(socket.AF_UNIX) as claim:
+        # The zero byte makes a name without a file, which ends with the process.
+        claim.bind(f"\0rookery-test-port-{port}")
+        claims.append(claim.detach())
+    if len(claims) > CLAIMS_MAXIMUM:
+        os.close(claims.pop(0))
 
 
 def free_ports():
     # Below the ports of outgoing connections.
     for port in random.sample(range(20_000, 32_000), 2000):
         with contextlib.suppress(OSError):
+            claim_port(port)
             socket.create_server(("127.0.0.1", port)).close()
             yield port
 

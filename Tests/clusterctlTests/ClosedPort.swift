@@ -7,7 +7,7 @@ final class ClosedPort {
     private let descriptor: Int32
 
     init() throws {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
         address.sin_addr.s_addr = inet_addr("127.0.0.1")
@@ -24,4 +24,12 @@ final class ClosedPort {
     }
 
     deinit { close(descriptor) }
+
+    /// Lets a node listen on the port. The kernel still gives it to no socket that asks for any.
+    func allowListener() throws {
+        var isOn: Int32 = 1
+        let size = socklen_t(MemoryLayout<Int32>.size)
+        let result = setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, size)
+        try #require(result == 0)
+    }
 }

@@ -17,6 +17,8 @@ final class LiveCluster {
     let coordinationAddress: String
     /// Where the first node serves apps.
     let clientAddress: SocketAddress
+    /// A port that was only found free could go to another test before the node listens.
+    private let reservedPorts: [ClosedPort]
     private var nodes: [Node] = []
 
     /// The `chatnode` beside the test program; nil if it is not built.
@@ -33,7 +35,9 @@ final class LiveCluster {
 
     init(nodes count: Int) throws {
         folder = try Folder.temporary(prefix: "clusterctl-live")
-        let ports = try Self.freePorts(count * 4)
+        reservedPorts = try (0..<count * 4).map { _ in try ClosedPort() }
+        for port in reservedPorts { try port.allowListener() }
+        let ports = reservedPorts.map(\.number)
         coordinationAddress = "127.0.0.1:\(ports[3])"
         clientAddress = try #require(SocketAddress(host: "127.0.0.1", port: ports[1]))
         try folder.replace("cluster.json5", by: Bytes(Self.text(count, ports)))
@@ -78,7 +82,8 @@ final class LiveCluster {
 
     func waitUntilReady() throws {
         let (status, output, errors) = run("status", "--wait", "60")
-        try #require(status == .good, "\(output)\(errors)")
+        let logs = try (1...nodes.count).map(log).joined()
+        try #require(status == .good, "\(logs)\(output)\(errors)")
     }
 
     /// Waits until `condition` holds, for half a minute at most.
@@ -90,26 +95,6 @@ final class LiveCluster {
             try #require(SystemClock.instant() < deadline)
             try poll.wait(timeout: .milliseconds(50), into: &ready)
         }
-    }
-
-    /// Ports below the range that the kernel uses for outgoing connections, so that none takes
-    /// them.
-    private static func freePorts(_ count: Int) throws -> [UInt16] {
-        var random = SeededRandom(seed: SystemRandom.seed())
-        var ports: [UInt16] = []
-        for _ in 0..<1_000 where ports.count < count {
-            let port = UInt16(20_000 + random.below(12_000))
-            let address = try #require(SocketAddress(host: "127.0.0.1", port: port))
-            do throws(SystemCallFailure) {
-                _ = try ListeningSocket(on: address)
-                if !ports.contains(port) { ports.append(port) }
-            } catch {
-                // The port is in use: try the next.
-                continue
-            }
-        }
-        try #require(ports.count == count)
-        return ports
     }
 
     private static func text(_ count: Int, _ ports: [UInt16]) -> String {
