@@ -20,7 +20,12 @@ public struct ListeningSocket: ~Copyable, Pollable {
         descriptor = opened
     }
 
-    deinit { close(descriptor) }
+    deinit {
+        // A child that another thread is starting has a copy of the descriptor, and would listen
+        // until it runs its program.
+        shutdown(descriptor, Int32(SHUT_RDWR))
+        close(descriptor)
+    }
 
     /// Throws if a socket cannot be bound to the host of `address`. It leaves the port alone.
     public static func tryBinding(toHostOf address: SocketAddress) throws(SystemCallFailure) {

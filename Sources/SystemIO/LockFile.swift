@@ -15,4 +15,8 @@ public struct LockFile: ~Copyable {
     }
 
     private init(file: consuming OpenFile) { self.file = file }
+
+    // A child that another thread is starting has a copy of the descriptor, and would keep the
+    // lock until it runs its program.
+    deinit { flock(file.descriptor, LOCK_UN) }
 }

@@ -119,4 +119,17 @@ struct FileTests {
         let isHeldAgain = third != nil
         #expect(isHeldAgain)
     }
+
+    @Test func aCopyOfItsDescriptorDoesNotKeepALock() throws {
+        let temporary = try TemporaryFolder()
+        let path = temporary.folder.path(of: "lock")
+        let first = try LockFile.take(path)
+        let descriptors = try Folder("/proc/self/fd").names().compactMap { Int32($0) }
+        let own = descriptors.first { FileVersion(of: "/dev/fd/\($0)") == FileVersion(of: path) }
+        let copy = fcntl(try #require(own), F_DUPFD_CLOEXEC, 0)
+        defer { close(copy) }
+        _ = consume first
+        let isHeldAgain = try LockFile.take(path) != nil
+        #expect(copy >= 0 && isHeldAgain)
+    }
 }

@@ -1,4 +1,5 @@
 import Base
+import Glibc
 import SystemIO
 import Testing
 
@@ -155,6 +156,16 @@ struct SocketTests {
             #expect(error.isAddressInUse)
             #expect(error.description.contains(first.address.description))
         }
+    }
+
+    @Test func aCopyOfItsDescriptorDoesNotKeepAListener() throws {
+        let any = try #require(SocketAddress(host: "127.0.0.1", port: 0))
+        let first = try ListeningSocket(on: any)
+        let (address, copy) = (first.address, fcntl(first.descriptor, F_DUPFD_CLOEXEC, 0))
+        defer { close(copy) }
+        _ = consume first
+        let second = try ListeningSocket(on: address).address
+        #expect(copy >= 0 && second == address)
     }
 
     @Test func acceptReturnsNilWithoutAConnection() throws {
