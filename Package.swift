@@ -61,7 +61,7 @@ let modules: [Module] = [
         name: "Raft", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"],
         testFiles: ["Scenarios"]),
     Module(name: "LogStorage", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
-    Module(name: "Placement", layer: .mechanisms, kind: .pure, uses: ["Base"]),
+    Module(name: "Placement", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
     Module(name: "Credentials", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
         name: "HTTPWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
@@ -170,10 +170,10 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Gateway", "HTTPWire", "HistoryStorage", "LogStorage",
             "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO", "CSystem",
-            "ChatSchema", "Base", "Settings",
+            "ChatSchema", "Peering", "Base", "Settings",
         ],
         testUses: [
-            "Raft", "Controller", "CoordinationService", "Peering", "ZooKeeperWire", "ChatWire",
+            "Raft", "Controller", "CoordinationService", "ZooKeeperWire", "ChatWire",
         ]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,

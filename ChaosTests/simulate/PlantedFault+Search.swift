@@ -300,6 +300,20 @@ extension PlantedFault {
         case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:
             (.plan("going_back"), "a backup replaces none of another timeline")
+        case .coordinationCountsNodes:
+            (.plan("zones"), "the coordination group survives a zone if it can")
+        case .crowdingNotMended: (.plan("zones"), "voters leave a crowded zone or host")
+        case .repairWaitsForMove: (.plan("stuck_moves"), "a repair waits only for other repairs")
+        case .stalledMoveStays: (.plan("stuck_moves"), "a move that receives nothing goes back")
+        case .callSkipsClusterID: (.plan("other_lives"), "a call compares the cluster ids")
+        case .oneWordLeavesLog:
+            (
+                .plan("rolled_back_majority"),
+                "a log stays until its groups have a majority without it"
+            )
+        case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
+        case .onlyReplicasReport:
+            (.plan("going_back"), "a voter without a replica reports that its group has no leader")
         }
     }
 }

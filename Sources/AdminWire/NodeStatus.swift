@@ -49,6 +49,8 @@ public struct NodeStatus: AdminShape {
     public var problems: [String] = []
     /// Why the node takes no part, or not in all groups, until an operator acts, as sentences.
     public var obstacles: [String] = []
+    /// Nil before format 4.
+    public var clusterID: ClusterID?
 
     public init(node: NodeID, pid: Int32, url: String, state: State, incarnation: Incarnation) {
         self.node = node
@@ -82,6 +84,7 @@ public struct NodeStatus: AdminShape {
         json.member("rss_bytes", rssBytes)
         json.member("connections", connections)
         json.member("longest_turn_us", longestTurnMicroseconds)
+        if let clusterID { json.member("cluster_id", "\(clusterID)") }
         if !dropped.isEmpty { json.member("dropped", dropped) }
         if let disk {
             json.member("disk", disk.rawValue)
@@ -104,6 +107,7 @@ public struct NodeStatus: AdminShape {
         rssBytes = try fields.number("rss_bytes")
         connections = try fields.number("connections")
         longestTurnMicroseconds = try fields.number("longest_turn_us")
+        clusterID = try fields.textIfAny("cluster_id").flatMap { ClusterID($0) }
         dropped = try fields.listIfAny("dropped")
         if fields.value("disk") != nil {
             disk = try fields.choice("disk")

@@ -61,15 +61,27 @@ public struct UpgradeStatus: AdminShape {
     }
 
     /// Why the cluster cannot write `newest`, as a sentence; nil if it can.
-    public var obstacle: String? {
-        let missing = nodes.filter { $0.formats == nil }.map(\.node)
+    ///
+    /// - Parameter lost: nodes that are dead for good, as the operator says.
+    public func obstacle(without lost: [NodeID] = []) -> String? {
+        let unknown = lost.filter { !nodes.map(\.node).contains($0) }
+        let alive = nodes.filter { $0.formats != nil && lost.contains($0.node) }.map(\.node)
+        let missing = nodes.filter { $0.formats == nil && !lost.contains($0.node) }.map(\.node)
         let older = nodes.filter { $0.formats.map { !$0.contains(newest) } ?? false }.map(\.node)
         var reasons: [String] = []
+        if !unknown.isEmpty { reasons.append("\(Self.list(unknown)) not in the cluster") }
+        if !alive.isEmpty { reasons.append("\(Self.list(alive)) not dead, but registered") }
         if !missing.isEmpty { reasons.append("\(Self.list(missing)) not registered") }
         if !older.isEmpty {
             reasons.append("\(Self.list(older)) not able to read format \(newest.digits)")
         }
-        return reasons.isEmpty ? nil : reasons.joined(separator: ", ")
+        guard !reasons.isEmpty else { return nil }
+        let numbers = (missing + lost).sorted().map(\.digits).joined(separator: ",")
+        let advice =
+            "; to go on without a node that is dead for good, use \"clusterctl upgrade finish"
+            + " --without \(numbers)\""
+        return reasons.joined(separator: ", ")
+            + (reasons.count == 1 && !missing.isEmpty ? advice : "")
     }
 
     private static func list(_ nodes: [NodeID]) -> String {
@@ -91,5 +103,27 @@ public struct UpgradeStatus: AdminShape {
         isFenced = try fields.flag("fenced")
         format = try fields.numbered("format")
         nodes = try fields.list("nodes")
+    }
+}
+
+/// The body of `POST /admin/v1/upgrade`, which may be empty.
+public struct UpgradeOrder: AdminShape, AdminInput {
+    /// Nodes that are dead for good. They need not be registered.
+    public let lost: [NodeID]
+
+    public init(without lost: [NodeID] = []) { self.lost = lost }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        self = parts.body.isEmpty ? UpgradeOrder() : try Self.decode(parts.body)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("without", ids: lost)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        lost = try AdminFields(value, of: "upgrade").idsIfAny("without")
     }
 }

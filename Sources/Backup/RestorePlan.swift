@@ -69,7 +69,7 @@ public struct RestorePlan: Sendable {
         of group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> SnapshotFile {
         var image = try group.image(in: state)
-        // A restored cluster is a new one, so it begins with format 3.
+        // A restored cluster is a new one, so it begins with the newest rules.
         image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
         image.rules.timelines.markRestored(at: group.index)
@@ -157,9 +157,10 @@ public struct RestorePlan: Sendable {
         var settings = LogStorageSettings()
         (settings.segmentBytes, settings.batchBytesMaximum) = (2 << 20, 1 << 20)
         let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
-        // An older program must not take the snapshots for damaged ones.
+        // The origin keeps out the nodes from before the restore, whose origin is another or 0.
         return WriteAheadLog.begin(
-            StoredFiles(), identity: identity, settings: settings, format: rules.format)
+            StoredFiles(), identity: identity, settings: settings, format: .fourth,
+            clusterID: ClusterID(origin: max(1, statesHash)))
     }
 
     /// Carries the directives out in memory, so that a log reaches the disk whole or not at all.

@@ -28,6 +28,8 @@ public enum NodeEvent: Sendable {
     /// How many bytes the peer's socket still has to send, whenever that changes.
     case peerBacklog(ConnectionID, bytes: Int)
     case peerClosed(ConnectionID)
+    /// The name of a seed has other addresses than before, or its first ones.
+    case seedResolved(String, addressesCount: Int)
     case storageCompleted(StorageToken)
     /// The disk had no space for the directives before the token, which is not the log's.
     case storageOutOfSpace(StorageToken)
@@ -102,8 +104,11 @@ public enum NodeDirective: Sendable {
     case pauseClient(ConnectionID)
     case resumeClient(ConnectionID)
     case dial(ConnectionID, NodeID, PeerChannel)
-    /// Like `dial`, to one of `NodePlan.seeds`.
-    case dialSeed(ConnectionID, address: String)
+    /// Like `dial`, to a seed. `index` chooses among the addresses of its name.
+    case dialSeed(ConnectionID, address: String, index: Int)
+    /// No link came of the address at which the peer was last dialled for votes. If its name has
+    /// another one, the next dial should take that.
+    case tryNextAddress(NodeID)
     /// The roster's addresses of the other nodes, before any of them is dialled.
     case locatePeers(SortedMap<NodeID, String>)
     /// One whole frame.

@@ -50,7 +50,7 @@ extension NodeInstance {
             gateway.call { $0.clientHalfClosed(connection, at: moment, into: &$1) }
         case .clientBacklog, .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived,
             .peerBacklog, .peerClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
-            .diskProgressed, .storageFailed, .workCompleted, .shutdownRequested:
+            .diskProgressed, .storageFailed, .workCompleted, .shutdownRequested, .seedResolved:
             break
         }
     }

@@ -42,13 +42,15 @@ extension NodePlan {
     }
 
     func peerLinks(
-        to nodes: [NodeID], log: WriteAheadLog, random: SeededRandom, at now: Instant
+        to nodes: [NodeID], log: WriteAheadLog, of id: ClusterID, random: SeededRandom,
+        at now: Instant
     ) -> PeerLinks {
-        let identity = PeeringIdentity(
+        var identity = PeeringIdentity(
             cluster: LogIdentity.hash(ofClusterName: cluster), node: node,
             incarnation: log.incarnation, secret: secrets.cluster,
             // The log's format is in force, so all peers must read it.
             formats: max(formats.lowerBound, log.format)...formats.upperBound)
+        identity.clusterID = id
         var peering = PeeringInstance(
             identity: identity, peers: nodes, settings: settings.peering, random: random, at: now)
         peering.awaitsPeers = !seeds.isEmpty && nodes == [node]

@@ -14,6 +14,8 @@ public struct NodePlan: Sendable {
     public var seeds: [String] = []
     /// The roster on the disk has nodes that the file lacks, so the file's groups are outdated.
     var isOutgrown = false
+    /// The disk has the life of a cluster, so this node must not found one.
+    var isFounded = false
     public var groups: [GroupPlan]
     public var ring: Ring
     public var partitions: PartitionMap
@@ -33,6 +35,11 @@ public struct NodePlan: Sendable {
     /// An operator says that the coordination group lost its majority for good, and that its
     /// replica here has this term.
     public var lostCoordinationTerm: Term?
+    /// An operator says that the node shall use the log that it holds back, or has left, under
+    /// this number.
+    public var keptLog: UInt64?
+    /// The start has put that log back.
+    var isLogPutBack = false
     /// Restores the snapshots of a start, and returns the results in the same order. A shell may
     /// use threads for that.
     public var restoreAll: @Sendable ([any MachineRestoration]) -> [any Sendable] = {

@@ -10,7 +10,9 @@ public import ZooKeeperWire
 
 /// What happened on a node, for operators. Only the shell prints.
 public enum Observation: Hashable, Sendable {
-    case started(NodeID, Incarnation)
+    case started(NodeID, Incarnation, ClusterID)
+    /// The node has learnt more of its cluster's id.
+    case identified(ClusterID)
     /// The write that the node's last end interrupted was removed.
     case tornTailCut(FileName, offset: Int)
     /// The system refused to read a file, or a part of it.
@@ -53,7 +55,11 @@ public enum Observation: Hashable, Sendable {
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
     /// Peers remember more of this node's log than its disk has.
-    case rolledBack(frame: UInt64, remembered: LogMark, by: NodeID)
+    case rolledBack(frame: UInt64, RollbackVerdict)
+    /// The same, but groups may need the log, so the node keeps it and takes no part.
+    case logHeldBack(RollbackVerdict)
+    /// The node uses such a log, as an operator has ordered.
+    case logKept
     /// The opposite: the cluster goes on with an older disk of a peer.
     case peerRolledBack(NodeID, remembered: LogMark, standsAside: Bool)
     case coordination(CoordinationServiceObservation)
@@ -97,10 +103,12 @@ extension Observation: Loggable {
         case .hook(let name, let group, let observation):
             observation.logLine(ofHook: name).of(group)
         case .audit(let change): change.logLine
-        case .started(_, let incarnation):
+        case .started(let node, let incarnation, let id):
             .info(
-                "node.started", "started, incarnation \(incarnation.digits)",
+                "node.started",
+                "started, incarnation \(incarnation.digits), as \(node) with the cluster id \(id)",
                 .incarnation(incarnation))
+        case .identified(let id): .info("node.adopted_cluster_id", "the cluster id is \(id)")
         case .stopping: .info("node.started_shutdown", "shutting down")
         case .fenced:
             .warn("node.fenced", "fenced: registration not confirmed, rejecting clients")
@@ -175,12 +183,11 @@ extension Observation: Loggable {
         case .recovered(let group, let term, let snapshot, let last):
             Self.recoveryLine(term, snapshot, last).of(group)
         case .tornTailCut(let file, let offset): Self.tornTailLine(file, offset)
-        case .rolledBack(let frame, let mark, let node):
-            .error(
-                "storage.detected_rollback",
-                "the disk was rolled back: it has frame \(frame), \(node) remembers \(mark). Left the"
-                    + " old files, starting again with new replicas", .peer(node),
-                .reason("frame \(frame), remembered \(mark)"))
+        case .rolledBack(let frame, let verdict): Self.rollbackLine(frame, verdict)
+        case .logHeldBack(let verdict):
+            .error("storage.held_back_log", verdict.explanation, .peer(verdict.witness))
+        case .logKept:
+            .warn("storage.kept_log", "using this log as ordered, although peers remember more")
         case .peerRolledBack(let node, let mark, let standsAside):
             Self.peerRollbackLine(node, mark, standsAside)
         case .unreadable(let file, let failure): Self.unreadableLine(file, failure)
@@ -232,6 +239,15 @@ extension Observation: Loggable {
     }
 
     // MARK: Disk
+
+    private static func rollbackLine(_ frame: UInt64, _ verdict: RollbackVerdict) -> LogLine {
+        let (node, mark) = (verdict.witness, verdict.remembered)
+        return .error(
+            "storage.detected_rollback",
+            "the disk was rolled back: it has frame \(frame), \(node) remembers \(mark). Left the old"
+                + " files under the number \(verdict.number), starting again with new replicas",
+            .peer(node), .reason("frame \(frame), remembered \(mark)"))
+    }
 
     private static func peerRollbackLine(
         _ node: NodeID, _ mark: LogMark, _ standsAside: Bool
@@ -306,8 +322,8 @@ extension Observation: Loggable {
 
 extension Recovery {
     /// What a node says about its disk when it starts.
-    func observations(on node: NodeID) -> [Observation] {
-        var observations: [Observation] = [.started(node, log.incarnation)]
+    func observations(on node: NodeID, of id: ClusterID) -> [Observation] {
+        var observations: [Observation] = [.started(node, log.incarnation, id)]
         if let tornTail {
             observations.append(.tornTailCut(tornTail.segment, offset: tornTail.offset))
         }
@@ -318,5 +334,15 @@ extension Recovery {
                 .recovered(group, term: recovered.term, snapshot: snapshot, last: last))
         }
         return observations + damage.map(Observation.damaged)
+    }
+}
+
+extension RollbackVerdict {
+    /// For the log and for `clusterctl problems`, with both ways on.
+    var explanation: String {
+        "takes no part, since \(witness) remembers more of its log than its disk has. It keeps the"
+            + " log until each of its groups has a majority without it. If \(witness) is right and"
+            + " that majority is lost, recover the groups from \(witness). If \(witness) is wrong,"
+            + " stop it, and start this node with --keep-log \(number)"
     }
 }

@@ -68,8 +68,19 @@ package struct PeerLinks: Sendable {
     /// How the links to each peer are doing.
     package var statuses: [PeerLinkStatus] { instance.statuses }
 
-    /// Whether no peer is connected.
-    var isAlone: Bool { !nodes.contains { isOpen($0, .consensus) } }
+    /// The format of the link to each connected peer.
+    var formats: SortedMap<NodeID, ClusterFormat> {
+        var formats = SortedMap<NodeID, ClusterFormat>()
+        for node in nodes { formats[node] = instance.format(of: node) }
+        return formats
+    }
+
+    var clusterID: ClusterID { instance.clusterID }
+
+    /// Takes the halves of the id that this node lacks. `identified` follows if there were any.
+    mutating func adopt(_ id: ClusterID, at moment: Moment) {
+        instance.adopt(id, at: moment, into: &directives.waiting)
+    }
 
     mutating func setNodes(_ nodes: [NodeID], at now: Instant) {
         guard nodes != self.nodes else { return }
@@ -84,10 +95,11 @@ package struct PeerLinks: Sendable {
     mutating func call(
         _ target: RosterKeeper.Target, asking question: Bytes, at now: Instant
     ) -> NodeDirective {
-        let connection = instance.beginCall(asking: question, at: now)
-        return switch target {
-        case .seed(let address): .dialSeed(connection, address: address)
-        case .node(let node): .dial(connection, node, .bulk)
+        switch target {
+        case .seed(let address, let index):
+            .dialSeed(instance.beginCall(asking: question, at: now), address: address, index: index)
+        case .node(let node):
+            .dial(instance.beginCall(to: node, asking: question, at: now), node, .bulk)
         }
     }
 
@@ -139,7 +151,7 @@ package struct PeerLinks: Sendable {
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
             .diskProgressed, .storageFailed,
-            .workCompleted, .shutdownRequested:
+            .workCompleted, .shutdownRequested, .seedResolved:
             break
         }
     }

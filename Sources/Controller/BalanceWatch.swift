@@ -2,8 +2,8 @@ import Base
 import Placement
 import Settings
 
-/// Since when the cluster has had its present nodes and groups, operators' choices of voters, and
-/// groups that should split.
+/// Since when the cluster has had its present nodes and groups, operators' choices of voters,
+/// avoided nodes, low disks, and groups that should split.
 ///
 /// The next controller starts anew, and so waits longer.
 struct BalanceWatch: Sendable {
@@ -17,6 +17,8 @@ struct BalanceWatch: Sendable {
     private let settings: ControllerSettings
     private var changedAt: Instant
     private var orders = SortedMap<ReplicaGroupID, Order>()
+    private var avoided = SortedMap<ReplicaGroupID, (nodes: [NodeID], since: Instant)>()
+    private var lowSince = SortedMap<NodeID, Instant>()
     private var ripeSince = SortedMap<ReplicaGroupID, Instant>()
 
     init(settings: ControllerSettings, startedAt: Instant) {
@@ -35,9 +37,16 @@ struct BalanceWatch: Sendable {
         for (id, size) in picture.sizes where size.isRipe && size.callsForSplit(of: id, settings) {
             ripeSince[id] = wasRipe[id] ?? now
         }
-        let known = orders
-        orders = SortedMap()
+        for node in picture.roster.keys {
+            lowSince[node] = picture.isDiskLow(on: node) ? lowSince[node] ?? now : nil
+        }
+        let (known, wasAvoided) = (orders, avoided)
+        (orders, avoided) = (SortedMap(), SortedMap())
         for (id, assignment) in picture.groups {
+            if !assignment.avoided.isEmpty {
+                let isSame = wasAvoided[id]?.nodes == assignment.avoided
+                avoided[id] = isSame ? wasAvoided[id] : (assignment.avoided, now)
+            }
             guard let epoch = assignment.orderedEpoch else { continue }
             orders[id] =
                 known[id]?.epoch == epoch
@@ -63,9 +72,21 @@ struct BalanceWatch: Sendable {
         orders.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
     }
 
+    /// The groups that have avoided their nodes for long enough.
+    func expiredAvoidances(at now: Instant) -> [ReplicaGroupID] {
+        avoided.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
+    }
+
+    /// The nodes whose disks have been low for longer than a passing shortage lasts.
+    func lowDisks(at now: Instant) -> [NodeID] {
+        lowSince.filter { now >= $0.value + settings.leaderGrace }.map(\.key)
+    }
+
     func nextDeadline(after now: Instant) -> Instant? {
-        let ends = orders.values.map { $0.since + settings.orderedVotersInterval }
+        let begun = orders.values.map(\.since) + avoided.values.map(\.since)
+        let ends = begun.map { $0 + settings.orderedVotersInterval }
         let delays = (ripeSince.values + [changedAt]).map { $0 + settings.balanceDelay }
-        return (ends + delays).filter { $0 > now }.min()
+        let shortages = lowSince.values.map { $0 + settings.leaderGrace }
+        return (ends + delays + shortages).filter { $0 > now }.min()
     }
 }

@@ -19,15 +19,21 @@ public struct ControllerChange: Hashable, Sendable {
         case leader(ReplicaGroupID, NodeID)
         /// All configured nodes read it, and the cluster has never written a newer one.
         case format(ClusterFormat)
+        /// The tree gets the cluster's id.
+        case clusterID(ClusterID)
         /// The node's record follows its registration.
         case record(NodeID)
         /// The node was leaving, and has nothing left.
         case gone(NodeID)
         case voterAdded(ReplicaGroupID, NodeID)
         case voterRemoved(ReplicaGroupID, NodeID)
-        /// A replica of a living node moves: the node leaves, or has too many.
+        /// A replica of a living node moves: the node leaves, or has too many, or its disk is low,
+        /// or its zone or host has too many voters of the group.
         case move(ReplicaGroupID, from: NodeID, to: NodeID)
-        /// The voters that an operator chose have stayed for their time.
+        /// A change of the voters cannot end, so the group keeps those that it has.
+        case wayBack(ReplicaGroupID, because: NodeID, Obstacle)
+        /// The voters that an operator chose have stayed for their time, or the target of a failed
+        /// move has been avoided for its time.
         case orderExpired(ReplicaGroupID)
         /// Successors have leaders, and get their partitions.
         case partitions(epoch: UInt64, groupsCount: Int)
@@ -37,6 +43,14 @@ public struct ControllerChange: Hashable, Sendable {
         case split(ReplicaGroupID)
         /// No successor needs this parent any more.
         case retirement(ReplicaGroupID)
+    }
+
+    /// What is wrong with a node that a change of voters needs, as the end of a sentence.
+    public enum Obstacle: String, Hashable, Sendable {
+        case away = "is away"
+        case leaving = "is being removed"
+        case diskLow = "has too little space"
+        case stalled = "receives nothing"
     }
 
     public let reason: Reason

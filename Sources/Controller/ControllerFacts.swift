@@ -24,6 +24,10 @@ public struct ControllerFacts: Equatable, Sendable {
 
     /// The rules in the log of the coordination group; nil if it has none.
     public var rules: MachineRules?
+    /// The id that the tree should have: that of the controller's node, completed at random.
+    public var clusterID: ClusterID?
+    /// Whether the controller's node has all of that id already.
+    public var isClusterIDInUse = false
 
     public init(
         znodes: SortedMap<ZnodePath, Znode> = SortedMap(),

@@ -107,13 +107,14 @@ public struct ControllerInstance: Sendable {
 
     private mutating func note(_ change: ControllerChange, at now: Instant) {
         switch change.reason {
-        case .bootstrap, .format, .record, .gone, .partitions, .accounts, .retirement: break
+        case .bootstrap, .format, .clusterID, .record, .gone, .partitions, .accounts, .retirement:
+            break
         case .ring(let epoch, _, let voluntaryArcsCount, _):
             epochSeen = max(epochSeen, epoch)
             leading?.ringChangedAt = now
             leading?.ringWantedSince = nil
             if voluntaryArcsCount > 0 { leading?.voluntaryMovedAt = now }
-        case .replica, .leader, .voterAdded, .voterRemoved, .move, .orderExpired, .split:
+        case .replica, .leader, .voterAdded, .voterRemoved, .move, .wayBack, .orderExpired, .split:
             leading?.groupChangedAt = now
         }
     }
@@ -157,6 +158,7 @@ public struct ControllerInstance: Sendable {
     private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
         if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
         if let change = planner.firstFormat(picture) { return change }
+        if let change = planner.identification(picture) { return change }
         return planner.publication(picture) ?? planner.retirement(picture)
             ?? planner.removal(picture)
     }

@@ -73,6 +73,8 @@ extension ControllerChange.Reason: Loggable {
                 "controller.proposed_format",
                 "all nodes read format \(format.digits): the cluster writes it from now on",
                 .format(format))
+        case .clusterID(let id):
+            .info("controller.proposed_cluster_id", "the cluster gets the id \(id)")
         case .record(let node):
             .info("controller.proposed_record", "writing \(node) into the roster", .peer(node))
         case .gone(let node):
@@ -91,10 +93,15 @@ extension ControllerChange.Reason: Loggable {
             .info(
                 "controller.proposed_move", "a replica of \(group) moves from \(from) to \(to)",
                 .group(group), .peer(to))
+        case .wayBack(let group, let node, let obstacle):
+            .warn(
+                "controller.proposed_way_back",
+                "\(group) keeps its present voters, because \(node) \(obstacle.rawValue)",
+                .group(group), .peer(node))
         case .orderExpired(let group):
             .info(
                 "controller.proposed_release",
-                "an operator chose the voters of \(group) long ago: they may move again",
+                "the voters of \(group) were chosen long ago: they may move to any node again",
                 .group(group))
         case .partitions(let epoch, let count):
             .info(

@@ -22,7 +22,7 @@ extension ControllerPlanner {
             let common = commonFormat(of: picture.members.keys, picture)
         {
             // Nothing was written in an older format yet, unless by a node that is registered.
-            found(RookeryPaths.format, FormatTable(common).encoded(), picture, into: &operations)
+            found(RookeryPaths.format, table(of: common, picture), picture, into: &operations)
             format = common
         }
         foundSettings(picture, in: format, into: &operations)
@@ -47,9 +47,24 @@ extension ControllerPlanner {
             let format = commonFormat(of: foundation.nodes.keys, picture)
         else { return nil }
         var operations: [MultiOperation] = []
-        found(RookeryPaths.format, FormatTable(format).encoded(), picture, into: &operations)
+        found(RookeryPaths.format, table(of: format, picture), picture, into: &operations)
         foundSettings(picture, in: format, into: &operations)
         return ControllerChange(reason: .format(format), operations: operations)
+    }
+
+    /// Writes the cluster's id after an upgrade to format 4. A tree that was recovered from an
+    /// old replica may lack both, although the nodes have them.
+    func identification(_ picture: DecodedTables) -> ControllerChange? {
+        guard let written = picture.formatTable, let id = picture.facts.clusterID,
+            written.format >= .fourth || picture.facts.isClusterIDInUse, written.clusterID != id
+        else { return nil }
+        let table = table(of: max(written.format, .fourth), picture)
+        return ControllerChange(
+            reason: .clusterID(id), operations: [picture.writing(table, to: RookeryPaths.format)])
+    }
+
+    private func table(of format: ClusterFormat, _ picture: DecodedTables) -> Bytes {
+        FormatTable(format, clusterID: format >= .fourth ? picture.facts.clusterID : nil).encoded()
     }
 
     /// A missing table gets the limits in the log, or before the first ones those of the file.

@@ -17,13 +17,15 @@ struct DecodedTables: Sendable {
     private(set) var partitions: PartitionMap?
     /// While its znode is vacant, `g1` has all partitions. Nil if it does not decode.
     private(set) var accounts: PartitionMap?
-    private(set) var format: ClusterFormat?
+    private(set) var formatTable: FormatTable?
     private(set) var settings: SettingsTable?
     /// Empty before format 3.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     private(set) var members = SortedMap<NodeID, Member>()
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
     private(set) var sizes = SortedMap<ReplicaGroupID, GroupSize>()
+    private(set) var spaces = SortedMap<NodeID, NodeSpace>()
+    private(set) var stalls = SortedMap<ReplicaGroupID, StalledMove>()
     private(set) var deltas: [RingEpoch] = []
     private(set) var undecodable = SortedMap<ZnodePath, DecodeFailure>()
 
@@ -41,8 +43,8 @@ struct DecodedTables: Sendable {
             bytes throws(DecodeFailure) in try PartitionMap(decoding: bytes)
         }
         if isVacant(RookeryPaths.accounts) { accounts = .firstAccounts }
-        format = take(RookeryPaths.format, earlier?.format, from: earlier) {
-            bytes throws(DecodeFailure) in try FormatTable(decoding: bytes).format
+        formatTable = take(RookeryPaths.format, earlier?.formatTable, from: earlier) {
+            bytes throws(DecodeFailure) in try FormatTable(decoding: bytes)
         }
         settings = take(RookeryPaths.settings, earlier?.settings, from: earlier) {
             bytes throws(DecodeFailure) in try SettingsTable(decoding: bytes)
@@ -58,6 +60,9 @@ struct DecodedTables: Sendable {
                 roster[id] = take(path, earlier?.roster[id], from: earlier) {
                     bytes throws(DecodeFailure) in try NodeRecord(decoding: bytes)
                 }
+                spaces[id] = take(RookeryPaths.space(of: id), earlier?.spaces[id], from: earlier) {
+                    bytes throws(DecodeFailure) in try NodeSpace(decoding: bytes)
+                }
             } else if let id: ReplicaGroupID = RookeryPaths.number(
                 path, below: RookeryPaths.groups)
             {
@@ -67,6 +72,9 @@ struct DecodedTables: Sendable {
                 sizes[id] = take(RookeryPaths.size(of: id), earlier?.sizes[id], from: earlier) {
                     bytes throws(DecodeFailure) in try GroupSize(decoding: bytes)
                 }
+                stalls[id] = take(RookeryPaths.stalled(id), earlier?.stalls[id], from: earlier) {
+                    bytes throws(DecodeFailure) in try StalledMove(decoding: bytes)
+                }
             } else if let epoch: RingEpoch = RookeryPaths.number(
                 path, below: RookeryPaths.deltas)
             {
@@ -75,6 +83,10 @@ struct DecodedTables: Sendable {
         }
         deltas.sort()
     }
+
+    var format: ClusterFormat? { formatTable?.format }
+
+    func isDiskLow(on node: NodeID) -> Bool { version(of: RookeryPaths.lowDisk(of: node)) != nil }
 
     /// Whether it is missing or was emptied, which asks the controller to create it again.
     func isVacant(_ path: ZnodePath) -> Bool { facts.znodes[path]?.data.isEmpty ?? true }

@@ -4,18 +4,23 @@ import Settings
 import ZooKeeperWire
 
 /// Decides the next change of one group's assignment, from what is known at one moment.
+///
+/// The steps are in `next`, the most urgent first. Those that change voters are in
+/// `GroupPlanner+Voters.swift`.
 struct GroupPlanner {
-    private let picture: DecodedTables
-    private let watch: NodeWatch
-    private let balance: BalanceWatch
-    private let settings: ControllerSettings
-    private let now: Instant
+    let picture: DecodedTables
+    let watch: NodeWatch
+    let balance: BalanceWatch
+    let settings: ControllerSettings
+    let now: Instant
     /// Without parents, whose voters never move.
-    private var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
+    private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
     /// The groups that are on their way to the assigned voters, and the others.
-    private var moving: [ReplicaGroupID] = []
+    private(set) var moving: [ReplicaGroupID] = []
     private var settled: [ReplicaGroupID] = []
-    private let moves: ReplicaMoves
+    /// The room that the replicas need which are on their way to each node.
+    private var incomingBytes = SortedMap<NodeID, Int>()
+    let moves: ReplicaMoves
 
     init(
         _ picture: DecodedTables, watch: NodeWatch, balance: BalanceWatch,
@@ -26,11 +31,15 @@ struct GroupPlanner {
         for (id, assignment) in picture.groups where assignment.successors.isEmpty {
             groups[id] = assignment
             let voters = picture.facts.votersInForce[id] ?? assignment.voters
+            let targets = assignment.voters.filter { !voters.contains($0) }
             // A group that only lacks voters that are away does not move: it needs others.
             let isMoving =
                 !voters.allSatisfy(assignment.voters.contains)
-                || assignment.voters.contains { !voters.contains($0) && watch.isPresent($0) }
+                || targets.contains(where: watch.isPresent)
             if isMoving { moving.append(id) } else { settled.append(id) }
+            for node in targets {
+                incomingBytes[node, default: 0] += NodeSpace.bytesNeeded(for: picture.sizes[id])
+            }
         }
         let named = Set(groups.values.flatMap(\.voters) + picture.members.keys).sorted()
         moves = ReplicaMoves(groups: groups, places: named.compactMap(watch.place))
@@ -38,109 +47,24 @@ struct GroupPlanner {
 
     /// The most urgent change; nil if all groups are as they should be, or must wait.
     func next() -> ControllerChange? {
-        if let change = moving.firstResult(reversal) ?? moving.firstResult(redirection) {
+        if let change = groups.keys.firstResult(wayBack) { return change }
+        if let change = repairable.firstResult(repair) { return change }
+        let free = moving.count < settings.groupsMovingMaximum ? settled.filter(hasQuorum) : []
+        if let change = free.firstResult(addition) ?? free.firstResult(evacuation) { return change }
+        if let change = relief(among: free) ?? leader() { return change }
+        if let change = spreadingMove() ?? free.firstResult(reduction) { return change }
+        if let change = release() ?? balance.ripeGroups(at: now).firstResult(split) {
             return change
         }
-        let free = moving.count < settings.groupsMovingMaximum ? settled.filter(hasQuorum) : []
-        if let change = free.firstResult(repair) ?? free.firstResult(addition) { return change }
-        if let change = free.firstResult(evacuation) ?? leader() { return change }
-        if let change = free.firstResult(reduction) ?? release() { return change }
-        return balance.ripeGroups(at: now).firstResult(split) ?? balancingMove()
+        return balancingMove()
     }
 
-    // MARK: Voters
-
-    /// A move whose new node stays away would hold up splits and other moves. The replica stays
-    /// where it is, if it can. An operator's move waits until the node is lost.
-    private func reversal(of group: ReplicaGroupID) -> ControllerChange? {
-        guard let assignment = groups[group], assignment.orderedEpoch == nil,
-            let voters = picture.facts.votersInForce[group],
-            let target = assignment.voters.first(where: {
-                !voters.contains($0) && watch.isAway($0, for: settings.leaderGrace, at: now)
-            }),
-            let source = voters.first(where: { !assignment.voters.contains($0) && isUsable($0) })
-        else { return nil }
-        let next = assignment.replacing(target, with: source)
-        return change((group, next), .move(group, from: target, to: source), given: source)
-    }
-
-    /// A move whose new node is lost or leaves would never end. It gets another one.
-    private func redirection(of group: ReplicaGroupID) -> ControllerChange? {
-        let voters = picture.facts.votersInForce[group] ?? []
-        let failed = assigned(group).first {
-            !voters.contains($0) && (isLost($0) || picture.isLeaving($0))
+    /// The groups in which a lost voter may be replaced now. Only other repairs make one wait.
+    private var repairable: [ReplicaGroupID] {
+        let running = moving.count {
+            inForce($0).contains(where: isLost) || isPlanted(.repairWaitsForMove)
         }
-        return failed.flatMap { substitution(of: $0, in: group) }
-    }
-
-    private func repair(of group: ReplicaGroupID) -> ControllerChange? {
-        assigned(group).first(where: isLost).flatMap { substitution(of: $0, in: group) }
-    }
-
-    private func addition(to group: ReplicaGroupID) -> ControllerChange? {
-        guard mayChangeCount(of: group), let wanted = wantedCount(of: group),
-            assigned(group).count < wanted, let assignment = groups[group],
-            let node = moves.newcomer(to: group, among: receivers(for: group))
-        else { return nil }
-        let next = assignment.next(
-            voters: assignment.voters + [node], leader: assignment.preferredLeader)
-        return change((group, next), .voterAdded(group, node), given: node)
-    }
-
-    /// Replaces a leaving voter, or drops it if the group has enough without it.
-    private func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
-        let leaving = assigned(group).filter(picture.isLeaving)
-        guard let node = leaving.first(where: { !watch.isPresent($0) }) ?? leaving.first else {
-            return nil
-        }
-        return dropping(node, from: group) ?? substitution(of: node, in: group)
-    }
-
-    /// Drops the voter that the group misses least.
-    private func reduction(of group: ReplicaGroupID) -> ControllerChange? {
-        guard mayChangeCount(of: group) else { return nil }
-        let voters = assigned(group)
-        let choices = [
-            voters.filter { !watch.isPresent($0) }, voters.filter { !isUsable($0) }, voters,
-        ]
-        return choices.firstResult { moves.mostDispensable(in: group, among: $0) }
-            .flatMap { dropping($0, from: group) }
-    }
-
-    private func dropping(_ node: NodeID, from group: ReplicaGroupID) -> ControllerChange? {
-        let staying = assigned(group).filter { $0 != node }
-        guard let assignment = groups[group], let wanted = wantedCount(of: group),
-            staying.count >= wanted, watch.hasQuorum(staying)
-        else { return nil }
-        let next = assignment.next(voters: staying, leader: assignment.preferredLeader)
-        return change((group, next), .voterRemoved(group, node), given: nil)
-    }
-
-    private func substitution(of node: NodeID, in group: ReplicaGroupID) -> ControllerChange? {
-        guard let found = moves.substitution(of: node, in: group, among: receivers(for: group)),
-            let substitute = found.assignment.voters.first(where: { !assigned(group).contains($0) })
-        else { return nil }
-        let reason: ControllerChange.Reason =
-            watch.isPresent(node)
-            ? .move(group, from: node, to: substitute)
-            : .replica(group, lost: node, substitute: substitute)
-        return change(found, reason, given: substitute)
-    }
-
-    /// Nil before format 3, when groups keep the number that they have.
-    private func wantedCount(of group: ReplicaGroupID) -> Int? {
-        guard let replicas = picture.settings?.replicas else { return nil }
-        guard group == GroupNumbers.coordination else { return replicas }
-        let count = picture.roster.count {
-            $0.value.has(.coordination) && !picture.isLeaving($0.key)
-        }
-        return count > 0 ? ReplicaPlacement.coordinationVotersCount(nodesCount: count) : nil
-    }
-
-    private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
-        guard let replicas = picture.settings?.replicas else { return false }
-        return picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
-            && !balance.keepsCount(of: group, replicas: replicas)
+        return (moving + (running < settings.groupsMovingMaximum ? settled : [])).filter(hasQuorum)
     }
 
     // MARK: Leaders
@@ -191,74 +115,131 @@ struct GroupPlanner {
 
     private func canSplit(on node: NodeID) -> Bool {
         picture.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
-            && picture.version(of: RookeryPaths.lowDisk(of: node)) == nil
+            && !picture.isDiskLow(on: node)
             && picture.version(of: RookeryPaths.lacksHistory(of: node)) == nil
     }
 
-    // MARK: Balance
+    // MARK: Placement and balance
 
-    /// Takes an old order out of the table, so that the next controller does not wait for it again.
+    /// Takes what has expired out of the table, so that the next controller does not wait for it
+    /// again.
     private func release() -> ControllerChange? {
-        balance.expiredOrders(at: now).firstResult { group in
+        let (orders, avoidances) = (
+            balance.expiredOrders(at: now), balance.expiredAvoidances(at: now)
+        )
+        return (orders + avoidances).firstResult { group in
             guard let old = groups[group] else { return nil }
             var next = old.led(by: old.preferredLeader)
-            next.orderedEpoch = nil
+            if orders.contains(group) { next.orderedEpoch = nil }
+            if avoidances.contains(group) { next.avoided = [] }
             return change((group, next), .orderExpired(group), given: nil)
         }
     }
 
-    private func balancingMove() -> ControllerChange? {
+    /// The groups whose replicas may move although nothing is lost or leaving. That waits until
+    /// the cluster is at rest, since a node that joins or returns may make it needless.
+    private var movable: [ReplicaGroupID] {
         let isAwaited = { (node: NodeID) in
             !picture.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
         }
         guard !picture.roster.isEmpty, moving.isEmpty, balance.isCalm(at: now),
             groups.count == picture.groups.count, !picture.roster.keys.contains(where: isAwaited)
-        else { return nil }
-        let movable = groups.filter { id, assignment in
-            id != GroupNumbers.coordination && assignment.orderedEpoch == nil
-                && assignment.parent == nil && picture.facts.votersInForce[id] == assignment.voters
+        else { return [] }
+        return groups.filter { id, assignment in
+            assignment.orderedEpoch == nil && assignment.parent == nil
+                && picture.facts.votersInForce[id] == assignment.voters
                 && assignment.voters.allSatisfy(watch.isPresent)
-                && picture.version(of: RookeryPaths.sharedRuns(of: id)) == nil
         }.map(\.key)
-        let move = moves.balancingMove(
-            among: movable, from: picture.members.keys.filter(isUsable),
-            to: receivers(for: GroupNumbers.membership))
-        guard let move, let next = groups[move.group]?.replacing(move.from, with: move.to) else {
-            return nil
+    }
+
+    /// Moves a voter out of a zone or host that has too many of its group.
+    private func spreadingMove() -> ControllerChange? {
+        guard mendsPlacement, !isPlanted(.crowdingNotMended) else { return nil }
+        return movable.firstResult { group in
+            guard moves.crowding(of: group) > (0, 0) else { return nil }
+            return moves.spreadingMove(in: group, to: preferredReceivers(for: group))
+        }.flatMap(change)
+    }
+
+    private func balancingMove() -> ControllerChange? {
+        let groups = movable.filter {
+            $0 != GroupNumbers.coordination
+                && picture.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
         }
-        return change(
-            (move.group, next), .move(move.group, from: move.from, to: move.to), given: move.to)
+        return moves.balancingMove(
+            among: groups, from: picture.members.keys.filter(isUsable), to: soundNodes(.storage),
+            where: { hasRoom($0, for: $1) && !isAvoided($0, by: $1) }
+        ).flatMap(change)
     }
 
     // MARK: Nodes
 
-    private func assigned(_ group: ReplicaGroupID) -> [NodeID] { groups[group]?.voters ?? [] }
+    /// A controller of an earlier program would undo the moves that mend placement.
+    var mendsPlacement: Bool { picture.format ?? .first >= .fourth }
 
-    private func hasQuorum(_ group: ReplicaGroupID) -> Bool {
-        watch.hasQuorum(picture.facts.votersInForce[group] ?? assigned(group))
+    func assigned(_ group: ReplicaGroupID) -> [NodeID] { groups[group]?.voters ?? [] }
+
+    /// The assigned voters stand in until a leader has written the voters down.
+    func inForce(_ group: ReplicaGroupID) -> [NodeID] {
+        picture.facts.votersInForce[group] ?? assigned(group)
     }
 
-    private func isLost(_ node: NodeID) -> Bool {
+    private func hasQuorum(_ group: ReplicaGroupID) -> Bool { watch.hasQuorum(inForce(group)) }
+
+    func isLost(_ node: NodeID) -> Bool {
         watch.isAway(node, for: settings.replicaGrace, at: now)
     }
 
-    private func isUsable(_ node: NodeID) -> Bool {
+    func isUsable(_ node: NodeID) -> Bool {
         picture.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
             && picture.state(of: node) == .active
     }
 
-    /// The nodes that may get a replica of this group.
-    private func receivers(for group: ReplicaGroupID) -> [NodeID] {
-        let role: NodeRole = group == GroupNumbers.coordination ? .coordination : .storage
-        return picture.members.filter { id, member in
-            member.registration?.has(role) == true && isUsable(id)
-                && picture.version(of: RookeryPaths.lowDisk(of: id)) == nil
+    private func soundNodes(_ role: NodeRole) -> [NodeID] {
+        picture.members.filter { id, member in
+            member.registration?.has(role) == true && isUsable(id) && !picture.isDiskLow(on: id)
         }.map(\.key)
+    }
+
+    /// Every node has a replica of the coordination group already.
+    private func hasRoom(_ node: NodeID, for group: ReplicaGroupID) -> Bool {
+        guard group != GroupNumbers.coordination, let space = picture.spaces[node] else {
+            return true
+        }
+        let needed = NodeSpace.bytesNeeded(for: picture.sizes[group])
+        return needed + (incomingBytes[node] ?? 0) <= space.roomBytes
+    }
+
+    private func isAvoided(_ node: NodeID, by group: ReplicaGroupID) -> Bool {
+        groups[group]?.avoided.contains(node) == true
+    }
+
+    /// The nodes that can take a replica of this group.
+    func receivers(for group: ReplicaGroupID) -> [NodeID] {
+        soundNodes(NodeRole(votingIn: group)).filter {
+            !assigned(group).contains($0) && hasRoom($0, for: group)
+        }
+    }
+
+    /// The receivers to which no move of this group has failed lately.
+    func preferredReceivers(for group: ReplicaGroupID) -> [NodeID] {
+        receivers(for: group).filter { !isAvoided($0, by: group) }
+    }
+
+    // MARK: Changes
+
+    func change(_ move: ReplicaMoves.Move) -> ControllerChange? {
+        guard let next = groups[move.group]?.replacing(move.from, with: move.to) else { return nil }
+        let reason: ControllerChange.Reason =
+            watch.isPresent(move.from)
+            ? .move(move.group, from: move.from, to: move.to)
+            : .replica(move.group, lost: move.from, substitute: move.to)
+        return change((move.group, next), reason, given: move.to)
     }
 
     /// - Parameter given: the node that gets something. Its registration and its record must be as
     ///   they are known here.
-    private func change(
+    func change(
         _ change: ReplicaMoves.Change, _ reason: ControllerChange.Reason, given: NodeID?
     ) -> ControllerChange {
         let checked = given.map { [RookeryPaths.node($0), RookeryPaths.record(of: $0)] } ?? []
@@ -270,7 +251,7 @@ struct GroupPlanner {
 }
 
 extension Array {
-    fileprivate func firstResult<Result>(_ transform: (Element) -> Result?) -> Result? {
+    func firstResult<Result>(_ transform: (Element) -> Result?) -> Result? {
         for element in self {
             if let result = transform(element) { return result }
         }

@@ -58,13 +58,8 @@ public struct GroupSize: Hashable, Sendable {
     }
 
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
-        let object: JSONValue
-        do throws(JSONFailure) {
-            object = try JSONValue.parse(bytes)
-        } catch {
-            throw .invalid(what: "JSON: \(error)", offset: 0)
-        }
-        guard let fields = object.object, let state = fields["state"]?.integer,
+        let fields = try JSONValue.parsed(bytes)
+        guard let state = fields["state"]?.integer,
             let history = fields["history"]?.integer, let isRipe = fields["ripe"]?.bool,
             state >= 0, history >= 0
         else { throw .invalid(what: "the size of a group", offset: 0) }

@@ -57,6 +57,16 @@ public enum RookeryPaths {
         self.group(group).child(named: "shared-runs")
     }
 
+    /// A `StalledMove`; missing unless the target of a move has given up.
+    public static func stalled(_ group: ReplicaGroupID) -> ZnodePath {
+        self.group(group).child(named: "stalled")
+    }
+
+    /// A `NodeSpace`; missing before format 4.
+    public static func space(of node: NodeID) -> ZnodePath {
+        record(of: node).child(named: "space")
+    }
+
     /// Exists while the node has little space on its disk.
     public static func lowDisk(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "low-disk")

@@ -1,9 +1,13 @@
+import Base
+
 /// Files of an earlier log of this node, which was left because the disk had been rolled back.
 /// They are kept until the node has new replicas of everything.
 public enum LeftFiles {
     private static let prefix = "left-"
 
     public static func contains(_ name: FileName) -> Bool { name.text.hasPrefix(prefix) }
+
+    fileprivate static func prefix(of number: UInt64) -> String { "\(prefix)\(number)-" }
 
     /// Gives the files of a log other names. A start in between finds a log that has lost its
     /// beginning, and leaves the rest as well.
@@ -17,8 +21,41 @@ public enum LeftFiles {
         let segments = files.filter { SegmentNames.sequence(ofSegment: $0) != nil }.sorted()
         for file in snapshots + segments {
             directives.append(
-                .rename(file, to: FileName(made: "\(prefix)\(number)-\(file.text)")))
+                .rename(file, to: FileName(made: prefix(of: number) + file.text)))
         }
         directives.append(.synchronizeDirectory)
+    }
+}
+
+extension StoredFiles {
+    /// Puts back the log that was left under `number`, and leaves the present one instead. These
+    /// files change at once, and the directives do the same on the disk.
+    ///
+    /// A marker file says that the present log has been left. So a repeat after a crash does not
+    /// take files that are back already for the present log.
+    ///
+    /// - Parameter present: the number under which the present log is left.
+    /// - Returns: no directives if no log was left under `number`.
+    public mutating func putBackLog(_ number: UInt64, leaving present: UInt64) -> [StorageDirective]
+    {
+        let prefix = LeftFiles.prefix(of: number)
+        let marker = FileName(made: "\(prefix)returning")
+        let returning = contents.keys.filter { $0.text.hasPrefix(prefix) && $0 != marker }
+        guard !returning.isEmpty else { return [] }
+        var directives: [StorageDirective] = []
+        if contents[marker] == nil {
+            LeftFiles.leave(contents.keys, number: present, into: &directives)
+            directives += [.create(marker, zeroFilledBytes: 0), .synchronizeDirectory]
+        }
+        directives += returning.map {
+            .rename($0, to: FileName(made: String($0.text.dropFirst(prefix.count))))
+        }
+        directives += [.synchronizeDirectory, .remove(marker)]
+        for case .rename(let old, let new) in directives {
+            let (bytes, failure) = (contents.removeValue(forKey: old), unreadable[old])
+            (contents[new], unreadable[new], unreadable[old]) = (bytes, failure, nil)
+        }
+        contents[marker] = nil
+        return directives
     }
 }

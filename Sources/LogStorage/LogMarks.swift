@@ -57,6 +57,28 @@ extension ReportedMark: ByteCodable {
     }
 }
 
+/// The finding that a node's disk was rolled back: a peer remembers more of its log than it has.
+public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
+    /// Operators name the finding by this number, so that their order cannot apply to a later one.
+    public let number: UInt64
+    public var witness: NodeID
+    public var remembered: LogMark
+
+    public init(number: UInt64, witness: NodeID, remembered: LogMark) {
+        (self.number, self.witness, self.remembered) = (number, witness, remembered)
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(number, witness.rawValue, remembered)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        self.init(
+            number: try reader.read(), witness: NodeID(try reader.read(UInt16.self)),
+            remembered: try reader.read())
+    }
+}
+
 /// The file `marks`: the number of this node's log, and how far the logs of its peers reached when
 /// this node last heard of them.
 ///
@@ -64,7 +86,8 @@ extension ReportedMark: ByteCodable {
 ///
 /// The first 20 bytes are a `FileHeader`, of format 1: programs of that time ignore the file. The
 /// peers are a count of four bytes, then for each one its node (2), its log's number (4) and frame
-/// (8), and its incarnation (8). A file of format 3 ends with the roster, after its length.
+/// (8), and its incarnation (8). A file of format 3 ends with the roster, after its length. In
+/// format 4, the cluster's id and the optional verdict follow.
 public struct LogMarks: Equatable, Sendable {
     static let magic: UInt64 = 0x0A4B_524D_4B4F_4F52  // "ROOKMRK\n"
     public static let file = FileName(made: "marks")
@@ -76,6 +99,10 @@ public struct LogMarks: Equatable, Sendable {
     public var peers: SortedMap<NodeID, ReportedMark>
     /// The node's copy of the roster, which it needs to find its peers. Empty before format 3.
     public var roster = Bytes()
+    /// A copy of the id in the log, for a node that has set its log aside.
+    public var clusterID = ClusterID.unknown
+    /// While there is one, the log must not be used, also if its witness is away.
+    public var verdict: RollbackVerdict?
 
     public init(
         log: UInt32, isLeft: Bool = false, peers: SortedMap<NodeID, ReportedMark> = SortedMap()
@@ -99,6 +126,10 @@ public struct LogMarks: Equatable, Sendable {
             peers[node] = try reader.read()
         }
         if reader.offset < bytes.count { roster = try reader.readCounted() }
+        if reader.offset < bytes.count {
+            clusterID = try reader.read()
+            verdict = try reader.readOptional()
+        }
         try reader.expectEnd()
     }
 
@@ -109,7 +140,9 @@ public struct LogMarks: Equatable, Sendable {
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 32 + peers.count * 24)
-        FileHeader.begin(magic: Self.magic, format: roster.isEmpty ? .first : .third, into: &writer)
+        let format: ClusterFormat =
+            clusterID.needsFourthFormat ? .fourth : roster.isEmpty ? .first : .third
+        FileHeader.begin(magic: Self.magic, format: format, into: &writer)
         writer.write(log)
         writer.write(isLeft)
         writer.write(UInt32(peers.count))
@@ -117,7 +150,11 @@ public struct LogMarks: Equatable, Sendable {
             writer.write(node.rawValue)
             writer.write(mark)
         }
-        if !roster.isEmpty { writer.writeCounted(roster) }
+        if format >= .third { writer.writeCounted(roster) }
+        if format >= .fourth {
+            writer.write(clusterID)
+            writer.write(optional: verdict)
+        }
         _ = FileHeader.finish(from: 0, in: &writer)
         return writer.take()
     }

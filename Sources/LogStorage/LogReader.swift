@@ -40,6 +40,9 @@ struct LogReader {
 
     var newest: SegmentScan { scans[scans.count - 1] }
 
+    /// The id in the newest header that could be read.
+    var clusterID: ClusterID { scans.last { $0.header != nil }?.header?.clusterID ?? .unknown }
+
     /// - Parameter sequences: of the segments that there are; not empty, rising.
     /// - Throws: whose log it is, if not this node's.
     mutating func read(

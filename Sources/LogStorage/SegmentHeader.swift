@@ -7,7 +7,7 @@ import Base
 ///    40  sequence  48  nonce  56  capacity  64  first frame  72  chain  80  oldest
 ///    88  durable  96  groups
 ///
-/// The first 20 bytes are a `FileHeader`.
+/// The first 20 bytes are a `FileHeader`. From format 4 on, the `ClusterID` follows the groups.
 struct SegmentHeader {
     static let magic: UInt64 = 0x0A4C_4157_4B4F_4F52  // "ROOKWAL\n"
     private static let bytesMinimum = 104
@@ -27,6 +27,7 @@ struct SegmentHeader {
     /// All frames up to this one were durable before the segment got its name.
     let durable: UInt64
     let groups: SortedMap<ReplicaGroupID, GroupSummary>
+    var clusterID = ClusterID.unknown
 
     /// Before its first frame.
     var position: ChainPosition { ChainPosition(next: firstFrame, hash: chain) }
@@ -64,6 +65,7 @@ struct SegmentHeader {
             writer.write(groups.keys[position].rawValue)
             groups.values[position].encode(into: &writer)
         }
+        if format >= .fourth { writer.write(clusterID) }
         while (writer.count - start) % 8 != 0 { writer.write(UInt8(0)) }
         return FileHeader.finish(from: start, in: &writer)
     }
@@ -126,6 +128,7 @@ struct SegmentHeader {
             groups[group] = try GroupSummary(from: &reader)
         }
         self.groups = groups
+        if format >= .fourth { clusterID = try reader.read() }
     }
 
     init(

@@ -74,10 +74,11 @@ extension WriteAheadLog {
     /// A log in an empty directory.
     public static func begin(
         _ stored: StoredFiles, identity: LogIdentity, settings: LogStorageSettings,
-        format: ClusterFormat = .first
+        format: ClusterFormat = .first, clusterID: ClusterID = .unknown
     ) -> Recovery {
         var log = WriteAheadLog(
             settings: settings, identity: identity, position: .start, format: format)
+        log.clusterID = clusterID
         log.freeBytes = stored.freeBytes ?? .max
         var directives: [StorageDirective] = []
         log.adoptSpares(of: stored, into: &directives)
@@ -95,6 +96,7 @@ extension WriteAheadLog {
         var log = WriteAheadLog(
             settings: reader.settings, identity: reader.nextIdentity,
             position: reader.newest.durablePosition, format: format)
+        log.clusterID = reader.clusterID
         log.freeBytes = stored.freeBytes ?? .max
         log.segments = segments(among: stored.contents)
         log.ledgers = history.ledgers
@@ -119,6 +121,7 @@ extension WriteAheadLog {
         var log = WriteAheadLog(
             settings: reader.settings, identity: reader.nextIdentity,
             position: reader.lastPosition, format: format)
+        log.clusterID = reader.clusterID
         log.freeBytes = stored.freeBytes ?? .max
         log.segments = segments(among: files)
         var salvage = Salvage(history, settings: reader.settings, random: random)

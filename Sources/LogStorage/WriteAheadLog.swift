@@ -59,6 +59,10 @@ public struct WriteAheadLog: Sendable {
     public internal(set) var format: ClusterFormat
     /// Of the last segment.
     var segmentFormat: ClusterFormat
+    /// As far as the node knows it. It stands in the header of each segment.
+    public internal(set) var clusterID = ClusterID.unknown
+    /// The id in the header of the last segment.
+    var segmentClusterID = ClusterID.unknown
     /// With the present incarnation.
     let identity: LogIdentity
     var ledgers: SortedMap<ReplicaGroupID, GroupLedger>
@@ -152,6 +156,20 @@ public struct WriteAheadLog: Sendable {
     /// Later records, such as the name of a snapshot in `wanted`, need a program that reads it.
     public mutating func raiseFormat(to wanted: ClusterFormat) { format = max(format, wanted) }
 
+    /// The node has learnt more of its cluster's id. The next flush begins a segment with it, so
+    /// the id is durable before any record that follows.
+    public mutating func identify(as id: ClusterID) {
+        invariant(
+            id.completed(by: clusterID) == id && id.fits(clusterID), "\(id) after \(clusterID)")
+        guard id != clusterID, id.needsFourthFormat else { return }
+        clusterID = id
+        raiseFormat(to: .fourth)
+        guard queue.isEmpty else { return }
+        let token = StorageToken(.log, number: nextToken)
+        queue.append(QueuedBatch(token: token, bytes: StoredRecord.overheadBytes))
+        nextToken += 1
+    }
+
     @discardableResult
     private mutating func enqueue(_ record: WriteAheadLogRecord, bytes: Int) -> StorageToken {
         let needsBatch =
@@ -186,7 +204,7 @@ public struct WriteAheadLog: Sendable {
         let current = segments[segments.count - 1]
         let oldest: UInt64
         if offset + bytes <= current.capacity, segmentFormat == format,
-            current.sequence > damagedThrough
+            segmentClusterID == clusterID, current.sequence > damagedThrough
         {
             var writer = ByteWriter(reserving: bytes)
             oldest = writeBatch(batch.records, at: offset, into: &writer)
@@ -334,10 +352,10 @@ public struct WriteAheadLog: Sendable {
         let room = size == .scarce ? scarceRoomBytes : 0
         var capacity = size == .scarce ? 0 : settings.segmentBytes
         while true {
-            let header = SegmentHeader(
+            var header = SegmentHeader(
                 format: format, identity: identity, sequence: sequence, capacity: capacity,
-                place: place,
-                groups: groups)
+                place: place, groups: groups)
+            header.clusterID = clusterID
             var writer = ByteWriter(reserving: 4_096)
             let headerBytes = header.write(into: &writer)
             let needed = headerBytes + bytes + room
@@ -356,7 +374,7 @@ public struct WriteAheadLog: Sendable {
     mutating func goOn(in header: SegmentHeader) {
         segments.append(Segment(sequence: header.sequence, capacity: header.capacity))
         nonce = header.nonce
-        segmentFormat = header.format
+        (segmentFormat, segmentClusterID) = (header.format, header.clusterID)
     }
 
     /// A spare file of at least `bytes`, made at once if there is none.

@@ -3,8 +3,8 @@ import Base
 
 /// Proves and checks knowledge of the cluster's secret, for one connection.
 ///
-/// A code covers both nonces, both nodes with their incarnations, the channel, and who speaks, so
-/// none can be replayed on another connection or reflected to its maker.
+/// A code covers both nonces, both nodes with their incarnations, the channel, who speaks and the
+/// speaker's cluster id. So none can be replayed on another connection or reflected to its maker.
 struct PeerAuthenticator: Sendable {
     enum Speaker: UInt8 { case dialer = 1, acceptor = 2 }
 
@@ -23,7 +23,8 @@ struct PeerAuthenticator: Sendable {
 
     init(secret: Bytes) { hmac = HMAC(key: secret) }
 
-    func code(_ speaker: Speaker, over transcript: Transcript) -> Bytes {
+    /// - Parameter id: nil if one of the two programs does not know format 4.
+    func code(_ speaker: Speaker, of id: ClusterID?, over transcript: Transcript) -> Bytes {
         var writer = ByteWriter(reserving: 80)
         writer.writeCounted("rookery peer greeting 1")
         writer.write(speaker.rawValue)
@@ -34,11 +35,14 @@ struct PeerAuthenticator: Sendable {
         writer.write(transcript.acceptorIncarnation.rawValue)
         transcript.dialerNonce.encode(into: &writer)
         transcript.acceptorNonce.encode(into: &writer)
+        if let id { writer.write(id) }
         return hmac.code(for: writer.take())
     }
 
     /// Takes the same time wherever the codes differ.
-    func isRight(_ code: Bytes, from speaker: Speaker, over transcript: Transcript) -> Bool {
-        ConstantTime.equal(code, self.code(speaker, over: transcript))
+    func isRight(
+        _ code: Bytes, from speaker: Speaker, of id: ClusterID?, over transcript: Transcript
+    ) -> Bool {
+        ConstantTime.equal(code, self.code(speaker, of: id, over: transcript))
     }
 }

@@ -35,7 +35,7 @@ extension PeerRejection {
     /// Under which reason it is counted.
     var drop: PeerDrop {
         switch self {
-        case .otherCluster: .otherCluster
+        case .otherCluster, .otherClusterID: .otherCluster
         case .unknownNode, .wrongAddressee: .unknownNode
         case .noCommonFormat: .otherVersion
         case .wrongSecret: .wrongSecret

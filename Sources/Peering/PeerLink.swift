@@ -24,6 +24,8 @@ struct PeerLink: Sendable {
         var peer: Incarnation
         /// Waits for the pong.
         var proof: PeerProof?
+        /// The ids in the challenge and in the proof.
+        var ids = (peer: ClusterID.unknown, own: ClusterID.unknown)
     }
 
     /// What the checks of the present connection have found.
@@ -61,6 +63,8 @@ struct PeerLink: Sendable {
     var directAt: Instant?
     /// Of the present connection, as its acceptor chose it.
     var format = ClusterFormat.first
+    /// What the peer has last said of its cluster's id on the present connection.
+    var peerID = ClusterID.unknown
     /// With whom the link was open last.
     var lastPeer: Incarnation?
     /// When the last frame of the present connection arrived.

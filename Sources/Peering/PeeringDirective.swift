@@ -15,6 +15,12 @@ public enum PeeringDirective: Sendable {
     case refused(NodeID)
     /// Another process answers there than before: what the one before promised is void.
     case replaced(NodeID)
+    /// The address at which the peer was dialled took the connection, but no link came of it.
+    case greetingFailed(NodeID)
+    /// This node knows more of its cluster's id. It must save that before anything that follows.
+    case identified(ClusterID)
+    /// The process at the peer's address has proved the secret, but has this other id.
+    case metOtherCluster(NodeID, ClusterID)
     case received(NodeID, PeerChannel, [PeerSection], PeerProgress)
     case call(PeerCallEvent)
     case observe(PeeringObservation)
@@ -31,6 +37,8 @@ public struct PeerProgress: Hashable, Sendable {
 /// Why a connection between nodes was turned away.
 public enum PeerRejection: Hashable, Sendable {
     case otherCluster(UInt64)
+    /// The peer's cluster has the same name and secret, but another id.
+    case otherClusterID(NodeID, ClusterID, own: ClusterID)
     case unknownNode(NodeID)
     /// Dialled as another node than this one.
     case wrongAddressee(NodeID)
@@ -55,6 +63,7 @@ public struct PeeringIdentity: Sendable {
     public var secret: Bytes
     /// The formats that the node accepts from peers.
     public var formats: ClosedRange<ClusterFormat>
+    public var clusterID = ClusterID.unknown
 
     public init(
         cluster: UInt64, node: NodeID, incarnation: Incarnation, secret: Bytes,

@@ -10,19 +10,23 @@ import Settings
 ///       ◀── answer: bytes ─────────────────────
 ///
 /// The caller closes the connection. All frames are written in the first format, so that programs
-/// without a common format can tell each other so.
+/// without a common format can tell each other so. If both know format 4, the challenge ends with
+/// the acceptor's cluster id, and the question with the caller's and the node that it calls.
 extension PeeringInstance {
     /// No node has this id. A caller does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }
 
     /// Begins a call, which ends with `.call(.ended)`. The caller has the connection dialled.
     ///
+    /// - Parameter addressee: the node that should answer, if that is known.
     /// - Precondition: no other call is running.
-    public mutating func beginCall(asking question: Bytes, at now: Instant) -> ConnectionID {
+    public mutating func beginCall(
+        to addressee: NodeID? = nil, asking question: Bytes, at now: Instant
+    ) -> ConnectionID {
         invariant(call == nil, "a call is running")
         let connection = nextConnection()
         call = PeerCall(
-            connection: connection, question: question,
+            connection: connection, question: question, addressee: addressee,
             nonce: PeerNonce(high: random.next(), low: random.next()),
             deadline: now + settings.greetingTimeout * 2)
         return connection
@@ -64,8 +68,8 @@ extension PeeringInstance {
                 result = try ask(after: frame, in: call, at: moment, into: &directives)
             } else if frame.kind == .otherCluster, !call.isChallenged {
                 result = .otherCluster
-            } else if frame.kind == .answer, call.isChallenged {
-                result = .answered(frame.payload)
+            } else if frame.kind == .answer, let id = call.acceptorID {
+                result = .answered(frame.payload, by: id)
             } else {
                 dropped.count(.unexpected)
             }
@@ -90,13 +94,14 @@ extension PeeringInstance {
             dialer: identity.node, acceptor: Self.anyNode, channel: .bulk,
             dialerIncarnation: identity.incarnation, acceptorIncarnation: challenge.sender,
             dialerNonce: call.nonce, acceptorNonce: proof.nonce)
-        guard authenticator.isRight(proof.code, from: .acceptor, over: transcript) else {
-            return .otherSecret
-        }
-        self.call?.isChallenged = true
-        var writer = ByteWriter(reserving: 48 + call.question.count)
-        writer.writeCounted(authenticator.code(.dialer, over: transcript))
+        guard isRight(proof, from: .acceptor, over: transcript) else { return .otherSecret }
+        self.call?.acceptorID = proof.clusterID ?? .beforeFourthFormat
+        let own = self.proof(
+            as: .dialer, over: transcript, in: proof.clusterID == nil ? .third : .fourth)
+        var writer = ByteWriter(reserving: 64 + call.question.count)
+        writer.writeCounted(own.code)
         writer.writeCounted(call.question)
+        if let id = own.clusterID { writer.write(id, (call.addressee ?? Self.anyNode).rawValue) }
         directives.append(sending(.question, writer.take(), over: call.connection, at: moment))
         return nil
     }
@@ -123,6 +128,12 @@ extension PeeringInstance {
         _ hello: PeerHello, _ process: Incarnation, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
+        if let call, call.nonce == hello.nonce {
+            unauthenticated.removeValue(forKey: connection)
+            directives += [.close(connection), .close(call.connection)]
+            endCall(call.connection, .reachedItself, into: &directives)
+            return
+        }
         guard hello.cluster == identity.cluster else {
             directives.append(sending(.otherCluster, Bytes(), over: connection, at: moment))
             return reject(connection, .otherCluster(hello.cluster), at: moment, into: &directives)
@@ -134,8 +145,8 @@ extension PeeringInstance {
             acceptorNonce: PeerNonce(high: random.next(), low: random.next()))
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + settings.greetingTimeout * 2, caller: transcript)
-        let proof = PeerProof(
-            nonce: transcript.acceptorNonce, code: authenticator.code(.acceptor, over: transcript))
+        let format = min(hello.formats.upperBound, identity.formats.upperBound)
+        let proof = proof(as: .acceptor, over: transcript, in: format)
         directives.append(sending(.challenge, proof.encoded(), over: connection, at: moment))
     }
 
@@ -146,20 +157,27 @@ extension PeeringInstance {
         guard frame.kind == .question else { return dropped.count(.unexpected) }
         let code: Bytes
         let question: Bytes
+        var id: ClusterID?
+        var addressee = Self.anyNode
         do throws(DecodeFailure) {
             var reader = ByteReader(frame.payload)
             code = try reader.readCounted()
             question = try reader.readCounted()
+            if reader.left > 0 {
+                id = try reader.read(ClusterID.self)
+                addressee = NodeID(try reader.read(UInt16.self))
+            }
             try reader.expectEnd()
         } catch {
             throw .undecodable(error)
         }
-        guard authenticator.isRight(code, from: .dialer, over: transcript) else {
+        guard authenticator.isRight(code, from: .dialer, of: id, over: transcript) else {
             let reason = PeerRejection.unexpected("call without the cluster's secret")
             return reject(connection, reason, at: moment, into: &directives)
         }
-        directives.append(
-            .call(.asked(connection, by: transcript.dialer, question))
-        )
+        let caller = PeerCaller(
+            transcript.dialer, of: id ?? .beforeFourthFormat,
+            calling: addressee == Self.anyNode ? nil : addressee)
+        directives.append(.call(.asked(connection, by: caller, question)))
     }
 }

@@ -12,6 +12,8 @@ import Settings
 ///       ◀── welcome ────────────────────────────
 ///     open
 ///
+/// From format 4 on, the challenge and the proof have the sender's cluster id.
+///
 /// Neither side opens a link that loses large packets. So a node with a wrong MTU has no links and
 /// steps back like any node that is cut off, and a single such link takes a detour.
 extension PeeringInstance {
@@ -130,12 +132,11 @@ extension PeeringInstance {
             link: index, hello: hello, process: incarnation,
             transcript: transcript(
                 index, dialerNonce: hello.nonce, acceptorNonce: nonce, peer: incarnation),
-            format: min(hello.formats.upperBound, identity.formats.upperBound))
+            format: min(hello.formats.upperBound, identity.formats.upperBound), ownID: clusterID)
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + settings.greetingTimeout,
             decoder: PeerFrameDecoder(formats: identity.formats), challenge: challenge)
-        let proof = PeerProof(
-            nonce: nonce, code: authenticator.code(.acceptor, over: challenge.transcript))
+        let proof = proof(as: .acceptor, over: challenge.transcript, in: challenge.format)
         let frame = PeerFrame(
             format: challenge.format, kind: .challenge, sender: identity.incarnation,
             receiver: incarnation, wall: moment.wall, payload: proof.encoded())
@@ -185,6 +186,8 @@ extension PeeringInstance {
         case (.open(_, let incarnation), .ping) where links[index].format >= .third:
             send(.pong, PeerPing.padding, to: incarnation, onLink: index, moment, &directives)
         case (.open, .pong): break
+        case (.open(_, frame.sender), .clusterID):
+            takeID(in: frame, onLink: index, connection, at: moment, into: &directives)
         case (.greeting(_, let greeting), .challenge) where greeting.peer == Incarnation(0):
             answer(frame, greeting, index, connection, at: moment, into: &directives)
         case (.greeting(_, let greeting), .pong):
@@ -194,12 +197,18 @@ extension PeeringInstance {
                 dropped.count(.otherIncarnation)
                 return
             }
+            guard
+                takeID(greeting.ids.peer, onLink: index, connection, at: moment, into: &directives)
+            else { return }
             open(index, connection, greeting.peer, at: moment.monotonic, into: &directives)
+            if greeting.ids.own != clusterID {
+                tellID(onLink: index, at: moment, into: &directives)
+            }
         case (.greeting, .alreadyRunning):
             refused(by: links[index].peer, frame, connection, at: moment, into: &directives)
         case (_, .hello), (_, .challenge), (_, .proof), (_, .welcome), (_, .sections),
             (_, .alreadyRunning), (_, .detour), (_, .ping), (_, .pong), (_, .question),
-            (_, .answer), (_, .otherCluster):
+            (_, .answer), (_, .otherCluster), (_, .clusterID):
             // A repeat, or one that overtook another: the greeting's deadline settles it.
             dropped.count(.unexpected)
         }
@@ -234,15 +243,20 @@ extension PeeringInstance {
         guard let proof = proof(in: frame, connection, moment, &directives) else { return }
         let transcript = transcript(
             index, dialerNonce: greeting.ownNonce, acceptorNonce: proof.nonce, peer: frame.sender)
-        guard authenticator.isRight(proof.code, from: .acceptor, over: transcript) else {
+        guard isRight(proof, from: .acceptor, over: transcript) else {
             let reason = PeerRejection.wrongSecret(links[index].peer)
             return reject(connection, reason, at: moment, into: &directives)
         }
         var greeting = greeting
         greeting.peer = frame.sender
-        greeting.proof = PeerProof(
-            nonce: greeting.ownNonce, code: authenticator.code(.dialer, over: transcript))
+        greeting.proof = self.proof(as: .dialer, over: transcript, in: frame.format)
+        greeting.ids = (proof.clusterID ?? .beforeFourthFormat, clusterID)
         links[index].format = frame.format
+        guard greeting.ids.peer.fits(clusterID) else {
+            // The proof lets the other side report the misfit as well.
+            prove(greeting, index, connection, at: moment, into: &directives)
+            return turnAway(greeting.ids.peer, onLink: index, connection, moment, &directives)
+        }
         guard frame.format >= .third, !isPlanted(.greetingWithoutPing) else {
             return prove(greeting, index, connection, at: moment, into: &directives)
         }
@@ -274,7 +288,7 @@ extension PeeringInstance {
         guard frame.sender == challenge.process else {
             return reject(connection, .staleIncarnation, at: moment, into: &directives)
         }
-        guard authenticator.isRight(proof.code, from: .dialer, over: challenge.transcript) else {
+        guard isRight(proof, from: .dialer, over: challenge.transcript) else {
             let reason = PeerRejection.wrongSecret(hello.dialer)
             return reject(hello, connection, reason, at: moment, into: &directives)
         }
@@ -283,6 +297,10 @@ extension PeeringInstance {
             running != frame.sender
         {
             return refuse(hello, connection, running: running, at: moment, into: &directives)
+        }
+        let peerID = proof.clusterID ?? .beforeFourthFormat
+        guard takeID(peerID, onLink: index, connection, at: moment, into: &directives) else {
+            return
         }
         if let old = links[index].connection {
             directives += [
@@ -300,6 +318,7 @@ extension PeeringInstance {
         links[index].state = .open(connection, peer: frame.sender)
         send(.welcome, Bytes(), to: frame.sender, onLink: index, moment, &directives)
         open(index, connection, frame.sender, at: moment.monotonic, into: &directives)
+        if challenge.ownID != clusterID { tellID(onLink: index, at: moment, into: &directives) }
     }
 
     private mutating func open(

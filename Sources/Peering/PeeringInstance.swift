@@ -8,7 +8,7 @@ import Settings
 /// effect.
 public struct PeeringInstance: Sendable {
     private let byAddress = PassedByAddress()
-    private(set) var identity: PeeringIdentity
+    var identity: PeeringIdentity
     let settings: PeeringSettings
     let authenticator: PeerAuthenticator
     var links: [PeerLink]
@@ -43,6 +43,8 @@ public struct PeeringInstance: Sendable {
         let process: Incarnation
         let transcript: PeerAuthenticator.Transcript
         let format: ClusterFormat
+        /// The id that the challenge has told.
+        let ownID: ClusterID
         /// Nil until it has come.
         var ping: PeerPing?
     }
@@ -214,7 +216,7 @@ public struct PeeringInstance: Sendable {
             links[index].note(.down, at: moment.monotonic)
             if wasRefused { find(index, goneInto: &directives) }
         }
-        retreat(index, at: moment.monotonic)
+        retreat(index, at: moment.monotonic, into: &directives)
     }
 
     /// Not only the first dial after a loss counts: a process that dies may still have taken that.
@@ -367,7 +369,7 @@ public struct PeeringInstance: Sendable {
         into directives: inout [PeeringDirective]
     ) {
         let link = links[index]
-        guard link.isOpen else { return retreat(index, at: now) }
+        guard link.isOpen else { return retreat(index, at: now, into: &directives) }
         if link.detour == nil {
             // A peer of format 2 has greeted, and then answered no large question. That counts as
             // a failed greeting, so the next dial takes a detour.
@@ -407,7 +409,7 @@ public struct PeeringInstance: Sendable {
         _ index: Int, _ refusal: PeerLinkStatus.Refusal?, at now: Instant,
         into directives: inout [PeeringDirective]
     ) {
-        defer { retreat(index, at: now) }
+        defer { retreat(index, at: now, into: &directives) }
         guard links[index].detour == nil, case .greeting(_, let greeting) = links[index].state
         else { return }
         if greeting.proof != nil {
@@ -421,7 +423,14 @@ public struct PeeringInstance: Sendable {
     }
 
     /// Back to idle, with a longer wait each time.
-    private mutating func retreat(_ index: Int, at now: Instant) {
+    private mutating func retreat(
+        _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        if case .greeting = links[index].state, links[index].detour == nil,
+            links[index].channel == .consensus
+        {
+            directives.append(.greetingFailed(links[index].peer))
+        }
         links[index].decoder = PeerFrameDecoder()
         links[index].state = .idle(retryAt: now + nextWait(of: index))
     }

@@ -71,7 +71,7 @@ extension PeerRejection {
         switch self {
         case .staleIncarnation, .unexpected: .info
         case .otherCluster, .unknownNode, .wrongAddressee, .noCommonFormat, .wrongSecret, .frame,
-            .secondProcess:
+            .secondProcess, .otherClusterID:
             .warn
         case .alreadyRunning: .error
         }
@@ -81,7 +81,9 @@ extension PeerRejection {
     /// is none: anybody could claim thousands of ids and fill the log.
     fileprivate var peer: NodeID? {
         switch self {
-        case .wrongSecret(let node), .secondProcess(let node, _), .alreadyRunning(let node, _): node
+        case .wrongSecret(let node), .secondProcess(let node, _), .alreadyRunning(let node, _),
+            .otherClusterID(let node, _, _):
+            node
         case .otherCluster, .unknownNode, .wrongAddressee, .noCommonFormat, .staleIncarnation,
             .unexpected, .frame:
             nil
@@ -91,6 +93,9 @@ extension PeerRejection {
     var explanation: String {
         switch self {
         case .otherCluster: "it belongs to another cluster"
+        case .otherClusterID(let node, let id, let own):
+            "\(node) has the cluster id \(id), and this node has \(own): one of them has the data"
+                + " of another cluster, or data from before a restore"
         case .unknownNode(let node): "neither the roster nor the configuration lets \(node) connect"
         case .wrongAddressee(let node):
             "it wants \(node): compare the nodes' addresses in the configuration files"

@@ -20,6 +20,9 @@ public struct GroupAssignment: Hashable, Sendable {
     public var successors: [ReplicaGroupID] = []
     /// The epoch in which an operator chose the voters last.
     public var orderedEpoch: UInt64?
+    /// The targets of moves that were taken back, ascending. For a while they get this group only
+    /// if it needs a voter and no other node can take it.
+    public var avoided: [NodeID] = []
 
     public init(epoch: UInt64, voters: [NodeID], preferredLeader: NodeID) {
         let voters = Set(voters).sorted()
@@ -51,6 +54,18 @@ public struct GroupAssignment: Hashable, Sendable {
             preferredLeader: voters.contains(leader) ? leader : voters[0])
         (next.partitions, next.parent, next.successors) = (partitions, parent, successors)
         next.orderedEpoch = orderedEpoch
+        next.avoided = avoided.filter { !voters.contains($0) }
+        return next
+    }
+
+    /// Returns the next assignment, which takes back a change of the voters.
+    ///
+    /// - Parameters:
+    ///   - inForce: the voters that the group has now.
+    ///   - failed: the targets that are to blame.
+    public func goingBack(to inForce: [NodeID], avoiding failed: [NodeID]) -> GroupAssignment {
+        var next = next(voters: inForce, leader: preferredLeader)
+        next.avoided = Set(next.avoided + failed).sorted()
         return next
     }
 }
@@ -70,6 +85,7 @@ extension GroupAssignment {
         if let parent { json.member("parent", UInt64(parent.rawValue)) }
         if !successors.isEmpty { json.member("successors", numbers: successors.map(\.rawValue)) }
         if let orderedEpoch { json.member("ordered", orderedEpoch) }
+        if !avoided.isEmpty { json.member("avoided", numbers: avoided.map(\.rawValue)) }
         json.endObject()
         return json.take()
     }
@@ -91,6 +107,7 @@ extension GroupAssignment {
         parent = try object["parent"].map(Self.group)
         successors = try (object["successors"]?.array ?? []).map(Self.group)
         orderedEpoch = object["ordered"]?.integer.flatMap { UInt64(exactly: $0) }
+        avoided = (object["avoided"]?.array ?? []).compactMap(\.nodeID)
     }
 
     private static func partitions(_ value: JSONValue) throws(DecodeFailure) -> PartitionRange {
@@ -120,7 +137,7 @@ extension JSONWriter {
 
 extension JSONValue {
     /// Parses an object. Throws the same type of failure as other decoders.
-    static func parsed(_ bytes: Bytes) throws(DecodeFailure) -> JSONObject {
+    package static func parsed(_ bytes: Bytes) throws(DecodeFailure) -> JSONObject {
         do throws(JSONFailure) {
             if let object = try parse(bytes).object { return object }
         } catch {

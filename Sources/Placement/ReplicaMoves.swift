@@ -29,16 +29,6 @@ public struct ReplicaMoves: Sendable {
         self.led = led
     }
 
-    /// Returns the change that replaces `lost` in `group`, or nil if no candidate is available.
-    public func substitution(
-        of lost: NodeID, in group: ReplicaGroupID, among candidates: [NodeID]
-    ) -> Change? {
-        guard let assignment = groups[group], assignment.voters.contains(lost),
-            let best = newcomer(to: group, replacing: lost, among: candidates)
-        else { return nil }
-        return (group, assignment.replacing(lost, with: best))
-    }
-
     /// Returns the candidate that should become a voter of `group`.
     ///
     /// It prefers the zone with the fewest remaining voters, then the host with the fewest, then
@@ -70,8 +60,11 @@ public struct ReplicaMoves: Sendable {
     ///
     /// The largest difference comes first, and then a replica that does not lead. Each move lowers
     /// the sum of the squares of the counts, so repeated calls come to an end.
+    ///
+    /// - Parameter accepts: whether a receiver may get this group.
     public func balancingMove(
-        among movable: [ReplicaGroupID], from givers: [NodeID], to receivers: [NodeID]
+        among movable: [ReplicaGroupID], from givers: [NodeID], to receivers: [NodeID],
+        where accepts: (NodeID, ReplicaGroupID) -> Bool = { _, _ in true }
     ) -> Move? {
         let ofMessages = counts(of: GroupNumbers.storesMessages)
         let ofMembership = counts(of: GroupNumbers.storesAccounts)
@@ -87,14 +80,36 @@ public struct ReplicaMoves: Sendable {
                     let gain = ((counts[from] ?? 0) - (counts[to] ?? 0), follows)
                     guard gain.0 >= 2, gain > best?.gain ?? (0, 0) else { continue }
                     let after = neighbours(of: to, among: staying)
-                    guard after.inZone <= before.inZone, after.onHost <= before.onHost else {
-                        continue
-                    }
+                    guard after.inZone <= before.inZone, after.onHost <= before.onHost,
+                        accepts(to, group)
+                    else { continue }
                     best = ((group, from, to), gain)
                 }
             }
         }
         return best?.move
+    }
+
+    /// Returns a move that lowers the group's crowding; nil if no single move does.
+    ///
+    /// No other move of a sound voter raises the crowding, so repeated calls come to an end.
+    public func spreadingMove(in group: ReplicaGroupID, to receivers: [NodeID]) -> Move? {
+        var givers = groups[group]?.voters ?? []
+        while let from = mostDispensable(in: group, among: givers) {
+            if let to = newcomer(to: group, replacing: from, among: receivers),
+                crowding(of: group, after: (group, from, to)) < crowding(of: group)
+            {
+                return (group, from, to)
+            }
+            givers.removeAll { $0 == from }
+        }
+        return nil
+    }
+
+    /// See `VoterSpread.crowding`.
+    public func crowding(of group: ReplicaGroupID, after move: Move? = nil) -> (Int, Int) {
+        let voters = (groups[group]?.voters ?? []).map { $0 == move?.from ? move?.to ?? $0 : $0 }
+        return VoterSpread(voters.compactMap { places[$0] }).crowding
     }
 
     private func counts(of isCounted: (ReplicaGroupID) -> Bool) -> SortedMap<NodeID, Int> {

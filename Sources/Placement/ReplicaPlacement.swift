@@ -13,6 +13,8 @@ public struct PlacementNode: Hashable, Sendable {
         self.host = host
         self.zone = zone
     }
+
+    public var domains: [FailureDomain] { FailureDomain.around(id, host: host, zone: zone) }
 }
 
 /// The nodes that hold each group's replicas, and the preferred leaders.
@@ -53,9 +55,9 @@ public struct ReplicaPlacement: Equatable, Sendable {
         self.groups = placed
     }
 
-    /// The voters that the coordination group should have if so many nodes may coordinate.
-    public static func coordinationVotersCount(nodesCount: Int) -> Int {
-        nodesCount >= 5 ? 5 : min(3, nodesCount)
+    /// The least crowded voters that a group of this size can have on these nodes.
+    public static func spread(_ count: Int, over nodes: [PlacementNode]) -> [PlacementNode] {
+        choose(count, of: nodes, held: nodes.map { _ in 0 }).map { nodes[$0] }
     }
 
     /// The groups that `node` holds a replica of, ascending.

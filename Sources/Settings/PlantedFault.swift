@@ -404,8 +404,27 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A one-time key package stays after it was given.
     case keyPackageGivenTwice
 
+    // MARK: Identity, placement and changes of voters
+
+    /// The coordination group gets five voters from five nodes on, whatever their zones are.
+    case coordinationCountsNodes
+    /// The controller moves no voter out of a zone or host that has too many.
+    case crowdingNotMended
+    /// Moves that repair nothing count against the limit of repairs.
+    case repairWaitsForMove
+    /// A move whose target receives nothing is never taken back.
+    case stalledMoveStays
+    /// A call between nodes is answered and believed whatever their cluster ids are.
+    case callSkipsClusterID
+    /// A node sets its log aside as soon as one peer remembers more of it.
+    case oneWordLeavesLog
+    /// A node calls its seeds only until it has a roster.
+    case seedsCountOnce
+
     // MARK: Reports to operators
 
+    /// Only a node with a replica reports that a group has no leader.
+    case onlyReplicasReport
     /// A node whose disk hangs reports no problem.
     case stallNotReported
     /// `--may-stop` lets the only node go through which two others reach each other.

@@ -8,13 +8,16 @@ public struct NameFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// These calls wait for the system's resolver, unless the host is a number.
 extension SocketAddress {
-    /// The host's first IPv4 address, or else its first one: a server and its clients choose alike.
+    /// The first of `all(of:port:)`: a server and its clients choose alike.
     public init(resolving host: String, port: UInt16) throws(NameFailure) {
-        let all = try Self.addresses(of: host, port: port)
-        guard let found = all.first(where: { !$0.isIPv6 }) ?? all.first else {
-            throw NameFailure(description: "\(host) has no address")
-        }
-        self = found
+        self = try Self.all(of: host, port: port)[0]
+    }
+
+    /// The host's addresses, at least one and at most 16. Those of IPv4 come first.
+    public static func all(of host: String, port: UInt16) throws(NameFailure) -> [SocketAddress] {
+        let found = try addresses(of: host, port: port)
+        guard !found.isEmpty else { throw NameFailure(description: "\(host) has no address") }
+        return Array((found.filter { !$0.isIPv6 } + found.filter(\.isIPv6)).prefix(16))
     }
 
     static func addresses(of host: String, port: UInt16) throws(NameFailure)

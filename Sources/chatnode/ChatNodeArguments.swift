@@ -14,6 +14,8 @@ struct ChatNodeArguments {
     var log: ObservationPrinter.Format
     /// The coordination group lost its majority for good, and its replica here has this term.
     var lostCoordinationTerm: Term?
+    /// The node shall use the log that it holds back, or has left, under this number.
+    var keptLog: UInt64?
     var servesEcho = false
 
     static func parse(_ arguments: [String]) -> Outcome {
@@ -21,6 +23,7 @@ struct ChatNodeArguments {
         var node: NodeID?
         var log = ObservationPrinter.Format()
         var term: Term?
+        var keptLog: UInt64?
         var servesEcho = false
         var rest = arguments[...]
         while let argument = rest.popFirst() {
@@ -40,6 +43,11 @@ struct ChatNodeArguments {
                         "--recover-coordination needs the term of the replica, as the log says")
                 }
                 term = given
+            case "--keep-log":
+                keptLog = rest.popFirst().flatMap { UInt64($0) }
+                guard keptLog != nil else {
+                    return .wrong("--keep-log needs the number that the node logs")
+                }
             case "--config":
                 guard let value = rest.popFirst() else { return .wrong("--config needs a file") }
                 config = value
@@ -56,6 +64,6 @@ struct ChatNodeArguments {
         return .run(
             ChatNodeArguments(
                 config: config, node: node, log: log, lostCoordinationTerm: term,
-                servesEcho: servesEcho))
+                keptLog: keptLog, servesEcho: servesEcho))
     }
 }

@@ -11,7 +11,7 @@ import SystemIO
 enum ChatNodeCommand {
     static let help = """
         usage: chatnode --config FILE --node ID [--json] [--log-level LEVEL]
-                        [--recover-coordination TERM]
+                        [--recover-coordination TERM] [--keep-log NUMBER]
 
         Runs one node of the cluster that FILE describes, until SIGTERM.
 
@@ -25,6 +25,9 @@ enum ChatNodeCommand {
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
                             its majority was lost for good
+          --keep-log NUMBER  use the log that this node holds back, or has set aside, because a peer
+                             remembers more of it. The node logs the number. What only that peer has
+                             is given up. Given again, the option does nothing
 
         The log goes to standard error. After SIGHUP the node reads FILE again and goes on: the
         limits in "gateway" count at once, other settings at the next start.
@@ -119,6 +122,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
+        plan.keptLog = arguments.keptLog
         plan.seeds = configuration.seeds.map(\.description)
         plan.replicasCount = configuration.replicas
         plan.commit = Build.commit

@@ -3,6 +3,7 @@ import ClusterNode
 import Configuration
 import Gateway
 import Glibc
+import Peering
 import PushWire
 import Settings
 import SystemIO
@@ -27,8 +28,13 @@ extension NodeShell {
         case .closeClient(let connection), .closePeer(let connection): close(connection)
         case .pauseClient(let connection): pause(connection, true)
         case .resumeClient(let connection): pause(connection, false)
-        case .dial(let connection, let peer, _): dial(connection, peers.endpoint(of: peer))
-        case .dialSeed(let connection, let address): dial(connection, PeerEndpoint(address))
+        case .dial(let connection, let peer, let channel):
+            let attempt = peers.dial(peer, at: SystemClock.instant())
+            if channel == .consensus { peers.lastDials[peer] = attempt }
+            dial(connection, attempt)
+        case .dialSeed(let connection, let address, let index):
+            dial(connection, peers.dial(seed: address, index: index, at: SystemClock.instant()))
+        case .tryNextAddress(let peer): if let last = peers.lastDials[peer] { peers.failed(last) }
         case .locatePeers(let addresses): locatePeers(addresses)
         case .storage(let lane, let storage): disk.schedule(storage, on: lane)
         case .work(let work, let request):

@@ -95,22 +95,42 @@ extension NodeShell {
             providersCount: pushWorkers.count, issuersCount: issuers.count)
     }
 
-    func dial(_ id: ConnectionID, _ endpoint: PeerEndpoint?) {
-        guard let endpoint, let address = peers.address(of: endpoint, at: SystemClock.instant())
-        else {
-            return handle(.peerDialFailed(id, wasRefused: false))
+    /// Without a thread or a descriptor to spare, the names wait for the next turn.
+    func beginLookUps() {
+        do throws(SystemCallFailure) { try peers.lookUps.begin() } catch {
+            printer.print(ShellObservation.seedUnknown(reason: "\(error)"))
         }
+    }
+
+    func lookedUp(_ endpoint: PeerEndpoint, _ result: Result<[SocketAddress], NameFailure>) {
+        peers.lookUps.ended(endpoint)
+        var addresses: [SocketAddress]?
+        switch result {
+        case .success(let found): addresses = found
+        case .failure(let failure):
+            printer.print(
+                peers.node(at: endpoint).map { .nameUnknown($0, reason: "\(failure)") }
+                    ?? ShellObservation.seedUnknown(reason: "\(failure)"))
+        }
+        guard peers.lookedUp(endpoint, addresses, at: SystemClock.instant()) else { return }
+        handle(.seedResolved("\(endpoint)", addressesCount: addresses?.count ?? 0))
+    }
+
+    func dial(_ id: ConnectionID, _ attempt: PeerAddresses.Dial?) {
+        guard let attempt else { return handle(.peerDialFailed(id, wasRefused: false)) }
         do {
             let connection = ShellConnection(
-                id: id, port: .peer, socket: try StreamSocket.connect(to: address),
+                id: id, port: .peer, socket: try StreamSocket.connect(to: attempt.address),
                 phase: .connecting)
+            connection.dial = attempt
             connection.tls = try certificates?.trust.map {
-                try TLSSession(to: endpoint.host, trusting: $0)
+                try TLSSession(to: attempt.endpoint.host, trusting: $0)
             }
             try open(connection)
         } catch {
-            handle(
-                .peerDialFailed(id, wasRefused: (error as? SystemCallFailure)?.isRefused == true))
+            peers.failed(attempt)
+            let isRefused = (error as? SystemCallFailure)?.isRefused == true
+            handle(.peerDialFailed(id, wasRefused: isRefused && peers.isConclusive(attempt)))
         }
     }
 
@@ -119,8 +139,10 @@ extension NodeShell {
             try connection.socket.finishConnecting()
         } catch {
             drop(connection)
-            return handle(.peerDialFailed(connection.id, wasRefused: error.isRefused))
+            let isGone = error.isRefused && connection.dial.map(peers.isConclusive) == true
+            return handle(.peerDialFailed(connection.id, wasRefused: isGone))
         }
+        if let attempt = connection.dial.take() { peers.connected(attempt) }
         connection.phase = .open
         updateInterest(of: connection)
         handle(.peerDialled(connection.id))

@@ -211,6 +211,7 @@ extension NodeShell {
     func drop(_ connection: ShellConnection) {
         guard connections.removeValue(forKey: connection.id) != nil else { return }
         let wasOpen = connection.phase == .open
+        if let attempt = connection.dial { peers.failed(attempt) }
         if connection.phase == .refused {
             counts.refused -= 1
         } else {

@@ -109,7 +109,7 @@ final class NodeShell {
             _ = try WorkerThread.start(name: "pages", ServedPages.Preparation())
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
-            peers = try PeerAddresses(of: configuration, results: messages)
+            peers = PeerAddresses(of: configuration, results: messages)
             fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)
@@ -189,6 +189,7 @@ final class NodeShell {
         try openEverything()
         var ready: [EventPoll.Ready] = []
         while !isFinished {
+            beginLookUps()
             try poll.wait(timeout: waitingTime, into: &ready)
             let turnStart = SystemClock.instant()
             try runTurn(ready)
@@ -216,7 +217,6 @@ final class NodeShell {
         for (name, worker) in pushWorkers {
             _ = try WorkerThread.start(name: name, urgency: .patient, worker)
         }
-        _ = try WorkerThread.start(name: "names", peers.worker)
         _ = try WorkerThread.start(name: "files", fileWatch.worker)
         try disk.start()
         _ = try WorkerThread.start(name: "watchdog", watchdog)
@@ -339,13 +339,7 @@ final class NodeShell {
             handle(message: .workCompleted(work, .failed))
         case .keysUnread(let issuer, let reason):
             printer.print(ShellObservation.keysUnread(issuer: issuer, reason: reason))
-        case .lookedUp(let endpoint, .success(let address)):
-            peers.lookedUp(endpoint, address, at: SystemClock.instant())
-        case .lookedUp(let endpoint, .failure(let failure)):
-            printer.print(
-                peers.node(at: endpoint).map { .nameUnknown($0, reason: "\(failure)") }
-                    ?? ShellObservation.seedUnknown(reason: "\(failure)"))
-            peers.lookedUp(endpoint, nil, at: SystemClock.instant())
+        case .lookedUp(let endpoint, let result): lookedUp(endpoint, result)
         case .filesInspected(let report): filesInspected(report)
         }
     }

@@ -2,27 +2,39 @@ import Base
 import Configuration
 import SystemIO
 
-/// Where the other nodes are. A thread looks their names up, again whenever they are dialled.
+/// Where the other nodes are. Threads look their names up, again whenever they are dialled.
 ///
-/// An address in this node's file wins over the roster's, so that tunnels and relays work.
+/// An address in this node's file wins over the roster's, so that tunnels and relays work. A name
+/// stands for all its addresses: dials try them in turn, and stay with the one that works.
 struct PeerAddresses {
+    /// One attempt to reach an endpoint.
+    struct Dial {
+        let endpoint: PeerEndpoint
+        let address: SocketAddress
+    }
+
     private struct Name {
-        var address: SocketAddress?
+        var addresses: [SocketAddress]
+        /// The place of the address that the next dial takes.
+        var current = 0
+        /// The address that took the last connection.
+        var answering: SocketAddress?
         /// Nil for a number, and during a look-up.
         var nextLookUp: Instant?
     }
 
-    let worker: NameWorker
-    private let seeds: [PeerEndpoint]
+    var lookUps: NameLookUps
+    /// A node without seeds gets one when a member of its cluster calls it.
+    private var seeds: [PeerEndpoint]
     private var inFile = SortedMap<NodeID, PeerEndpoint>()
     private var inRoster = SortedMap<NodeID, PeerEndpoint>()
     /// By the text of their endpoints.
     private var names = SortedMap<String, Name>()
+    /// The last dial of each peer's channel for votes.
+    var lastDials = SortedMap<NodeID, Dial>()
 
-    init(
-        of configuration: ClusterConfiguration, results: Mailbox<ShellMessage>
-    ) throws(SystemCallFailure) {
-        worker = try NameWorker(results: results)
+    init(of configuration: ClusterConfiguration, results: Mailbox<ShellMessage>) {
+        lookUps = NameLookUps(results: results)
         seeds = configuration.seeds
         update(configuration.nodes)
     }
@@ -45,60 +57,81 @@ struct PeerAddresses {
 
     func endpoint(of node: NodeID) -> PeerEndpoint? { inFile[node] ?? inRoster[node] }
 
+    /// The node at `endpoint`; nil for a seed that is no known node.
+    func node(at endpoint: PeerEndpoint) -> NodeID? {
+        (inFile.keys + inRoster.keys).first { self.endpoint(of: $0) == endpoint }
+    }
+
     private mutating func lookUpNewNames() {
         let before = names
         names = SortedMap()
         for endpoint in seeds + (inFile.keys + inRoster.keys).compactMap(endpoint(of:))
         where names["\(endpoint)"] == nil {
-            let address = SocketAddress(host: endpoint.host, port: endpoint.port)
-            names["\(endpoint)"] = before["\(endpoint)"] ?? Name(address: address)
-            if address == nil, before["\(endpoint)"] == nil { worker.tasks.post(endpoint) }
+            let number = SocketAddress(host: endpoint.host, port: endpoint.port)
+            names["\(endpoint)"] =
+                before["\(endpoint)"] ?? Name(addresses: number.map { [$0] } ?? [])
+            if number == nil, before["\(endpoint)"] == nil { lookUps.add(endpoint) }
         }
     }
 
-    /// The last known address; nil if there is none yet.
-    mutating func address(of endpoint: PeerEndpoint, at now: Instant) -> SocketAddress? {
+    /// Returns whether the name has other addresses now.
+    ///
+    /// - Parameter addresses: nil after a failure, which keeps the old ones.
+    mutating func lookedUp(
+        _ endpoint: PeerEndpoint, _ addresses: [SocketAddress]?, at now: Instant
+    ) -> Bool {
+        guard var name = names["\(endpoint)"] else { return false }
+        defer { names["\(endpoint)"] = name }
+        name.nextLookUp = now + .seconds(1)
+        // Many resolvers rotate their answers. The order here stays, so that each gets its turn.
+        guard let addresses, Set(addresses) != Set(name.addresses) else { return false }
+        name.addresses = addresses
+        name.current = name.answering.flatMap(addresses.firstIndex) ?? 0
+        return true
+    }
+
+    // MARK: Dials
+
+    /// Nil while the node has no known address.
+    mutating func dial(_ node: NodeID, at now: Instant) -> Dial? {
+        endpoint(of: node).flatMap { dial($0, index: nil, at: now) }
+    }
+
+    /// - Parameter index: the place of an address among those of the seed's name.
+    mutating func dial(seed: String, index: Int, at now: Instant) -> Dial? {
+        guard let endpoint = PeerEndpoint(seed) else { return nil }
+        if !seeds.contains(endpoint) {
+            seeds.append(endpoint)
+            lookUpNewNames()
+        }
+        return dial(endpoint, index: index, at: now)
+    }
+
+    private mutating func dial(_ endpoint: PeerEndpoint, index: Int?, at now: Instant) -> Dial? {
         guard let name = names["\(endpoint)"] else { return nil }
         if let due = name.nextLookUp, due <= now {
             names["\(endpoint)"]?.nextLookUp = nil
-            worker.tasks.post(endpoint)
+            lookUps.add(endpoint)
         }
-        return name.address
+        guard !name.addresses.isEmpty else { return nil }
+        let address = name.addresses[(index ?? name.current) % name.addresses.count]
+        return Dial(endpoint: endpoint, address: address)
     }
 
-    /// - Parameter address: nil after a failure, which keeps the old one.
-    mutating func lookedUp(_ endpoint: PeerEndpoint, _ address: SocketAddress?, at now: Instant) {
-        guard let name = names["\(endpoint)"] else { return }
-        names["\(endpoint)"] = Name(address: address ?? name.address, nextLookUp: now + .seconds(1))
+    mutating func connected(_ dial: Dial) { names["\(dial.endpoint)"]?.answering = dial.address }
+
+    /// The next dial takes the next address, unless another failure has moved on already.
+    mutating func failed(_ dial: Dial) {
+        guard let name = names["\(dial.endpoint)"],
+            name.addresses.firstIndex(of: dial.address) == name.current
+        else { return }
+        names["\(dial.endpoint)"]?.current = (name.current + 1) % name.addresses.count
     }
 
-    /// The node at `endpoint`; nil for a seed that is no known node.
-    func node(at endpoint: PeerEndpoint) -> NodeID? {
-        (inFile.keys + inRoster.keys).first { self.endpoint(of: $0) == endpoint }
-    }
-}
-
-/// The thread that waits for the system's resolver.
-final class NameWorker: ThreadBody {
-    let tasks: Mailbox<PeerEndpoint>
-    private let results: Mailbox<ShellMessage>
-
-    init(results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
-        tasks = try Mailbox()
-        self.results = results
-    }
-
-    func run() {
-        var endpoints = ContiguousArray<PeerEndpoint>()
-        while true {
-            tasks.receive(into: &endpoints)
-            for endpoint in endpoints {
-                let address = Result { () throws(NameFailure) in
-                    try SocketAddress(resolving: endpoint.host, port: endpoint.port)
-                }
-                results.post(.lookedUp(endpoint, address))
-            }
-            endpoints.removeAll()
-        }
+    /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It shows
+    /// nothing at an address on which the peer may never have listened.
+    func isConclusive(_ dial: Dial) -> Bool {
+        guard let name = names["\(dial.endpoint)"] else { return false }
+        return name.addresses.count == 1 || name.answering == dial.address
     }
 }

@@ -32,6 +32,8 @@ final class ShellConnection {
     var interest: EventPoll.Interest = []
 
     var tls: TLSSession?
+    /// Where this node dials, until the connection stands.
+    var dial: PeerAddresses.Dial?
     /// What is sent before the first byte has told whether the other side speaks TLS; nil after
     /// that.
     var held: [Bytes]?

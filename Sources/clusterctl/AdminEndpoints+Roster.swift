@@ -6,30 +6,41 @@ import Settings
 /// A configuration file only says where to begin. The cluster says which nodes and groups it has.
 extension AdminEndpoints {
     /// A node answers from its memory. One that hangs must not hold up every command for long.
-    private static let rosterTimeout = Duration.seconds(1)
+    static let rosterTimeout = Duration.seconds(1)
 
-    /// The roster of the first of `nodes` that answers and is not fenced, or else of a fenced one.
-    /// Nil if none answers, or if the nodes run a release that has no roster.
-    func readRoster() throws(ControlFailure) -> RosterStatus? {
-        try readRoster(AdminRoutes.roster(), within: Self.rosterTimeout)
-    }
-
+    /// The roster of the first of `nodes` that answers and is not fenced, or else of a fenced one,
+    /// and that node's cluster id. Nil if none answers, or if the nodes run a release that has no
+    /// roster.
     func readRoster(
-        _ call: AdminCall<RosterStatus>, within limit: Duration
-    ) throws(ControlFailure) -> RosterStatus? {
-        var fenced: RosterStatus?
+        _ call: AdminCall<RosterStatus> = AdminRoutes.roster(),
+        within limit: Duration = AdminEndpoints.rosterTimeout
+    ) throws(ControlFailure) -> (roster: RosterStatus, clusterID: ClusterID?)? {
+        var fenced: (RosterStatus, ClusterID?)?
         for node in nodes {
             guard let answer = try limited(to: limit).ask(node, call) else { continue }
             do throws(AdminCallFailure) {
-                let roster = try answer.shape(RosterStatus.self)
-                guard roster.isFenced else { return roster }
-                fenced = fenced ?? roster
+                let found = (
+                    roster: try answer.shape(RosterStatus.self), answer.answerer?.clusterID
+                )
+                guard found.roster.isFenced else { return found }
+                fenced = fenced ?? found
             } catch {
                 // The command's own request meets the same failure, and reports it.
                 if case .refused = error { break }
             }
         }
         return fenced
+    }
+
+    /// The hosts, zones and roles of `allNodes`. The roster knows them better than the file, whose
+    /// addresses may be those of tunnels.
+    var places: [NodeDescription] {
+        allNodes.map { node in
+            let row = roster?[node.id]
+            return NodeDescription(
+                id: node.id, clientURL: node.clientURL, host: row?.host ?? node.host,
+                zone: row?.zone ?? node.zone, roles: row?.roles ?? node.roles)
+        }
     }
 
     /// The nodes that are not gone. The file's entry of a node wins, so that tunnels keep working.

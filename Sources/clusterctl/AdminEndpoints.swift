@@ -12,6 +12,9 @@ struct AdminEndpoints {
     private(set) var allNodes: [NodeConfiguration]
     /// Nil if no node has given one. Then the configuration counts.
     private(set) var roster: RosterStatus?
+    /// The id of the node that has given the roster. Nodes whose id does not fit count as silent.
+    private var clusterID = ClusterID.unknown
+    private let addressCheck = AddressCheck()
     /// Default time for a request that a node answers on its own.
     private static let nodeTimeout = Duration.seconds(5)
     /// Default time for a request that a node forwards to a group. It is longer than the 10 s that
@@ -49,7 +52,10 @@ struct AdminEndpoints {
 
     /// Reads the roster, and queries its nodes from now on.
     mutating func followRoster() throws(ControlFailure) {
-        roster = try readRoster() ?? roster
+        if let found = try readRoster() {
+            roster = found.roster
+            clusterID = clusterID.completed(by: found.clusterID ?? .unknown)
+        }
         allNodes = Self.nodes(of: roster, file: configuration.nodes)
         nodes = allNodes.filter { chosen == nil || $0.id == chosen }
         guard nodes.isEmpty else { return }
@@ -84,24 +90,42 @@ struct AdminEndpoints {
 
     /// Sends a request to all of `nodes` at once.
     func askAll<Answer>(_ call: AdminCall<Answer>) throws(ControlFailure) -> [NodeAnswer] {
-        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.nodeTimeout).ask(
-            nodes, call.request)
+        try send(call.request, to: nodes, timeout: timeout ?? Self.nodeTimeout)
     }
 
     /// Sends some nodes at once a request that they may have to forward to a group.
     func ask<Answer>(
         all nodes: [NodeConfiguration], _ call: AdminCall<Answer>
     ) throws(ControlFailure) -> [NodeAnswer] {
-        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
-            .ask(nodes, call.request)
+        try send(call.request, to: nodes, timeout: timeout ?? Self.groupTimeout)
     }
 
     /// Sends one node a request that it may have to forward to a group.
     func ask<Answer>(
         _ node: NodeConfiguration, _ call: AdminCall<Answer>
     ) throws(ControlFailure) -> NodeAnswer? {
-        try AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
-            .ask([node], call.request).first
+        try ask(all: [node], call).first
+    }
+
+    private func send(
+        _ request: AdminRequest, to nodes: [NodeConfiguration], timeout: Duration
+    ) throws(ControlFailure) -> [NodeAnswer] {
+        let misled = request.method == .get ? [] : try requireOneCluster()
+        let client = AdminClient(token: token, trust: trust, timeout: timeout)
+        let answers = try client.ask(
+            nodes.filter { !misled.map(\.node.id).contains($0.id) }, request)
+        let skipped = misled.filter { nodes.map(\.id).contains($0.node.id) }
+        return (answers.map { $0.checked(against: clusterID) } + skipped)
+            .sorted { $0.node.id < $1.node.id }
+    }
+
+    /// Call it before a change. It throws if the nodes' addresses lead to two clusters, since the
+    /// change could then reach the wrong one.
+    ///
+    /// - Returns: a failure for each address at which another node of this cluster answers.
+    @discardableResult func requireOneCluster() throws(ControlFailure) -> [NodeAnswer] {
+        let client = AdminClient(token: token, trust: trust, timeout: Self.rosterTimeout)
+        return try addressCheck.run(client, on: allNodes)
     }
 
     /// Sends a request that any node can answer. Tries the nodes in order until one succeeds.

@@ -14,6 +14,8 @@ struct ClusterReport {
     let survey: ClusterSurvey
     /// Including pending ones.
     private let diagnosis: [Problem]
+    private let redundancy: Redundancy
+    private let places: [NodeDescription]?
 
     init(_ endpoints: AdminEndpoints) throws(ControlFailure) {
         let responses = NodeResponses(try endpoints.askAll(AdminRoutes.status())) {
@@ -31,25 +33,13 @@ struct ClusterReport {
         self.survey = survey
         groups = survey.groups
         diagnosis = Diagnosis.problems(in: survey)
+        redundancy = Redundancy(diagnosis)
+        places = endpoints.nodes.count == endpoints.allNodes.count ? endpoints.places : nil
     }
 
-    /// Why the loss of one more node could stop something, as far as waiting may help.
-    var exceptions: [String] {
-        sentences(
-            .nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless,
-            .replicaBehind, .linkBroken, .diskStalled)
-    }
-
-    /// The same, where an operator should repair something.
-    private var problems: [String] {
-        sentences(
-            .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing, .historyUnreadable,
-            .secretsDiffer, .restartBlocked)
-            + diagnosis.filter(\.isEndedCertificate).map(\.what)
-    }
-
-    private func sentences(_ codes: ProblemCode...) -> [String] {
-        diagnosis.filter { codes.map(\.rawValue).contains($0.code) }.map(\.what)
+    /// Nil if only one node was queried, which says too little.
+    private var mustNotFail: [NeededDomain]? {
+        places.map { StopCheck(survey, places: $0).mustNotFail }
     }
 
     /// Every group has a leader and no node is down.
@@ -69,7 +59,13 @@ struct ClusterReport {
     /// `unreachable` if no node answers, otherwise whether redundancy is complete.
     var status: ControlStatus {
         if responses.status == .unreachable { return .unreachable }
-        return exceptions.isEmpty && problems.isEmpty ? .good : .bad
+        return redundancy.isComplete ? .good : .bad
+    }
+
+    /// Nil before format 4. All nodes that count as answering have this id, or a part of it.
+    private var clusterID: ClusterID? {
+        let ids = nodes.compactMap(\.clusterID)
+        return ids.first { $0.life != nil } ?? ids.first
     }
 
     var text: String {
@@ -78,8 +74,11 @@ struct ClusterReport {
         let line =
             "cluster \(cluster): \(ready) of \(nodes.count) nodes ready,"
             + " \(withLeader) of \(groups.count) groups have a leader\n"
+            + (clusterID.map { "cluster id \($0)\n" } ?? "")
+        let needed = (mustNotFail ?? []).map { "must not fail: \(Table.printable("\($0)"))\n" }
         return [line, NodeTable.table(nodes).text, GroupSummary.table(groups).text]
             .joined(separator: "\n") + GroupSummary.remarks(groups)
+            + (needed.isEmpty ? "" : "\n" + needed.joined())
             + (diagnosis.isEmpty ? "" : "\n" + diagnosis.text)
     }
 
@@ -87,18 +86,21 @@ struct ClusterReport {
         var json = JSONWriter(reserving: 4_096)
         json.beginObject()
         json.member("cluster", cluster)
+        json.member("cluster_id", ifAny: clusterID?.description)
         json.member("healthy", isHealthy)
         json.member("ready", isReady)
         json.member("settled", isSettled)
-        json.member("redundant", exceptions.isEmpty && problems.isEmpty)
+        json.member("redundant", redundancy.isComplete)
         json.key("exceptions")
         json.beginArray()
-        for exception in exceptions { json.value(exception) }
+        for exception in redundancy.exceptions { json.value(exception) }
         json.endArray()
         json.key("problems")
         json.beginArray()
-        for problem in problems { json.value(problem) }
+        for problem in redundancy.problems { json.value(problem) }
         json.endArray()
+        json.key("must_not_fail")
+        if let mustNotFail { json.raw(NeededDomain.encodeList(mustNotFail)) } else { json.null() }
         json.key("diagnosis")
         json.raw(Problem.encodeList(diagnosis))
         json.key("nodes")

@@ -51,7 +51,7 @@ struct GrowthWait {
 extension AdminEndpoints {
     /// The node waits for a second for the reports of the others.
     func readProgress() throws(ControlFailure) -> RosterStatus? {
-        try readRoster(AdminRoutes.progress(), within: .seconds(3))
+        try readRoster(AdminRoutes.progress(), within: .seconds(3))?.roster
     }
 
     /// Gives an order to the first node that can take it.

@@ -8,6 +8,27 @@ struct NodeAnswer {
     let node: NodeConfiguration
     let outcome: Result<HTTPResponse, AdminCallFailure>
 
+    /// Nil without a response, and from nodes of an earlier version.
+    var answerer: Answerer? {
+        guard case .success(let response) = outcome else { return nil }
+        return Answerer(
+            node: response.headers[Answerer.nodeHeader],
+            clusterID: response.headers[Answerer.clusterIDHeader])
+    }
+
+    /// Another node than the one that was meant counts as no answer, and so does a node of another
+    /// cluster.
+    func checked(against id: ClusterID) -> NodeAnswer {
+        guard let answerer, answerer.node != node.id || !answerer.clusterID.fits(id) else {
+            return self
+        }
+        let reason =
+            "\(node.adminHost):\(node.adminPort) answers as \(answerer.node) with the cluster id"
+            + " \(answerer.clusterID), and not as \(node.id)"
+            + (id == .unknown ? "" : " with \(id)")
+        return NodeAnswer(node: node, outcome: .failure(.noAnswer(reason)))
+    }
+
     func shape<Shape: AdminShape>(
         _ type: Shape.Type = Shape.self
     ) throws(AdminCallFailure) -> Shape {

@@ -37,6 +37,8 @@ struct UserCalls {
     init(_ endpoints: AdminEndpoints, token: String, timeout: Duration?) throws(ControlFailure) {
         nodes = endpoints.nodes.filter { $0.has(.gateway) }
         guard !nodes.isEmpty else { throw .usage("no such node has the role gateway") }
+        // The client ports do not say which cluster they belong to.
+        try endpoints.requireOneCluster()
         var trust: TLSTrust?
         if endpoints.configuration.requiresTLS(on: .client) {
             do throws(TLSFailure) {

@@ -34,6 +34,10 @@ public struct FaultPlan: Sendable {
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0
+    /// Over how many hosts the nodes are spread. With 0, each program has its usual hosts.
+    public var hosts = 0
+    /// Whether the seed draws how many nodes each zone and each host has.
+    public var isUneven = false
     /// How often that operator drains or removes a node, or moves a replica. With it, the late
     /// nodes join from seeds.
     public var nodeChanges = 0

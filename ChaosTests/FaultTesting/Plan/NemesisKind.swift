@@ -104,6 +104,20 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case fallBehind
     /// One wall clock is seconds to days ahead for a while. It is the same one throughout a run.
     case oneClockAhead
+    /// All nodes of a host or a zone end, at times for longer than `replicaGrace`.
+    case loseDomain
+    /// A node from before a restore, or of a restored copy, runs at an address of the cluster.
+    case otherLife
+    /// The disks of all voters of one group are replaced by empty ones.
+    case wipeGroup
+    /// One node's disk becomes too small for further replicas, or for those that it has.
+    case smallDisk
+    /// `clusterctl set replicas`.
+    case setReplicas
+    /// `clusterctl group move`, and `clusterctl group cancel` while it runs.
+    case cancelMove
+    /// Nodes start again at other addresses.
+    case addresses
 
     // MARK: Only on real processes
 
@@ -163,7 +177,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
             .logStall, .stayAway, .loseQuorum, .logInWithoutQuorum, .crashTwice, .secondProcess,
             .backUp, .harmRun,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
-            .fallBehind, .oneClockAhead,
+            .fallBehind, .oneClockAhead, .loseDomain, .otherLife, .wipeGroup, .smallDisk,
+            .setReplicas, .cancelMove, .addresses,
         ].contains($0)
     }
 }

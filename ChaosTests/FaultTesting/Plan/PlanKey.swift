@@ -44,6 +44,8 @@ public struct PlanKey: Sendable {
             "correspondents", .flag(\.hasCorrespondents),
             "further users, who try expiry, threads and a sealed chat"),
         PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
+        PlanKey("hosts", .count(\.hosts, 0...100), "hosts, each in one zone"),
+        PlanKey("uneven", .flag(\.isUneven), "zones and hosts have different numbers of nodes"),
         PlanKey(
             "nodeChanges", .count(\.nodeChanges, 0...200),
             "drains, removals and moves at random times"),

@@ -69,6 +69,34 @@ public struct ReplicaMoved: AdminShape {
     }
 }
 
+/// The response to a cancellation that was not refused.
+public struct MoveCancelled: AdminShape {
+    public var group: ReplicaGroupID
+    /// The voters that the group keeps.
+    public var voters: [NodeID]
+    /// `unchanged` if they were not changing.
+    public var outcome: GroupChanged.Outcome
+
+    public init(group: ReplicaGroupID, voters: [NodeID], outcome: GroupChanged.Outcome) {
+        (self.group, self.voters, self.outcome) = (group, voters, outcome)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("group", numbered: group)
+        json.member("voters", ids: voters)
+        json.member("outcome", outcome.rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        group = try fields.numbered("group")
+        voters = try fields.idsIfAny("voters")
+        outcome = try fields.choice("outcome")
+    }
+}
+
 /// The response to a split that was not refused.
 public struct GroupSplit: AdminShape {
     public var ended: [ReplicaGroupID]

@@ -1,4 +1,4 @@
-import Base
+public import Base
 import Settings
 
 /// Turns the nodes' reports into the list of problems. Whatever shows problems shows this list.
@@ -25,7 +25,9 @@ public struct Diagnosis {
     private func problems(_ code: ProblemCode) -> [Problem] {
         switch code {
         case .nodeSilent: survey.silent.map(silent)
+        case .groupLost: lost
         case .groupLeaderless: leaderless
+        case .badlyPlaced, .singlePoint: placements(code)
         case .replicaBehind: behind
         case .votersMissing: missingVoters
         case .replicasDiffer: differing
@@ -43,7 +45,7 @@ public struct Diagnosis {
             survey.unreported.map { problem(code, "\($0) sends no report", on: $0) }
         case .backupOld: Array(distinct(code).prefix(1))
         case .versionsMixed: distinct(code) + mixedCommits
-        case .hookParked, .filesDiffer: distinct(code)
+        case .hookParked, .filesDiffer, .otherCluster: distinct(code)
         case .changeStuck: stuckChanges
         case .groupLarge: seen(code).map(large)
         case .nodeDraining:
@@ -177,8 +179,44 @@ public struct Diagnosis {
 
     // MARK: Groups
 
+    /// Whether the group has had data, and has none although all its voters answer.
+    private func isLost(_ group: GroupSummary) -> Bool {
+        guard group.replicas.allSatisfy(\.members.isEmpty),
+            let voters = survey.groupsInTables?.first(where: { $0.group == group.group })?
+                .lastVoters
+        else { return false }
+        return !voters.isEmpty && voters.allSatisfy(nodes.map(\.node).contains)
+    }
+
+    private var lost: [Problem] {
+        groups.filter(isLost).map { group in
+            var found = problem(
+                .groupLost, "\(group.group) has no replica left", on: nil,
+                seconds: age(.groupLeaderless, in: [group.group]))
+            found.means = consequence(of: [group])
+            found.command = "clusterctl group recover \(group.group)"
+            return found
+        }
+    }
+
+    /// One problem for each cause. It names the groups.
+    private func placements(_ code: ProblemCode) -> [Problem] {
+        var causes = SortedMap<String, [Symptom]>()
+        for symptom in seen(code) { causes[symptom.detail, default: []].append(symptom) }
+        return causes.map { cause, symptoms in
+            let ids = Set(symptoms.compactMap(\.group)).sorted()
+            var found = problem(
+                code, "\(Self.names(ids)): \(cause)", on: nil,
+                seconds: symptoms.map(\.seconds).max())
+            if symptoms.allSatisfy(\.isNotice) {
+                found.severity = ProblemCode.Severity.notice.rawValue
+            }
+            return found
+        }
+    }
+
     private var leaderless: [Problem] {
-        let stopped = groups.filter { $0.leader == nil }
+        let stopped = groups.filter { $0.leader == nil && !isLost($0) }
         guard !stopped.isEmpty else { return [] }
         let ids = stopped.map(\.group)
         // No node watches a group whose voters are all silent.
@@ -344,7 +382,7 @@ public struct Diagnosis {
             means: code.means, todo: code.todo, command: code.command(on: node))
     }
 
-    static func names(_ ids: [some Identifier]) -> String {
+    public static func names(_ ids: [some Identifier]) -> String {
         let rest = ids.count - namesMaximum
         return ids.prefix(namesMaximum).map { "\($0)" }.joined(separator: ", ")
             + (rest > 0 ? " and \(rest) more" : "")
@@ -356,7 +394,9 @@ extension ProblemCode {
         switch self {
         case .nodeSilent, .memoryFullSoon: node.map { "systemctl status rookery@\($0.digits)" }
         case .replicaDamaged, .nodeNotReady: node.map { "journalctl -u rookery@\($0.digits)" }
-        case .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing: "clusterctl groups"
+        case .groupLost, .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing:
+            "clusterctl groups"
+        case .badlyPlaced, .singlePoint: "clusterctl status"
         case .replicasDiffer: "clusterctl groups --digests"
         case .changeStuck, .nodeDraining: "clusterctl node list"
         case .diskFull, .diskFullSoon: "df -h; df -i"
@@ -366,7 +406,8 @@ extension ProblemCode {
         case .diskSlow, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
-        case .hookParked, .pushFailing, .linkBroken: "clusterctl events --level warn"
+        case .hookParked, .pushFailing, .linkBroken, .otherCluster:
+            "clusterctl events --level warn"
         case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer, .groupLarge:
             nil
         }

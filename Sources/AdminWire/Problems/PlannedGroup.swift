@@ -7,6 +7,9 @@ public struct PlannedGroup: AdminShape {
     public var kind: GroupStatus.Kind
     /// With fewer voters it lacks some.
     public var votersCount: UInt16
+    /// The voters that its leader has last written down. Empty for a group that has never had a
+    /// leader, and from nodes of an earlier version.
+    public var lastVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {
         group = plan.id
@@ -19,6 +22,7 @@ public struct PlannedGroup: AdminShape {
         json.member("group", numbered: group)
         json.member("kind", kind.rawValue)
         json.member("voters", UInt64(votersCount))
+        if !lastVoters.isEmpty { json.member("last_voters", ids: lastVoters) }
         json.endObject()
     }
 
@@ -27,6 +31,7 @@ public struct PlannedGroup: AdminShape {
         group = try fields.numbered("group")
         kind = try fields.choice("kind")
         votersCount = try fields.number("voters")
+        lastVoters = try fields.idsIfAny("last_voters")
     }
 }
 

@@ -1,6 +1,7 @@
 /// The kinds of problems. Causes come before their effects.
 public enum ProblemCode: String, CaseIterable, Sendable {
     case nodeSilent = "node_silent"
+    case groupLost = "group_lost"
     case groupLeaderless = "group_leaderless"
     case nodeFenced = "node_fenced"
     case replicaDamaged = "replica_damaged"
@@ -9,6 +10,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case diskStalled = "disk_stalled"
     case historyUnreadable = "history_unreadable"
     case secretsDiffer = "secrets_differ"
+    case otherCluster = "other_cluster"
     case linkBroken = "link_broken"
     case nodeUnreported = "node_unreported"
     case restartBlocked = "restart_blocked"
@@ -16,6 +18,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case replicaBehind = "replica_behind"
     case votersMissing = "voters_missing"
     case changeStuck = "change_stuck"
+    case badlyPlaced = "badly_placed"
     case filesDiffer = "files_differ"
     case diskFullSoon = "disk_full_soon"
     case diskSlow = "disk_slow"
@@ -28,6 +31,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
     case purgeWaits = "purge_waits"
+    case singlePoint = "single_point"
     case groupLarge = "group_large"
     case nodeDraining = "node_draining"
     case nodeNotice = "node_notice"
@@ -44,14 +48,15 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var severity: Severity {
         switch self {
         case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
-            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer:
+            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost:
             .critical
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
-            .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits:
+            .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
+            .badlyPlaced:
             .warning
-        case .groupLarge, .nodeDraining, .nodeNotice: .notice
+        case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
     }
 
@@ -61,9 +66,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
-            .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits:
+            .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
+            .otherCluster, .badlyPlaced, .singlePoint:
             0
-        case .groupLeaderless: 2
+        case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
         case .nodeNotReady: 10
         case .replicaBehind: 30
@@ -75,6 +81,13 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var when: String {
         switch self {
         case .nodeSilent: "A node has not answered for 5 s."
+        case .groupLost: "All voters of a group answer, and no node that answers has its data."
+        case .otherCluster:
+            "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s."
+        case .badlyPlaced:
+            "A group needs one node, host or zone, although other voters would not. Before format 4 it is a notice."
+        case .singlePoint:
+            "A group needs one of several nodes, hosts or zones, and no other choice of voters would help."
         case .groupLeaderless: "A group has had no leader for 2 s."
         case .nodeFenced: "A node cannot confirm its registration."
         case .replicaDamaged:
@@ -94,7 +107,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A voter is not in step with its leader, and its lag has not shrunk for 30 s."
         case .votersMissing: "A group has fewer voters than the setting `replicas` asks for."
         case .changeStuck:
-            "A removal or a split has made no progress for a minute. It is critical while partitions wait."
+            "A move, a removal or a split has made no progress for a minute. It is critical while partitions wait."
         case .filesDiffer:
             "The nodes' files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
         case .groupLarge:
@@ -125,6 +138,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var means: String {
         switch self {
         case .nodeSilent: "Its users move to other nodes. Each of its groups has one replica fewer."
+        case .groupLost:
+            "Nobody can use the chats or accounts of that group. It does not begin anew by itself."
+        case .otherCluster:
+            "That node gets no link and no data, so it does no harm. Clients that reach it see other data."
+        case .badlyPlaced, .singlePoint: "If it fails, these groups lose their majority."
         case .groupLeaderless: "The group takes no writes and answers no reads."
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:
@@ -143,7 +161,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .replicaBehind: "The group may stall if it loses another voter."
         case .votersMissing: "The group survives fewer failures than planned."
         case .changeStuck:
-            "The node cannot leave, or no other group can split. While partitions wait, nobody serves their chats or accounts."
+            "A node cannot leave, or other moves and splits wait. While partitions wait, nobody serves their chats or accounts."
         case .filesDiffer:
             "A leader without a hook holds up its events, and a key works on some nodes only."
         case .groupLarge: "The controller does not split it, since its users would wait for long."
@@ -168,13 +186,22 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var todo: String {
         switch self {
         case .nodeSilent: "Check its process, its machine and its network, and start it again."
+        case .groupLost:
+            "Put a disk of one of its voters back. Otherwise use `clusterctl group recover` with"
+                + " `--backup` or `--empty`."
+        case .otherCluster:
+            "Find out which of the two is the present cluster. Stop the other node, and correct its"
+                + " addresses or move its data directory away."
+        case .badlyPlaced:
+            "Remove the obstacle that it names. The controller then moves the voters by itself."
+        case .singlePoint: "Do what it says, or accept the risk."
         case .groupLeaderless:
             "Start a majority of its voters. If their disks are lost, use `clusterctl group"
                 + " recover`."
         case .nodeFenced: "Check that g0 has a leader, then the network between the nodes."
         case .replicaDamaged:
-            "Read the errors in its log. If the other nodes are sound, stop it, move its data"
-                + " directory away and start it."
+            "Do what it says, or read the errors in its log. If the other nodes are sound, stop it,"
+                + " move its data directory away and start it."
         case .replicasDiffer:
             "Stop the node that differs from the majority, move its data directory away and"
                 + " start it. Check its memory and disk."
@@ -198,7 +225,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
                 + " promote`."
         case .changeStuck:
             "Remove the obstacle that it names. The change then goes on by itself. `clusterctl"
-                + " node undrain` ends a removal."
+                + " node undrain` ends a removal, and `clusterctl group cancel` a move."
         case .filesDiffer: "Make the files agree, and restart the nodes whose files changed."
         case .groupLarge: "Split it at a quiet hour with `clusterctl group split`."
         case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."

@@ -1,45 +1,68 @@
 public import Base
-import Settings
+public import Settings
 
-/// Whether a node may be stopped now: the others serve everybody without it, and it comes back.
+/// Whether the other nodes would serve everybody without some nodes.
+///
+/// It is the only judge of that question. `clusterctl status --may-stop` asks it about one node,
+/// and `clusterctl status` about each node, host and zone.
 public struct StopCheck {
-    private let node: NodeID
     private let survey: ClusterSurvey
+    private let groups: [GroupSummary]
+    private let places: [NodeDescription]
     /// Including pending ones.
     private let problems: [Problem]
     private let brokenLinks: [BrokenLink]
 
-    public init(_ node: NodeID, in survey: ClusterSurvey) {
-        self.node = node
-        self.survey = survey
+    /// - Parameter places: the hosts, zones and roles of the nodes that are not gone.
+    public init(_ survey: ClusterSurvey, places: [NodeDescription] = []) {
+        (self.survey, self.places, groups) = (survey, places, survey.groups)
         problems = Diagnosis.problems(in: survey)
         brokenLinks = BrokenLink.all(in: survey)
     }
 
-    /// A sentence for each reason against the stop.
-    public var obstacles: [String] {
-        survey.groups.compactMap(obstacle) + lostRoutes + lostClients + noWayBack
-            + found(.nodeUnreported).filter { $0.node != node }.map(\.what)
+    /// A sentence for each reason against stopping the node, which must also come back.
+    public func obstacles(toStopping node: NodeID) -> [String] {
+        groups.compactMap { obstacle(in: $0, without: [node]) } + otherObstacles(without: [node])
+            + noWayBack(for: node) + found(.nodeUnreported).filter { $0.node != node }.map(\.what)
     }
 
-    // MARK: Service without the node
+    /// The nodes, hosts and zones without which somebody would not be served, ascending. Zones
+    /// count only if a node names one.
+    public var mustNotFail: [NeededDomain] {
+        let hasZones = places.contains { !$0.zone.isEmpty }
+        var domains = SortedMap<FailureDomain, [NodeID]>()
+        for place in places {
+            for domain in FailureDomain.around(place.id, host: place.host, zone: place.zone)
+            where domain.kind != .zone || hasZones {
+                domains[domain, default: []].append(place.id)
+            }
+        }
+        return domains.compactMap { domain, nodes in
+            let needing = groups.filter { group in
+                group.members.contains { $0.standing != .learner && nodes.contains($0.node) }
+                    && obstacle(in: group, without: nodes) != nil
+            }
+            guard !needing.isEmpty || !otherObstacles(without: nodes).isEmpty else { return nil }
+            return NeededDomain(domain, by: needing.map(\.group))
+        }
+    }
 
-    private func obstacle(in group: GroupSummary) -> String? {
+    // MARK: Service without the nodes
+
+    private func obstacle(in group: GroupSummary, without lost: [NodeID]) -> String? {
         guard let leader = group.leader else { return "\(group.group) has no leader" }
         for voters in group.electorates {
             let inStep = voters.filter { $0.node == leader || Self.isInStep($0, in: group) }
-                .map(\.node).filter { $0 != node }
+                .map(\.node).filter { !lost.contains($0) && !survey.silent.contains($0) }
             let able = inStep.filter { diskTrouble(of: $0) == nil }
             guard able.count <= voters.count / 2 else { continue }
             let reasons = inStep.compactMap(diskTrouble).map { "; \($0)" }.joined()
             return "\(group.group) would have \(able.count) of \(voters.count) voters in step"
                 + (able.isEmpty ? "" : ": \(Diagnosis.names(able))") + reasons
         }
-        let others = group.voters.filter { $0 != node }
-        guard group.voters.contains(node), hasAllHistory(node, of: group.group),
-            !others.contains(where: { hasAllHistory($0, of: group.group) })
-        else { return nil }
-        return "only \(node) has all history of \(group.group)"
+        let whole = group.voters.filter { hasAllHistory($0, of: group.group) }
+        guard !whole.isEmpty, whole.allSatisfy(lost.contains) else { return nil }
+        return "only \(Diagnosis.names(whole)) has all history of \(group.group)"
     }
 
     /// Leaders of an earlier version report only how far a voter has come.
@@ -58,31 +81,39 @@ public struct StopCheck {
         }
     }
 
+    private func otherObstacles(without lost: [NodeID]) -> [String] {
+        lostRoutes(without: lost) + lostClients(without: lost)
+    }
+
     /// Two nodes without a link of their own need a third one that reaches both.
-    private var lostRoutes: [String] {
+    private func lostRoutes(without lost: [NodeID]) -> [String] {
         if isPlanted(.bridgeMayStop) { return [] }
         let answering = survey.reports.map(\.node.node)
-        return brokenLinks.compactMap { link in
+        return brokenLinks.filter { !lost.contains(where: $0.touches) }.compactMap { link in
             let bridges = answering.filter { third in
                 !link.touches(third)
                     && !brokenLinks.contains { $0.touches(third) && $0.sharesNode(with: link) }
             }
-            guard bridges == [node] else { return nil }
-            return "\(link.first) and \(link.second) reach each other only through \(node)"
+            guard !bridges.isEmpty, bridges.allSatisfy(lost.contains) else { return nil }
+            return "\(link.first) and \(link.second) reach each other only through "
+                + Diagnosis.names(bridges)
         }
     }
 
-    private var lostClients: [String] {
-        let drained = found(.nodeDraining).map(\.node)
+    private func lostClients(without lost: [NodeID]) -> [String] {
+        let closed =
+            found(.nodeDraining).compactMap(\.node)
+            + places.filter { !$0.roles.contains(.gateway) }.map(\.id)
         let ready = survey.reports.map(\.node).filter { $0.state == .ready }.map(\.node)
-            .filter { !drained.contains($0) }
-        return ready == [node] ? ["no other node is ready for clients"] : []
+            .filter { !closed.contains($0) }
+        return !ready.isEmpty && ready.allSatisfy(lost.contains)
+            ? ["no other node is ready for clients"] : []
     }
 
     // MARK: The way back
 
     /// Open connections outlive a certificate, but a node that starts needs new ones.
-    private var noWayBack: [String] {
+    private func noWayBack(for node: NodeID) -> [String] {
         let blocked = found(.restartBlocked).filter { $0.node == node }
         return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)
     }

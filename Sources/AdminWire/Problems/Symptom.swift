@@ -13,6 +13,8 @@ public struct Symptom: AdminShape {
     public var seconds: UInt32 = 0
     /// It is critical, although its code is only a warning: a certificate has ended.
     public var isCritical = false
+    /// It is only a notice, although its code is a warning: the cluster cannot mend it yet.
+    public var isNotice = false
 
     public init(
         _ code: ProblemCode, node: NodeID? = nil, group: ReplicaGroupID? = nil, detail: String = ""
@@ -31,6 +33,7 @@ public struct Symptom: AdminShape {
         json.member("detail", detail)
         json.member("seconds", UInt64(seconds))
         if isCritical { json.member("critical", true) }
+        if isNotice { json.member("notice", true) }
         json.endObject()
     }
 
@@ -42,5 +45,6 @@ public struct Symptom: AdminShape {
         detail = try fields.text("detail")
         seconds = try fields.number("seconds")
         isCritical = try fields.flagIfAny("critical")
+        isNotice = try fields.flagIfAny("notice")
     }
 }

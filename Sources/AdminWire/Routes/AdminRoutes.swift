@@ -37,7 +37,8 @@ public enum AdminRoutes {
     /// The format in force, and what each node supports.
     public static let upgrade = Read<UpgradeStatus>(.get, "/admin/v1/upgrade")
     /// Makes the cluster write the newest format that all nodes support.
-    public static let finishUpgrade = AdminRoute<NoInput, UpgradeStatus>(.post, "/admin/v1/upgrade")
+    public static let finishUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
+        .post, "/admin/v1/upgrade")
     /// The limits that all groups follow.
     public static let settings = Read<SettingsStatus>(.get, "/admin/v1/settings")
     public static let changeSetting = AdminRoute<SettingsStatus.Setting, SettingsStatus>(
@@ -53,11 +54,14 @@ public enum AdminRoutes {
     public static let roster = Read<RosterStatus>(.get, "/admin/v1/roster")
     /// The same with `waits_for`, for which it asks all nodes.
     public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress")
-    /// Drains, undrains or removes a node. Any node takes this order and the next two.
+    /// Drains, undrains or removes a node. Any node takes this order and the next three.
     public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
         .post, "/admin/v1/nodes/*/change")
     public static let moveReplica = AdminRoute<ChangeOf<ReplicaGroupID, ReplicaMove>, ReplicaMoved>(
         .post, "/admin/v1/groups/*/move")
+    /// Takes back a change of the group's voters.
+    public static let cancelMove = AdminRoute<ReplicaGroupID, MoveCancelled>(
+        .post, "/admin/v1/groups/*/cancel")
     public static let splitGroup = AdminRoute<ReplicaGroupID, GroupSplit>(
         .post, "/admin/v1/groups/*/split")
 

@@ -61,7 +61,7 @@ enum AdminDirective: Sendable {
     case readTree(PendingTreeReads.Subject)
     case changeGroup(ReplicaGroupID, GroupChange)
     case changeSetting(SettingsStatus.Setting)
-    case finishUpgrade
+    case finishUpgrade(UpgradeOrder)
     case backup(BackupRequest)
     case testPush(PushTest)
 

@@ -247,7 +247,9 @@ struct AdminServer: Sendable {
     }
 
     /// Drops the responses to connections that are closed.
-    mutating func sendResponses(at now: WallTime, into directives: inout [NodeDirective]) {
+    mutating func sendResponses(
+        as answerer: Answerer, at now: WallTime, into directives: inout [NodeDirective]
+    ) {
         date.advance(to: now)
         for (connection, answer) in responses {
             guard let (method, keepsAlive) = finish(connection) else { continue }
@@ -257,6 +259,8 @@ struct AdminServer: Sendable {
                 response.headers.append("Content-Type", "application/json")
             }
             response.headers.append("Date", date.text)
+            response.headers.append(Answerer.nodeHeader, answerer.node.digits)
+            response.headers.append(Answerer.clusterIDHeader, "\(answerer.clusterID)")
             response.headers.append("Cache-Control", "no-store")
             response.headers.append("X-Content-Type-Options", "nosniff")
             if !keepsAlive { response.headers.append("Connection", "close") }

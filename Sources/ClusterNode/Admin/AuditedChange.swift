@@ -7,6 +7,7 @@ public struct AuditedChange: Hashable, Sendable {
         /// `action` as `clusterctl` and the admin port name it.
         case group(ReplicaGroupID, action: String, NodeID)
         case split(ReplicaGroupID)
+        case cancel(ReplicaGroupID)
         /// `action` as `clusterctl` names it.
         case node(NodeID, action: String)
         case userImport(name: String)
@@ -73,6 +74,8 @@ extension AuditedChange: Loggable {
                     [.group(group), .peer(node), .action(String(action.prefix { $0 != " " }))]
                 )
             case .split(let group): ("audit.requested_split", "split \(group)", [.group(group)])
+            case .cancel(let group):
+                ("audit.requested_cancellation", "cancel the move of \(group)", [.group(group)])
             case .node(let node, let action):
                 (
                     "audit.requested_node_change", "\(action) \(node)",

@@ -125,10 +125,10 @@ struct ShowUpgrade: AdminOperation {
 
 struct FinishUpgrade: AdminOperation {
     static let route = AdminRoutes.finishUpgrade
-    let input: NoInput
+    let input: UpgradeOrder
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.finishUpgrade]
+        [.finishUpgrade(input)]
     }
 }
 

@@ -6,7 +6,8 @@ import ZooKeeperWire
 extension AdminOperations {
     /// The roster, and the orders that change it or the groups.
     static let growth: [any AdminOperation.Type] = [
-        ShowRoster.self, ShowProgress.self, ChangeNode.self, MoveReplica.self, SplitGroup.self,
+        ShowRoster.self, ShowProgress.self, ChangeNode.self, MoveReplica.self, CancelMove.self,
+        SplitGroup.self,
     ]
 }
 
@@ -46,6 +47,15 @@ struct MoveReplica: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         [.survey(GiveOrder(.move(input.subject, input.body), at: moment))]
+    }
+}
+
+struct CancelMove: AdminOperation {
+    static let route = AdminRoutes.cancelMove
+    let input: ReplicaGroupID
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.survey(GiveOrder(.cancel(input), at: moment))]
     }
 }
 

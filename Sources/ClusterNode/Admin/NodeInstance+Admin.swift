@@ -9,7 +9,8 @@ import Placement
 /// What the operations of the admin port want from the rest of the node.
 extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
-        admin.sendResponses(at: moment.wall, into: &directives)
+        admin.sendResponses(
+            as: Answerer(plan.node, of: peers.clusterID), at: moment.wall, into: &directives)
         for (key, notice) in admin.pushTests.takeNotices() {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
@@ -85,10 +86,11 @@ extension NodeInstance {
                 let order = TableOrder.change(
                     setting, from: status, tables: tables, replicas: replicas, for: connection)
                 carryOutOrder(order, at: moment)
-            case .finishUpgrade:
+            case .finishUpgrade(let order):
                 let status = UpgradeStatus(
                     plan, tables: tables, replicas: replicas, isFenced: isFenced)
-                carryOutOrder(.finishUpgrade(status, tables: tables, for: connection), at: moment)
+                carryOutOrder(
+                    .finishUpgrade(order, status, tables: tables, for: connection), at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .testPush(let test): admin.pushTests.begin(test, for: connection)
             }

@@ -4,11 +4,13 @@ import Coordination
 import CoordinationService
 import HistoryStorage
 import Placement
+import Settings
 import ZooKeeperWire
 
 /// Tells the controller what only this node knows: that its disk is low, that it lacks history of a
 /// group that should split, and which of the groups that it leads share runs. Each fact is a znode
-/// that exists while the fact holds.
+/// that exists while the fact holds. From format 4 on it also tells its space, and the moves to it
+/// that have stalled.
 struct BalanceMarks {
     /// What the tree lacks, or still has.
     private(set) var changes: [GroupDirective] = []
@@ -20,7 +22,7 @@ struct BalanceMarks {
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
         set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
         let lacks = node.history.shortfalls.contains {
-            tree.size(of: $0.group)?.size?.isRipe == true
+            tree.size(of: $0.group)?.isRipe == true
         }
         let history = RookeryPaths.lacksHistory(of: node.plan.node)
         set(history, exists: lacks, for: GroupNumbers.coordination, in: tree)
@@ -32,18 +34,36 @@ struct BalanceMarks {
             set(RookeryPaths.sharedRuns(of: group), exists: shares, for: group, in: tree)
         }
         changes += SizeMarks(of: node, tree: tree, at: now).changes
+        guard node.tables.format >= .fourth else { return }
+        markSpace(of: node, in: tree)
+        let timeout = node.plan.settings.controller.moveStallTimeout
+        for (group, epoch) in node.reconciler.arrivals.stalled(for: timeout, at: now) {
+            let (path, mark) = (
+                RookeryPaths.stalled(group), StalledMove(to: node.plan.node, epoch: epoch)
+            )
+            guard tree.table(at: path, StalledMove.init(decoding:))?.value?.epoch != epoch else {
+                continue
+            }
+            changes.append(.mark(tree.writing(mark.encoded(), to: path), for: group))
+        }
+    }
+
+    private mutating func markSpace(of node: borrowing NodeInstance, in tree: CoordinationMachine) {
+        guard let disk = node.storage.space else { return }
+        let space = NodeSpace(
+            freeBytes: disk.freeBytes,
+            roomBytes: disk.roomBytes(segmentBytes: node.storage.segmentBytes),
+            isFull: node.storage.level == .full)
+        guard tree.space(of: node.plan.node).map(space.supersedes) ?? true else { return }
+        let write = tree.writing(space.encoded(), to: RookeryPaths.space(of: node.plan.node))
+        changes.append(.mark(write, for: GroupNumbers.coordination))
     }
 
     private mutating func set(
         _ path: ZnodePath, exists: Bool, for group: ReplicaGroupID, in tree: CoordinationMachine
     ) {
-        do throws(ZooKeeperError) {
-            _ = try tree.data(at: path, for: ClusterTables.reader)
-            if !exists { changes.append(.mark(.delete(DeleteRequest(path: path)), for: group)) }
-        } catch {
-            // The znode does not exist.
-            let request = CreateRequest(path: path, data: Bytes(), mode: .persistent)
-            if exists { changes.append(.mark(.create(request), for: group)) }
-        }
+        guard tree.has(path) != exists else { return }
+        let change = exists ? tree.writing(Bytes(), to: path) : .delete(DeleteRequest(path: path))
+        changes.append(.mark(change, for: group))
     }
 }

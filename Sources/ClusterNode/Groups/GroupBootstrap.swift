@@ -13,11 +13,17 @@ import Settings
 enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
-        guard plan.seeds.isEmpty, !plan.isOutgrown else { return [] }
+        guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
         let counts =
             group.kind == .coordination || plan.coordinationGroup == nil
             || isPlanted(.groupsCreatedFromFile)
         return counts && plan.groups.contains(group) ? group.initialVoters : []
+    }
+
+    /// Whether this node creates the coordination group unless it learns of a cluster first.
+    static func foundsCluster(_ plan: NodePlan) -> Bool {
+        plan.formats.contains(.fourth)
+            && plan.coordinationGroup.flatMap { votersAtStart(of: $0, in: plan).first } == plan.node
     }
 
     /// Creates the group if the tree assigns it to this node and no node has data of it.

@@ -12,6 +12,7 @@ package struct GroupReconciler: Sendable {
     package var leaders = LeaderBalancer()
     package var voters = VoterReconciler()
     package var changes = PendingGroupChanges()
+    var arrivals = ArrivalWatch()
     package private(set) var nextCheck: Instant
 
     package init(at now: Instant) { nextCheck = now + Self.checkInterval }

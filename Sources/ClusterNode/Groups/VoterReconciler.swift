@@ -39,7 +39,11 @@ package struct VoterReconciler: Sendable {
             directives.append(.writeVoters(group.id, NodeList(voters).encoded(), to: path))
         }
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
-        if newcomers[group.id]?.term != raft.term { newcomers[group.id] = nil }
+        // The last leader may have added the target of a move that was taken back since.
+        if newcomers[group.id]?.term != raft.term {
+            let avoided = group.isCoordinationGroup ? [] : group.assignment?.avoided ?? []
+            newcomers[group.id] = (raft.term, Set(avoided))
+        }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             votersMatchTable(of: group.id)
             if group.assignment != nil { agreed[group.id] = (raft.term, voters) }
@@ -48,7 +52,7 @@ package struct VoterReconciler: Sendable {
                     || group.assignment != nil
                         && newcomers[group.id]?.nodes.contains($0.node) == true
             }
-            if gone == nil { newcomers[group.id] = nil }
+            if gone == nil { newcomers[group.id]?.nodes = [] }
             return directives + (gone.map { [.change(group.id, .remove($0.node))] } ?? [])
         }
         // The table has changed and the voters have not, so no order can be on its way.
@@ -77,19 +81,19 @@ package struct VoterReconciler: Sendable {
             assignment.encoded(), to: RookeryPaths.group(group.id), for: .assignment(group.id))
     }
 
-    /// Every node needs its replica of the tree. So that group promotes and demotes, one by one.
+    /// Every node needs its replica of the tree, so that group promotes and demotes. It replaces a
+    /// voter in one joint change: with four voters in between, two of them could be in one zone.
     private static func shift(
         _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
         let voters = configuration.voterNodes
         let missing = assigned.filter { !voters.contains($0) }
-        guard !missing.isEmpty, voters.count < Limits.votersMaximum else {
-            return voters.filter { !assigned.contains($0) }.prefix(1).map {
-                .change(group, .demote($0))
-            }
+        // Of several changes, Raft begins the first whose learner is in step.
+        guard let going = voters.first(where: { !assigned.contains($0) }) else {
+            return missing.map { .change(group, .promote($0)) }
         }
-        // Raft begins the first whose learner is in step.
-        return missing.map { .change(group, .promote($0)) }
+        guard !missing.isEmpty else { return [.change(group, .demote(going))] }
+        return missing.map { .change(group, .swap(voter: going, learner: $0)) }
     }
 
     package mutating func votersMatchTable(of group: ReplicaGroupID) { differsSince[group] = nil }
@@ -139,7 +143,7 @@ package struct VoterReconciler: Sendable {
     ) -> [GroupDirective] {
         guard let voters = group.raft?.configuration.voterNodes else { return [] }
         orders[group.id] = voters
-        newcomers[group.id] = nil
+        newcomers[group.id]?.nodes = []
         return writeOrders(tables: tables)
     }
 

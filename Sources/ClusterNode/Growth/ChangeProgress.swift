@@ -22,7 +22,8 @@ struct ChangeProgress: Sendable {
         for group in facts.groups(on: node) {
             let isAssigned = tables.assignments[group]?.voters.contains(node) ?? true
             if isAssigned, state == .leaving {
-                sentences.append("\(group) has not begun to move: \(obstacle(in: group))")
+                let takers = facts.nodes(.active, with: NodeRole(votingIn: group))
+                sentences.append("\(group) has not begun to move: \(obstacle(in: group, takers))")
             } else if isAssigned != facts.voters(of: group).contains(node) {
                 sentences += move(of: group)
             }
@@ -43,21 +44,32 @@ struct ChangeProgress: Sendable {
             }
     }
 
-    /// Why the controller has not replaced a voter yet.
-    private func obstacle(in group: ReplicaGroupID) -> String {
+    /// Why the controller has not moved a voter of the group to one of these nodes yet.
+    func obstacle(in group: ReplicaGroupID, _ takers: [NodeID]) -> String {
         if let lost = lackOfQuorum(in: group) { return lost }
         let assignment = tables.assignments[group]
         if assignment?.successors.isEmpty == false || assignment?.parent != nil {
             return "a split has to end first"
         }
         let voters = assignment?.voters ?? []
-        let others = facts.nodes(.active, with: GrowthFacts.role(for: group))
-            .filter { !voters.contains($0) }
+        let others = takers.filter { !voters.contains($0) }
         if others.isEmpty { return "every active node that could take it has it already" }
         let awake = others.filter(facts.answers)
         if awake.isEmpty { return "\(others.names) could take it, but did not answer" }
         if awake.allSatisfy(facts.isDiskLow) { return "the disk is low on \(awake.names)" }
-        return "it waits for its turn"
+        let reasons = awake.compactMap { obstacle(on: $0, for: group) }
+        return reasons.count == awake.count
+            ? reasons.prefix(3).joined(separator: "; ") : "it waits for its turn"
+    }
+
+    private func obstacle(on node: NodeID, for group: ReplicaGroupID) -> String? {
+        if facts.state(of: node) != .active {
+            return "\(node) is \(facts.state(of: node).rawValue)"
+        }
+        if facts.isDiskLow(on: node) { return "the disk of \(node) is low" }
+        let isAvoided = tables.assignments[group]?.avoided.contains(node) == true
+        return facts.lackOfRoom(on: node, for: group)
+            ?? (isAvoided ? "a move to \(node) was taken back in the last ten minutes" : nil)
     }
 
     // MARK: Groups

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Controller
+import Coordination
 import HistoryStorage
 import Placement
 import Replication
@@ -18,13 +19,14 @@ struct GrowthFacts: Sendable {
     let latestRevision: UInt64
     /// Ascending by node. Nil if the nodes were not asked.
     let reports: [StatusReport]?
+    private let tree: CoordinationMachine?
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
 
     /// - Parameter reports: without them, nothing is known of replicas and disks.
     init(of node: borrowing NodeInstance, reports: [StatusReport]? = nil) {
         self.node = node.plan.node
         isFenced = node.isFenced
-        tables = node.tables
+        (tables, tree) = (node.tables, node.replicas.tree)
         alive = node.replicas.registrations?.keys ?? []
         latestRevision = node.replicas.latestRevision
         self.reports = reports
@@ -51,7 +53,25 @@ struct GrowthFacts: Sendable {
 
     func report(of node: NodeID) -> StatusReport? { reports?.first { $0.node.node == node } }
 
-    func isDiskLow(on node: NodeID) -> Bool { report(of: node)?.holdings?.isDiskLow ?? false }
+    func isDiskLow(on node: NodeID) -> Bool {
+        report(of: node)?.holdings?.isDiskLow ?? tree?.has(RookeryPaths.lowDisk(of: node)) ?? false
+    }
+
+    /// Says that the node's disk is too small for a replica of the group, beside those that are on
+    /// their way there. Nil if it has the room, and before format 4.
+    func lackOfRoom(on node: NodeID, for group: ReplicaGroupID) -> String? {
+        guard group != GroupNumbers.coordination, let room = tree?.space(of: node)?.roomBytes else {
+            return nil
+        }
+        let incoming = tables.assignments.filter { id, assignment in
+            assignment.voters.contains(node) && tables.voters[id]?.contains(node) == false
+        }.map(\.key)
+        let needed = Set(incoming + [group]).reduce(0) {
+            $0 + NodeSpace.bytesNeeded(for: tree?.size(of: $1))
+        }
+        guard needed > room else { return nil }
+        return "\(node) has room for \(room >> 20) MiB and would need \((needed >> 20) + 1)"
+    }
 
     /// The groups in which the node votes or shall vote.
     func groups(on node: NodeID) -> [ReplicaGroupID] {
@@ -88,10 +108,6 @@ struct GrowthFacts: Sendable {
         let voters = written.isEmpty ? tables.plan(of: group)?.voters ?? [] : written
         let silent = voters.filter { !answers($0) }
         return !silent.isEmpty && 2 * silent.count >= voters.count ? silent : nil
-    }
-
-    static func role(for group: ReplicaGroupID) -> NodeRole {
-        group == GroupNumbers.coordination ? .coordination : .storage
     }
 }
 

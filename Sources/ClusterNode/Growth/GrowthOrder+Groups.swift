@@ -5,7 +5,7 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// The orders that move a replica or split a group.
+/// The orders that move a replica, take a move back, or split a group.
 extension GrowthOrder {
     private static func assignment(
         of group: ReplicaGroupID, _ facts: GrowthFacts
@@ -99,7 +99,7 @@ extension GrowthOrder {
             let message = "\(node) is \(record.state.rawValue): undrain it, or choose another node"
             throw Refusal("node_unfit", message)
         }
-        let role = GrowthFacts.role(for: group)
+        let role = NodeRole(votingIn: group)
         guard record.has(role) else {
             throw Refusal(
                 "node_unfit", "\(node) lacks the role \(role.rawValue): choose another node")
@@ -108,6 +108,37 @@ extension GrowthOrder {
             throw Refusal("unreachable", "\(node) does not answer: start it first").forNow
         }
         try requireSpace(on: node, facts)
+        if let lack = facts.lackOfRoom(on: node, for: group) {
+            throw Refusal("disk_low", "\(lack): make room there first")
+        }
+    }
+
+    /// The controller's way back, on an operator's word. It counts as the operator's choice of the
+    /// voters, so that balance does not begin the same move again.
+    static func planCancellation(
+        in group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) -> Plan {
+        let current = try assignment(of: group, facts)
+        guard current.successors.isEmpty else {
+            throw Refusal(
+                "change_running", "\(group) is being split, and a split cannot be cancelled")
+        }
+        let (tables, path, voters) = (
+            facts.tables, RookeryPaths.group(group), facts.voters(of: group)
+        )
+        guard (1...Limits.votersMaximum).contains(voters.count), voters != current.voters else {
+            let answer = MoveCancelled(group: group, voters: current.voters, outcome: .unchanged)
+            return Plan(
+                operations: tables.checking([path]), answer: answer.encoded(), result: .unchanged)
+        }
+        var next = current.goingBack(
+            to: voters, avoiding: current.voters.filter { !voters.contains($0) })
+        next.orderedEpoch = next.epoch
+        return Plan(
+            operations: tables.checking([RookeryPaths.voters(of: group)])
+                + [tables.writing(next.encoded(), to: path)],
+            answer: MoveCancelled(group: group, voters: voters, outcome: .done).encoded(),
+            result: .done)
     }
 
     // MARK: Splits

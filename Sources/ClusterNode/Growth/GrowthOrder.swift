@@ -14,6 +14,7 @@ import ZooKeeperWire
 enum GrowthOrder: Hashable, Sendable {
     case node(NodeID, NodeChange.Action)
     case move(ReplicaGroupID, ReplicaMove)
+    case cancel(ReplicaGroupID)
     case split(ReplicaGroupID)
     case replicas(Int64)
 
@@ -48,6 +49,7 @@ enum GrowthOrder: Hashable, Sendable {
         switch self {
         case .node(let node, let action): .node(node, action: action.rawValue)
         case .move(let group, let move): .group(group, action: "move \(move.from) to", move.to)
+        case .cancel(let group): .cancel(group)
         case .split(let group): .split(group)
         case .replicas(let count): .setting(SettingsStatus.replicasKey, count)
         }
@@ -58,6 +60,7 @@ enum GrowthOrder: Hashable, Sendable {
         switch self {
         case .node(let node, let action): return try Self.plan(action, of: node, facts)
         case .move(let group, let move): return try Self.plan(move, in: group, facts)
+        case .cancel(let group): return try Self.planCancellation(in: group, facts)
         case .split(let group): return try Self.planSplit(of: group, facts)
         case .replicas(let count): return try Self.planReplicas(count, facts)
         }
@@ -75,7 +78,7 @@ enum GrowthOrder: Hashable, Sendable {
             throw Refusal(
                 "old_format",
                 "the cluster writes format \(tables.format.digits): run \"clusterctl upgrade finish\""
-                    + " when all nodes have the new program"
+                    + " first, with --without for a node that is dead for good"
             ).forNow
         }
         guard !tables.roster.isEmpty, tables.settings?.replicas != nil else {

@@ -18,19 +18,15 @@ struct SizeMarks {
     private(set) var changes: [GroupDirective] = []
 
     init(of node: borrowing NodeInstance, tree: CoordinationMachine, at now: Instant) {
-        for group in node.ledGroups where node.tables.maySplit(group) {
+        for group in node.ledGroups where node.tables.hasSize(group) {
             var size = GroupSize(of: group, in: node.replicas, history: node.history)
-            if size.callsForSplit(of: group, node.plan.settings.controller) {
+            if node.tables.maySplit(group),
+                size.callsForSplit(of: group, node.plan.settings.controller)
+            {
                 size.isRipe = Self.isCalm(group, node.replicas, node.history, at: now)
             }
-            let (path, written) = (RookeryPaths.size(of: group), tree.size(of: group))
-            guard size.supersedes(written?.size ?? GroupSize()) else { continue }
-            let data = size.encoded()
-            let write: MultiOperation =
-                written.map {
-                    .setData(SetDataRequest(path: path, data: data, version: $0.version))
-                }
-                ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
+            guard size.supersedes(tree.size(of: group) ?? GroupSize()) else { continue }
+            let write = tree.writing(size.encoded(), to: RookeryPaths.size(of: group))
             changes.append(.mark(write, for: group))
         }
     }
@@ -56,29 +52,16 @@ extension GroupSize {
 }
 
 extension ClusterTables {
-    /// Whether the group has partitions to divide, and no split of it is planned.
-    func maySplit(_ group: ReplicaGroupID) -> Bool {
-        guard format >= .third, assignments[group]?.successors.isEmpty == true,
-            version(of: RookeryPaths.group(group)) != nil
-        else { return false }
-        return group != GroupNumbers.coordination && share(of: group)?.partitions.count ?? 0 > 1
+    /// Whether the group stores chats or accounts, and no split of it is planned.
+    fileprivate func hasSize(_ group: ReplicaGroupID) -> Bool {
+        format >= .third && group != GroupNumbers.coordination
+            && assignments[group]?.successors.isEmpty == true
+            && version(of: RookeryPaths.group(group)) != nil
     }
-}
 
-extension CoordinationMachine {
-    /// Nil if the znode is missing. The size is nil if it does not decode.
-    func size(of group: ReplicaGroupID) -> (size: GroupSize?, version: Int32)? {
-        do throws(ZooKeeperError) {
-            let (bytes, stat) = try data(
-                at: RookeryPaths.size(of: group), for: ClusterTables.reader)
-            do throws(DecodeFailure) {
-                return (try GroupSize(decoding: bytes ?? Bytes()), stat.version)
-            } catch {
-                return (nil, stat.version)
-            }
-        } catch {
-            return nil
-        }
+    /// Whether it also has partitions to divide.
+    func maySplit(_ group: ReplicaGroupID) -> Bool {
+        hasSize(group) && share(of: group)?.partitions.count ?? 0 > 1
     }
 }
 

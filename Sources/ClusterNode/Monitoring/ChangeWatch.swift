@@ -4,7 +4,7 @@ import HistoryStorage
 import Placement
 import Replication
 
-/// A removal or a split that runs, and how far this node knows it to have come.
+/// A move, a removal or a split that runs, and how far this node knows it to have come.
 struct RunningChange: Sendable {
     /// Without an age.
     let symptom: Symptom
@@ -16,10 +16,18 @@ struct RunningChange: Sendable {
         let tables = node.tables
         let leaving = tables.roster.filter { $0.value.state == .leaving }.map(\.key)
         let parents = tables.assignments.filter { !$0.value.successors.isEmpty }
+        let moving = tables.assignments.filter { id, assignment in
+            assignment.successors.isEmpty
+                && tables.voters[id] ?? assignment.voters != assignment.voters
+        }.map(\.key)
         // The tables of a fenced node stand still by themselves.
-        guard !leaving.isEmpty || !parents.isEmpty, !node.isFenced else { return [] }
+        guard !leaving.isEmpty || !parents.isEmpty || !moving.isEmpty, !node.isFenced else {
+            return []
+        }
         let facts = GrowthFacts(of: node)
-        let (sentences, moves) = (ChangeProgress(facts), progressOfMoves(on: node))
+        let (sentences, incoming) = (ChangeProgress(facts), IncomingReplica.all(on: node))
+        // A removal or a split may wait for its turn, so each move counts as its progress.
+        let moves = moving.map { UInt64($0.rawValue) } + incoming.flatMap(\.progress)
         var changes = leaving.map { id in
             let detail = "the removal of \(id) is stuck" + summary(sentences.waitsFor(id))
             let left = [facts.groups(on: id).count, tables.ring.shares[id] ?? 0]
@@ -39,21 +47,14 @@ struct RunningChange: Sendable {
                     symptom: symptom, progress: [UInt64(begunCount), UInt64(heldCount)] + moves))
         }
         return changes
-    }
-
-    /// The groups that move, since a change may wait for its turn, and what has arrived here.
-    private static func progressOfMoves(on node: borrowing NodeInstance) -> [UInt64] {
-        var progress: [UInt64] = []
-        for (group, assignment) in node.tables.assignments {
-            guard let voters = node.tables.voters[group], voters != assignment.voters else {
-                continue
+            + moving.map { id in
+                let detail = "the move of \(id) is stuck" + summary(sentences.waitsFor(id))
+                let voters = facts.voters(of: id) + (tables.assignments[id]?.voters ?? [])
+                return RunningChange(
+                    symptom: Symptom(.changeStuck, group: id, detail: detail),
+                    progress: voters.map { UInt64($0.rawValue) }
+                        + (incoming.first { $0.group == id }?.progress ?? []))
             }
-            progress.append(UInt64(group.rawValue))
-            guard !voters.contains(node.plan.node) else { continue }
-            let runBytes = node.history.runs(of: group).reduce(0) { $0 + $1.bytes }
-            progress += [UInt64(runBytes), UInt64(node.history.missingPartsCount(of: group))]
-        }
-        return progress
     }
 
     private static func summary(_ sentences: [String]) -> String {
@@ -62,7 +63,7 @@ struct RunningChange: Sendable {
     }
 }
 
-/// Since when each removal and split has made no progress.
+/// Since when each move, removal and split has made no progress.
 struct ChangeWatch: Sendable {
     private var known: [(change: RunningChange, since: Instant)] = []
 

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Gateway
 import HistoryStorage
+import LogStorage
 import Placement
 import Replication
 import Settings
@@ -13,6 +14,9 @@ struct NodeReadings: Sendable {
     let state: NodeStatus.State
     let isFenced: Bool
     let rollbackPhase: RollbackGuard.Phase
+    /// Why the node keeps a log that it does not use, and the groups that may need it.
+    let heldLog: (verdict: RollbackVerdict, groups: [ReplicaGroupID])?
+    let clusterID: ClusterID
     let hasStoppedReplica: Bool
     /// What operators should know although the node works, as sentences.
     let notices: [String]
@@ -44,7 +48,8 @@ struct NodeReadings: Sendable {
     /// The groups that should serve; nil before format 3, when the configuration file says it.
     let planned: [PlannedGroup]?
     let changes: [RunningChange]
-    let largeGroups: [Symptom]
+    /// Of groups that are large or badly placed, and of nodes of other clusters.
+    let findings: [Symptom]
 
     init(of node: borrowing NodeInstance, at moment: Moment) {
         self.moment = moment
@@ -62,7 +67,13 @@ struct NodeReadings: Sendable {
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
         (nodes, planned) = (node.tables.nodes.map(\.id), node.tables.plannedGroups)
-        (changes, largeGroups) = (RunningChange.all(on: node), Symptom.largeGroups(on: node))
+        (heldLog, clusterID) = (node.rollback.waiting, node.peers.clusterID)
+        changes = RunningChange.all(on: node)
+        findings =
+            Symptom.largeGroups(on: node) + PlacementReview(on: node).symptoms
+            + node.roster.otherClusters.recent(at: moment.monotonic).map {
+                Symptom(.otherCluster, detail: "\($0)")
+            }
         rosterState = node.tables.roster[node.plan.node]?.state ?? .active
     }
 
@@ -71,8 +82,12 @@ struct NodeReadings: Sendable {
         var obstacles: [String] = []
         if rollbackPhase == .standingAside {
             obstacles.append(
-                "takes no part, since the others have gone on with an older copy of a disk: delete"
-                    + " its data directory to follow them")
+                "takes no part, since the others have gone on with an older copy of a disk, or are"
+                    + " another cluster: delete its data directory to follow them")
+        }
+        if let heldLog {
+            obstacles.append(
+                "\(heldLog.verdict.explanation) (it waits for \(Diagnosis.names(heldLog.groups)))")
         }
         if hasStoppedReplica {
             obstacles.append("a replica has stopped: see the errors in the node's log")

@@ -18,6 +18,7 @@ extension NodeStatus {
         rssBytes = vitals.residentBytes
         connections = UInt64(readings.counters.connections)
         obstacles = readings.obstacles
+        if readings.clusterID.needsFourthFormat { clusterID = readings.clusterID }
         dropped = readings.dropped.filter { $0.count > 0 }
         if let space = readings.space {
             disk = Disk(readings.spaceLevel)

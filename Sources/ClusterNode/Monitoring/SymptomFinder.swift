@@ -38,7 +38,7 @@ struct SymptomFinder {
         var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + restartSymptoms
         seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
-        seen += backupSymptoms(plan.settings) + readings.largeGroups + purgeSymptoms(replicas)
+        seen += backupSymptoms(plan.settings) + readings.findings + purgeSymptoms(replicas)
         for node in readings.nodes where node != plan.node {
             guard let silence = peers.silence(of: node, at: now) else { continue }
             var symptom = Symptom(.nodeSilent, node: node)
@@ -47,9 +47,11 @@ struct SymptomFinder {
         }
         var lags: [Symptom: Int] = [:]
         let filed = { plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) } }
-        for planned in readings.planned ?? filed() where replicas.hasReplica(of: planned.group) {
+        for planned in readings.planned ?? filed() {
             let group = planned.group
-            if replicas.leader(of: group) == nil {
+            // A voter that has lost its replica reports too: all voters may have.
+            let isVoter = planned.lastVoters.contains(node) && !isPlanted(.onlyReplicasReport)
+            if replicas.hasReplica(of: group) || isVoter, replicas.leader(of: group) == nil {
                 seen.append(Symptom(.groupLeaderless, group: group))
             }
             guard replicas.isLeader(of: group), let raft = replicas.raft(of: group) else {

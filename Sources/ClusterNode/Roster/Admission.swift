@@ -19,6 +19,8 @@ package enum Admission: Equatable, Sendable {
     /// The caller has no record, and other hashes than these.
     case otherFiles(FileHashes)
     case full
+    /// The caller has the data of another cluster with this name and secret. Since format 4.
+    case otherClusterID
 }
 
 /// What a node knows when it is called.
@@ -35,6 +37,9 @@ package struct AdmissionFacts: Sendable {
     package var running: Incarnation?
     /// The process that is registered for the caller's node.
     package var registered: Incarnation?
+    /// Whether this node's replica of the tree has any entry.
+    package var hasTree = false
+    package var ids = (own: ClusterID.unknown, caller: ClusterID.unknown)
 
     package init(known: Roster, format: ClusterFormat, files: FileHashes) {
         self.known = known
@@ -46,7 +51,12 @@ package struct AdmissionFacts: Sendable {
     package func decide(
         on caller: NodeRegistration, of node: NodeID
     ) -> (answer: Admission, write: NodeRecord?) {
-        if known[node]?.isGone == true { return (.removed, nil) }
+        let fits = ids.caller.fits(ids.own) || isPlanted(.callSkipsClusterID)
+        if fits, known[node]?.isGone == true { return (.removed, nil) }
+        if ids.own.needsFourthFormat, caller.formats.upperBound < .fourth {
+            return (.format(.fourth), nil)
+        }
+        guard fits else { return (.otherClusterID, nil) }
         if let record = known[node], record.peerAddress != caller.peerAddress {
             if let running, running != caller.incarnation {
                 return (.alive(running, at: record.peerAddress), nil)
@@ -65,7 +75,12 @@ package struct AdmissionFacts: Sendable {
             return (.later(known), NodeRecord(caller, state: record.state))
         }
         // The nodes that began the cluster get their records first.
-        guard !current.isEmpty else { return (.later(known), nil) }
+        // So does a node with a link: it is in this node's file, and registers by itself.
+        guard !current.isEmpty, running != caller.incarnation else { return (.later(known), nil) }
+        // Data without a life is from before format 4, and this cluster has never had that node.
+        guard ids.own.life == nil || ids.caller.life != nil || ids.caller.origin == nil else {
+            return (.otherClusterID, nil)
+        }
         guard caller.files == files else { return (.otherFiles(files), nil) }
         guard current.values.count(where: { !$0.isGone }) < Self.nodesMaximum else {
             return (.full, nil)
@@ -109,6 +124,7 @@ extension Admission {
             writer.write(UInt8(6))
             for hash in [files.hooks, files.appKeys, files.tokens] { writer.write(hash) }
         case .full: writer.write(UInt8(7))
+        case .otherClusterID: writer.write(UInt8(8))
         }
         return writer.take()
     }
@@ -132,6 +148,7 @@ extension Admission {
                     hooks: try reader.read(), appKeys: try reader.read(), tokens: try reader.read())
             )
         case 7: self = .full
+        case 8: self = .otherClusterID
         case let tag: throw .invalid(what: "admission \(tag)", offset: 0)
         }
         try reader.expectEnd()

@@ -6,6 +6,8 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     /// Another process with this id takes part.
     case alive(NodeID, at: String)
     case otherCluster(seed: String)
+    /// All seeds have proved another cluster id than this node's disk has.
+    case otherClusterID(seed: String, ClusterID, own: ClusterID)
     case otherSecret(seed: String)
     /// The cluster writes this format, which has no roster.
     case oldFormat(ClusterFormat)
@@ -27,6 +29,10 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
         case .otherCluster(let seed):
             "the seed \(seed) belongs to a cluster with another name: correct cluster or seeds in"
                 + " the configuration"
+        case .otherClusterID(let seed, let id, let own):
+            "the seed \(seed) has the cluster id \(id), and this node's data has \(own), so it is from"
+                + " another cluster or from before a restore: correct the seeds, or move the data"
+                + " directory away to join as an empty node"
         case .otherSecret(let seed):
             "the seed \(seed) has another cluster secret: copy the secrets of a running node here"
         case .oldFormat(let format):

@@ -6,14 +6,19 @@ import Settings
 /// Knows the nodes of the cluster, also before this node can read the tree, and finds out whether
 /// this node is one of them.
 ///
-/// A node calls others with its registration while it is new, while its record is not right, and
-/// while it is cut off. The answer has the roster, or says why the cluster does not take it.
+/// A node calls others with its registration while it is not registered or its record is wrong. The
+/// answer has the roster, or says why the cluster does not take it. It also asks its seeds once at
+/// each start, to notice that they belong to another cluster by now.
+///
+/// A registered node calls the peers to which it has no link. One of them may have lost its disk,
+/// and with a file that names only itself it would otherwise found a second cluster.
 ///
 /// A replica of the tree may be old, so no record is ever forgotten, `gone` is final, and only a
 /// current roster changes a record in other ways.
 package struct RosterKeeper: Sendable {
     package enum Target: Hashable, Sendable {
-        case seed(String)
+        /// A seed, and the place of an address among those of its name.
+        case seed(String, Int)
         case node(NodeID)
     }
 
@@ -21,40 +26,53 @@ package struct RosterKeeper: Sendable {
         case call(Target)
         /// `known` has changed.
         case follow
+        case adopt(ClusterID)
+        /// The node has become one that joins.
+        case awaitRoster
+        /// The node has founded a second cluster by mistake.
+        case standAside
         case refuse(NodeRefusal)
         case observe(RosterObservation)
     }
 
     /// How this node stands in the cluster.
-    package enum Standing: Sendable {
-        case registered
-        /// It has links, but no registration.
-        case fenced
-        /// It has no link to any peer.
-        case alone
+    package struct Standing: Sendable {
+        package var isRegistered: Bool
+        /// The format of each open link.
+        package var links = SortedMap<NodeID, ClusterFormat>()
+
+        package init(isRegistered: Bool) { self.isRegistered = isRegistered }
     }
 
     private static let joinInterval: Duration = .milliseconds(200)
-    private static let callInterval: Duration = .seconds(1)
+    /// Shorter than the time for which an empty node waits before it founds a cluster.
+    private static let callInterval: Duration = RollbackGuard.answerTimeout / 2
+    /// A node that starts gets this time to register before it calls its peers.
+    private static let firstCallDelay: Duration = .seconds(1)
     /// A process that has just died counts as alive for 1.5 s.
     private static let aliveDelay: Duration = .seconds(2)
-    /// Of each seed, in a row.
-    private static let hangUpsMaximum = 10
+    /// For this long, a cluster that a node has founded alone gives way to one that claims the node.
+    private static let foundingGrace: Duration = RollbackGuard.answerTimeout + .seconds(10)
 
     private let own: NodeID
     /// One element. An array keeps it on the heap, so the node stays small.
     private let registrations: [NodeRegistration]
-    private let seeds: [String]
+    private var seeds: SeedList
     private let fileNodes: [NodeDescription]
-    /// A node with an empty disk does not know whether its cluster has a roster.
-    private let isNew: Bool
     /// Empty before format 3, and until a new node is admitted.
     package private(set) var known: Roster
+    /// As far as this node knows it.
+    package var clusterID: ClusterID
+    private(set) var otherClusters = OtherClusters()
+    /// Nil unless this process began on an empty disk, with a file that names only itself.
+    private let foundingGraceEnd: Instant?
+    /// Until the node is registered and has asked all its seeds.
+    private var isStarting = true
     private var nextCall: Instant
-    private var wasCutOff = false
+    /// Whether the last look found somebody to call.
+    private var isCalling: Bool
     private var called: Target?
     private var callsCount = 0
-    private var hangUpsCount = 0
     /// Another process of this node, and when a peer named it first.
     private var rival: (process: Incarnation, since: Instant)?
     private var isRefused = false
@@ -62,13 +80,15 @@ package struct RosterKeeper: Sendable {
 
     /// - Parameter saved: the copy in the data directory.
     package init(
-        _ plan: NodePlan, incarnation: Incarnation, saved: Roster, isNew: Bool, at now: Instant
+        _ plan: NodePlan, incarnation: Incarnation, saved: Roster, clusterID: ClusterID,
+        at now: Instant
     ) {
-        (own, seeds, fileNodes) = (plan.node, plan.seeds, plan.nodes)
+        (own, seeds, fileNodes) = (plan.node, SeedList(plan.seeds), plan.nodes)
         registrations = [NodeRegistration(of: plan, incarnation: incarnation)]
-        self.isNew = isNew
-        known = saved
-        nextCall = now
+        (known, self.clusterID, isCalling) = (saved, clusterID, !plan.seeds.isEmpty)
+        let foundsAlone = clusterID == .unknown && plan.seeds.isEmpty && plan.nodes.count == 1
+        foundingGraceEnd = foundsAlone ? now + Self.foundingGrace : nil
+        nextCall = isCalling ? now : now + Self.firstCallDelay
         if !saved.isEmpty { announceChange() }
     }
 
@@ -129,32 +149,80 @@ package struct RosterKeeper: Sendable {
         isRefused = true
     }
 
+    // MARK: Other clusters
+
+    /// The peer has another cluster id than this node.
+    mutating func metOtherCluster(_ id: ClusterID, as peer: NodeID, at now: Instant) {
+        let address = known[peer]?.peerAddress ?? fileNodes.first { $0.id == peer }?.peerAddress
+        metOtherCluster(id, at: address ?? "\(peer)", at: now)
+    }
+
+    private mutating func metOtherCluster(_ id: ClusterID, at address: String, at now: Instant) {
+        let sighting = OtherClusters.Sighting(address: address, id: id, ownID: clusterID)
+        otherClusters.note(sighting, at: now)
+        directives.append(.observe(.otherCluster(sighting)))
+    }
+
     // MARK: Being called
 
     /// The answer to a call, and a record that the tree needs first.
     package mutating func decide(
-        on caller: NodeRegistration, of node: NodeID, _ facts: AdmissionFacts
+        on registration: NodeRegistration, of caller: PeerCaller, _ facts: AdmissionFacts,
+        at now: Instant
     ) -> (answer: Admission, write: NodeRecord?) {
+        let node = caller.node
         var facts = facts
-        if node == own { facts.running = registration.incarnation }
-        let decision = facts.decide(on: caller, of: node)
+        facts.ids = (clusterID, caller.clusterID)
+        if node == own { facts.running = self.registration.incarnation }
+        if caller.addressee == own, caller.clusterID.life != nil, !peers.contains(node) {
+            followClaim(of: caller, at: registration.peerAddress, hasTree: facts.hasTree, at: now)
+        }
+        let decision = facts.decide(on: registration, of: node)
+        if decision.answer == .otherClusterID {
+            metOtherCluster(caller.clusterID, at: registration.peerAddress, at: now)
+        }
         // If a majority has moved, nobody can write records before the nodes have found each other.
         if facts.current == nil, case .later = decision.answer, let record = known[node],
-            node != own, !record.describes(caller)
+            node != own, !record.describes(registration)
         {
             var moved = Roster()
-            moved[node] = NodeRecord(caller, state: record.state)
+            moved[node] = NodeRecord(registration, state: record.state)
             learn(moved, isCurrent: true)
         }
         return decision
     }
 
+    /// A node that this one does not know says that both are members of its cluster. If this node
+    /// has lost its disk, it joins through the caller as through a seed.
+    private mutating func followClaim(
+        of caller: PeerCaller, at address: String, hasTree: Bool, at now: Instant
+    ) {
+        let isEmpty = clusterID == .unknown && !hasTree
+        if isEmpty || clusterID == caller.clusterID, known.isEmpty, seeds.isEmpty {
+            seeds = SeedList([address])
+            (isCalling, nextCall) = (true, now)
+            directives.append(.observe(.called(by: caller.node)))
+            directives.append(.awaitRoster)
+            directives.append(.adopt(caller.clusterID))
+        } else if let end = foundingGraceEnd, now < end, hasTree, peers.isEmpty,
+            clusterID != caller.clusterID
+        {
+            directives.append(.observe(.calledTooLate(by: caller.node)))
+            directives.append(.standAside)
+        }
+    }
+
     // MARK: Calling
 
-    /// Only a new node is in a hurry. Others call when the node wakes anyway, each second.
+    /// The shell has looked up the name of a seed.
+    package mutating func resolved(seed: String, addressesCount: Int) {
+        seeds.resolved(seed, addressesCount: addressesCount)
+    }
+
+    /// A node with nobody to call looks again when it wakes anyway, each second.
     package var nextDeadline: Instant? {
         if hasDirectives { return Instant(nanoseconds: 0) }
-        return isJoining && called == nil && !isRefused ? nextCall : nil
+        return isCalling && called == nil && !isRefused ? nextCall : nil
     }
 
     package func isDue(at now: Instant) -> Bool { nextCall <= now && called == nil && !isRefused }
@@ -162,52 +230,87 @@ package struct RosterKeeper: Sendable {
     package mutating func callIfNeeded(_ standing: Standing, at now: Instant) {
         guard isDue(at: now) else { return }
         nextCall = now + (isJoining ? Self.joinInterval : Self.callInterval)
-        let isCutOff = known.isEmpty ? isNew && standing == .alone : standing != .registered
-        let isMoved = known[own].map { !$0.describes(registration) } ?? false
-        defer { wasCutOff = isCutOff }
-        guard isJoining || isMoved || isCutOff && wasCutOff,
-            registration.formats.upperBound >= .third
-        else { return rival = nil }
-        let targets =
-            isJoining ? seeds.map(Target.seed) : peers.map(Target.node)
-        guard !targets.isEmpty else { return }
+        if standing.isRegistered, seeds.unasked.isEmpty { isStarting = false }
+        let targets = registration.formats.upperBound >= .third ? targets(standing) : []
+        isCalling = !targets.isEmpty
+        guard isCalling else { return rival = nil }
         let target = targets[callsCount % targets.count]
         (called, callsCount) = (target, callsCount + 1)
         directives.append(.call(target))
     }
 
+    private func targets(_ standing: Standing) -> [Target] {
+        if isJoining { return seeds.targets }
+        let seeds = isPlanted(.seedsCountOnce) ? SeedList([]) : seeds
+        if isStarting, let first = seeds.unasked.first { return [first] }
+        guard standing.isRegistered, known[own]?.describes(registration) != false else {
+            // Programs before format 3 take no calls.
+            let able = peers.filter { standing.links[$0] ?? .third >= .third }
+            return seeds.targets + able.map(Target.node)
+        }
+        return clusterID.life == nil
+            ? [] : peers.filter { standing.links[$0] == nil }.map(Target.node)
+    }
+
     package mutating func callEnded(_ result: PeerCallResult, at now: Instant) {
-        var seed: String?
-        if case .seed(let address) = called { seed = address }
-        called = nil
-        hangUpsCount = result == .hungUp ? hangUpsCount + 1 : 0
-        if case .answered(let bytes) = result {
+        guard let target = called.take() else { return }
+        var otherID: ClusterID?
+        if case .answered(let bytes, let id) = result {
             do throws(DecodeFailure) {
-                take(try Admission(decoding: bytes), at: now)
+                let answer = try Admission(decoding: bytes)
+                let fits = id.fits(clusterID) || isPlanted(.callSkipsClusterID)
+                if !fits || answer == .otherClusterID {
+                    otherID = id
+                } else {
+                    take(answer, of: id, at: now)
+                }
             } catch {
                 return directives.append(.observe(.undecodable(error)))
             }
         }
-        // Anybody can cause the other results, so they never end a node of the cluster.
-        guard let seed, isJoining, !isRefused else { return }
-        switch result {
-        case .answered: directives.append(.observe(.waiting(seed: seed)))
-        case .otherCluster: refuse(.otherCluster(seed: seed))
-        case .otherSecret: refuse(.otherSecret(seed: seed))
-        case .hungUp where hangUpsCount >= Self.hangUpsMaximum * seeds.count: refuse(.seedsHangUp)
-        case .hungUp, .failed: directives.append(.observe(.seedSilent(seed)))
+        switch target {
+        case .node(let peer): if let otherID { metOtherCluster(otherID, as: peer, at: now) }
+        case .seed(let seed, let index):
+            if let otherID { metOtherCluster(otherID, at: seed, at: now) }
+            seedReplied(result, otherID: otherID, seed, index)
         }
     }
 
-    private mutating func take(_ answer: Admission, at now: Instant) {
+    private mutating func seedReplied(
+        _ result: PeerCallResult, otherID: ClusterID?, _ seed: String, _ index: Int
+    ) {
+        let refusal: NodeRefusal? =
+            switch result {
+            case .answered: otherID.map { .otherClusterID(seed: seed, $0, own: clusterID) }
+            case .otherCluster: .otherCluster(seed: seed)
+            case .otherSecret: .otherSecret(seed: seed)
+            case .reachedItself, .hungUp, .failed: nil
+            }
+        seeds.note(result, refusal, from: seed, index)
+        if isStarting, let refusal = seeds.otherClusterID { return refuse(refusal) }
+        // Anybody can cause the other refusals, so they never end a node of the cluster.
+        guard isJoining, !isRefused else { return }
+        if let refusal = seeds.refusalOfJoin { return refuse(refusal) }
+        switch result {
+        case .answered: directives.append(.observe(.waiting(seed: seed)))
+        case .hungUp, .failed, .otherCluster, .otherSecret:
+            directives.append(.observe(.seedSilent(seed)))
+        case .reachedItself: break
+        }
+    }
+
+    /// - Parameter id: of the node that answers. It fits this node's.
+    private mutating func take(_ answer: Admission, of id: ClusterID, at now: Instant) {
+        // An empty node or a cluster in an earlier format knows nothing about this cluster.
+        guard id.life != nil || clusterID.life == nil else { return }
         switch answer {
         case .admitted(let roster):
             rival = nil
-            learn(roster, isCurrent: true)
+            learn(roster, of: id, isCurrent: true)
         case .later(let roster):
             // A node that has only lost its disk may be needed for the majority that admits it.
             if !isJoining || roster[own]?.describes(registration) == true {
-                learn(roster, isCurrent: false)
+                learn(roster, of: id, isCurrent: false)
             }
         case .removed: refuse(.removed(own))
         case .alive(let process, let address):
@@ -218,6 +321,16 @@ package struct RosterKeeper: Sendable {
         case .otherFiles(let files):
             refuse(.otherFiles(registration.files?.differences(from: files) ?? []))
         case .full: refuse(.full(nodesCount: AdmissionFacts.nodesMaximum))
+        case .otherClusterID: break
         }
+    }
+
+    /// A node with data takes a life, and the roster with it, only from a cluster that names it.
+    private mutating func learn(_ roster: Roster, of id: ClusterID, isCurrent: Bool) {
+        if id.life != nil, clusterID.life == nil {
+            guard clusterID == .unknown || roster[own] != nil else { return }
+            directives.append(.adopt(id))
+        }
+        learn(roster, isCurrent: isCurrent)
     }
 }

@@ -6,6 +6,11 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     /// The seed has answered, but has not admitted this node yet.
     case waiting(seed: String)
     case joined
+    /// A member has called this empty node, which therefore founds no cluster.
+    case called(by: NodeID)
+    /// That call came just after this node had founded a cluster of its own.
+    case calledTooLate(by: NodeID)
+    case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)
 
     public var logLine: LogLine {
@@ -20,6 +25,19 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
                 "waiting until the seed \(seed) has written the record of this node"
             ).oncePerMinute
         case .joined: .info("roster.joined", "joined the cluster")
+        case .called(let node):
+            .info(
+                "roster.was_called",
+                "\(node) knows this node as a member: asking it for the roster",
+                .peer(node))
+        case .calledTooLate(let node):
+            .error(
+                "roster.founded_second_cluster",
+                "this node has just founded a cluster, but \(node) knows it as a member of another"
+                    + " one. It takes no part: delete its data directory to follow that cluster",
+                .peer(node))
+        case .otherCluster(let sighting):
+            .warn("roster.met_other_cluster", "\(sighting)").oncePerMinute
         case .undecodable(let failure):
             .warn(
                 "roster.failed_decoding", "dropped a call between nodes: \(failure)",

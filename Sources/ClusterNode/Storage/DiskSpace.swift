@@ -26,8 +26,16 @@ public struct DiskSpace: Hashable, Sendable {
     /// Whether an operator should make room: below a twentieth of the disk, at most 1 GiB, and at
     /// least some segments of the log.
     func lacksBytes(segmentBytes: Int, after level: SpaceLevel) -> Bool {
-        let limit = max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
-        return Self.isBelow(freeBytes, limit, after: level)
+        Self.isBelow(freeBytes, lowBytes(segmentBytes), after: level)
+    }
+
+    /// What new replicas can take without making the disk low, or keeping it so.
+    func roomBytes(segmentBytes: Int) -> Int {
+        max(0, usableBytes - lowBytes(segmentBytes) / 4 * 5)
+    }
+
+    private func lowBytes(_ segmentBytes: Int) -> Int {
+        max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
     }
 
     /// The same for inodes: below a twentieth of them, at most 10,000, and at least 64.

@@ -14,6 +14,10 @@ package struct LogReport: Equatable, Sendable {
     package var ofReceiver: ReportedMark?
     /// The processes of other nodes that the sender is connected to.
     package var running: SortedMap<NodeID, Incarnation>
+    /// The sender's disk was rolled back, and it keeps its log for these groups. Since format 4.
+    package var keptFor: [ReplicaGroupID] = []
+    /// Those of the receiver's `keptFor` that have a majority without it.
+    package var released: [ReplicaGroupID] = []
 
     package init(
         mark: LogMark, began: LogMark, hasActed: Bool, ofReceiver: ReportedMark?,
@@ -38,6 +42,8 @@ extension LogReport: ByteCodable {
             writer.write(node.rawValue)
             writer.write(incarnation.rawValue)
         }
+        guard !keptFor.isEmpty || !released.isEmpty else { return }
+        for groups in [keptFor, released] { writer.writeList(groups) { $0.write($1.rawValue) } }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -50,5 +56,17 @@ extension LogReport: ByteCodable {
             let node = NodeID(try reader.read())
             running[node] = Incarnation(try reader.read())
         }
+        guard reader.left > 0 else { return }
+        (keptFor, released) = (try Self.groups(in: &reader), try Self.groups(in: &reader))
+    }
+
+    private static func groups(in reader: inout ByteReader) throws(DecodeFailure)
+        -> [ReplicaGroupID]
+    {
+        var groups: [ReplicaGroupID] = []
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            groups.append(ReplicaGroupID(try reader.read(UInt32.self)))
+        }
+        return groups
     }
 }

@@ -81,9 +81,11 @@ extension NodeInstance {
     }
 
     private mutating func reportLog(to node: NodeID, at moment: Moment) {
-        let report = rollback.report(
+        var report = rollback.report(
             to: node, durableFrame: storage.durableFrame, hasRecorded: storage.hasRecorded,
             running: peers.runningProcesses(at: moment))
+        report.released = rollback.rolledBackPeers.released(
+            for: node, replicas: replicas, tables: tables, at: moment.monotonic)
         sendSection(.logReport, report.encoded(), of: GroupNumbers.coordination, to: node)
     }
 
@@ -103,10 +105,14 @@ extension NodeInstance {
             switch directive {
             case .save(let marks): storage.save(marks)
             case .takePart: beginIfReady(at: moment)
-            case .leaveLog(let mark, let node):
-                directives.append(
-                    .observe(.rolledBack(frame: rollback.began.frame, remembered: mark, by: node)))
-                storage.leaveLog()
+            case .leaveLog(let verdict):
+                directives.append(.observe(.rolledBack(frame: rollback.began.frame, verdict)))
+                storage.leaveLog(as: verdict.number)
+            case .wait(let verdict): directives.append(.observe(.logHeldBack(verdict)))
+            case .keepLog(let replaced):
+                directives.append(.observe(.logKept))
+                for group in replaced { removeReplica(of: group, at: moment, into: &directives) }
+            case .restart: directives.append(.restart)
             case .foundRolledBack(let node, let mark):
                 directives.append(
                     .observe(

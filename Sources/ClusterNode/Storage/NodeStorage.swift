@@ -52,7 +52,7 @@ package struct NodeStorage: Sendable {
 
     private enum Leaving: Sendable {
         /// Until nothing writes to the files any more.
-        case waits
+        case waits(number: UInt64)
         case renames(StorageToken)
     }
 
@@ -157,6 +157,9 @@ package struct NodeStorage: Sendable {
 
     /// The cluster writes `format` from now on.
     package mutating func raiseFormat(to format: ClusterFormat) { log.raiseFormat(to: format) }
+
+    /// The node knows more of its cluster's id, which is durable before any later record.
+    mutating func identify(as id: ClusterID) { log.identify(as: id) }
 
     package mutating func append(_ record: WriteAheadLogRecord) { lastRecord = log.append(record) }
 
@@ -345,19 +348,20 @@ package struct NodeStorage: Sendable {
     }
 
     /// `logLeft` follows. Nothing else is written from now on.
-    package mutating func leaveLog() {
-        leaving = .waits
+    ///
+    /// - Parameter number: becomes part of the names of the files.
+    package mutating func leaveLog(as number: UInt64) {
+        leaving = .waits(number: number)
         leaveIfIdle()
     }
 
     private mutating func leaveIfIdle() {
-        guard case .waits = leaving, !log.isBusy, saving.isEmpty, savingMarks == nil
+        guard case .waits(let number) = leaving, !log.isBusy, saving.isEmpty, savingMarks == nil
         else { return }
         let token = nextFileToken()
         var steps: [StorageDirective] = []
         LeftFiles.leave(
-            log.files + snapshotFiles.values + leftovers, number: log.incarnation.rawValue,
-            into: &steps)
+            log.files + snapshotFiles.values + leftovers, number: number, into: &steps)
         leaving = .renames(token)
         perform(steps + [.complete(token)], on: .log)
     }

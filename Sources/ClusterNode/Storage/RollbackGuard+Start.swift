@@ -1,37 +1,58 @@
 import Base
 import LogStorage
 
-extension RollbackGuard {
-    init(_ recovery: Recovery, _ marks: LogMarks?, _ roster: RosterKeeper, at now: Instant) {
-        let isUsed = recovery.hasActed || marks != nil && !recovery.isNew
-        self.init(
-            saved: marks, frame: isUsed ? recovery.log.lastFrame : nil,
-            hasReplicas: !recovery.groups.isEmpty, peers: roster.peers, isJoining: roster.isJoining,
-            at: now)
+/// What a node finds at its start about its place in the cluster.
+struct StartingPoint {
+    let marks: LogMarks?
+    let roster: Roster
+    let clusterID: ClusterID
+
+    /// Reads the file `marks`. A damaged file is as good as none: peers still remember, and the
+    /// tree has the roster.
+    init(_ recovery: Recovery, in stored: StoredFiles, into directives: inout [NodeDirective]) {
+        var found: (marks: LogMarks?, roster: Roster) = (nil, Roster())
+        do throws(DecodeFailure) {
+            if let marks = try stored.contents[LogMarks.file].map(LogMarks.init(decoding:)),
+                marks.clusterID.fits(recovery.log.clusterID)
+            {
+                found = (marks, try Admission.roster(in: marks.roster))
+            }
+        } catch {
+            directives.append(.observe(.damaged(LogMarks.damage(error))))
+        }
+        (marks, roster) = found
+        clusterID = recovery.log.clusterID.completed(by: marks?.clusterID ?? .unknown)
+            .completed(by: recovery.hasActed ? .beforeFourthFormat : .unknown)
     }
 }
 
-extension LogMarks {
-    /// The file `marks`, and the roster in it. A damaged file is as good as none: peers still
-    /// remember, and the tree has the roster.
-    static func read(
-        in stored: StoredFiles, into directives: inout [NodeDirective]
-    ) -> (marks: LogMarks?, roster: Roster) {
-        guard let bytes = stored.contents[LogMarks.file] else { return (nil, Roster()) }
-        do throws(DecodeFailure) {
-            let marks = try LogMarks(decoding: bytes)
-            return (marks, try Admission.roster(in: marks.roster))
-        } catch {
-            directives.append(.observe(.damaged(LogMarks.damage(error))))
-            return (nil, Roster())
-        }
+extension RollbackGuard {
+    init(
+        _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
+        at now: Instant
+    ) {
+        let isUsed = recovery.hasActed || point.marks != nil && !recovery.isNew
+        var start = Circumstances()
+        start.clusterID = point.clusterID
+        start.groups = recovery.groups.filter(\.value.hasData).map(\.key)
+        start.wouldFound = !recovery.hasActed && GroupBootstrap.foundsCluster(plan)
+        start.keepsLog =
+            plan.isLogPutBack || plan.keptLog != nil && plan.keptLog == point.marks?.verdict?.number
+        self.init(
+            saved: point.marks, frame: isUsed ? recovery.log.lastFrame : nil,
+            hasReplicas: !recovery.groups.isEmpty, peers: roster.peers, isJoining: roster.isJoining,
+            start, at: now)
     }
+}
+
+extension RecoveredGroup {
+    fileprivate var hasData: Bool { !entries.isEmpty || snapshot != nil }
 }
 
 extension Recovery {
     /// Whether the log holds votes or entries. One without them may have ended before it had its
     /// number, and is as good as new.
     var hasActed: Bool {
-        groups.values.contains { $0.term > .zero || !$0.entries.isEmpty || $0.snapshot != nil }
+        groups.values.contains { $0.term > .zero || $0.hasData }
     }
 }

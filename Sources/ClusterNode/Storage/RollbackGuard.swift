@@ -13,6 +13,9 @@ import Settings
 ///   `answerTimeout`.
 /// - If one of them remembers more than the log has, the node leaves its log and starts again with
 ///   an empty one. Its groups then give it new replicas.
+/// - That peer may be wrong, or most nodes may have been rolled back together. So from format 4 on
+///   the node keeps its log, without taking part, until each of its groups has a majority without
+///   it (see `RolledBackPeers`), or until an operator tells it to use the log.
 /// - An empty log gets a number that no earlier log of this node had, so that an old disk is
 ///   recognized. A log without a number that has replicas is left if a peer remembers any
 ///   numbered one: it may be a copy from before these replicas voted.
@@ -24,9 +27,12 @@ package struct RollbackGuard: Sendable {
         /// The number of a new log is being saved.
         case numbering
         case takingPart
+        /// This log was rolled back, and some groups may still need it.
+        case waiting
         /// This log was rolled back: the node is about to start again without it.
         case leaving
-        /// Others went on with an older disk. Operators have to choose.
+        /// Others went on with an older disk, or this node has founded a second cluster by mistake.
+        /// Operators have to choose.
         case standingAside
     }
 
@@ -34,9 +40,30 @@ package struct RollbackGuard: Sendable {
         case save(LogMarks)
         case takePart
         /// A peer remembers more of this node's log than it has.
-        case leaveLog(LogMark, rememberedBy: NodeID)
+        case leaveLog(RollbackVerdict)
+        /// The same, but the log stays for now.
+        case wait(RollbackVerdict)
+        /// The operator's order to use the log takes effect. The replicas of these groups must go
+        /// all the same: their leaders know that they had more.
+        case keepLog(except: [ReplicaGroupID])
+        /// The node stands aside, and has saved that.
+        case restart
         /// The peer, a process that has written already, has less than this node remembers of it.
         case foundRolledBack(NodeID, LogMark)
+    }
+
+    /// What the start of the node has found besides the log's length.
+    package struct Circumstances: Sendable {
+        package var clusterID = ClusterID.unknown
+        /// The groups of which the log has data.
+        package var groups: [ReplicaGroupID] = []
+        /// The node would found a cluster. It first gives the members of an existing one the time
+        /// to call it.
+        package var wouldFound = false
+        /// An operator has ordered to use this log, whatever peers remember.
+        package var keepsLog = false
+
+        package init() {}
     }
 
     /// A peer that neither answers nor refuses connections is waited for this long.
@@ -45,6 +72,8 @@ package struct RollbackGuard: Sendable {
     /// So folders that are copied one node after the other, within seconds, still fit together.
     private static let saveDelay: Duration = .seconds(10)
     static let reportInterval: Duration = .seconds(1)
+    /// Before a node uses a rolled-back log, the leaders get the time to release their groups.
+    private static let keepDelay: Duration = reportInterval * 3
 
     package private(set) var phase: Phase
     /// How far the log reached at the start. Its number is 0 until it has one.
@@ -64,6 +93,15 @@ package struct RollbackGuard: Sendable {
     private var awaited: Set<NodeID>
     /// A joining node cannot ask its peers before it has the roster.
     private var isJoining: Bool
+    private var wouldFound: Bool
+    /// The groups that may still need this log if it was rolled back, and those that do not.
+    private var groups: (needing: [ReplicaGroupID], released: [ReplicaGroupID])
+    /// When an operator's order to use the log takes effect.
+    private var keepAt: Instant?
+    /// The highest number of a log of this node that a peer has named while the node waits.
+    private var highestLog: UInt32 = 0
+    private var restartsWhenSaved = false
+    private(set) var rolledBackPeers = RolledBackPeers()
     private var saveAt: Instant?
     private var directives = DirectiveQueue<Directive>()
 
@@ -72,9 +110,10 @@ package struct RollbackGuard: Sendable {
     ///   - frame: the last one of the recovered log; nil if the log is new.
     package init(
         saved: LogMarks?, frame: UInt64?, hasReplicas: Bool, peers: [NodeID],
-        isJoining: Bool = false, at now: Instant
+        isJoining: Bool = false, _ start: Circumstances = Circumstances(), at now: Instant
     ) {
         self.isJoining = isJoining
+        (wouldFound, groups) = (start.wouldFound, (start.groups, []))
         // A log without the file is that of a program that did not count them.
         self.saved = saved ?? LogMarks(log: frame == nil ? 0 : 1)
         isNew = frame == nil
@@ -84,8 +123,22 @@ package struct RollbackGuard: Sendable {
         awaited = Set(peers)
         nextReport = now + Self.reportInterval
         phase = .asking(until: now + Self.answerTimeout)
-        if frame != nil, self.saved.isLeft { phase = .standingAside }
+        self.saved.clusterID = start.clusterID
+        if isNew {
+            self.saved.verdict = nil
+        } else if start.keepsLog {
+            (phase, keepAt) = (.waiting, now + Self.keepDelay)
+        } else if self.saved.isLeft {
+            phase = .standingAside
+        } else if let verdict = self.saved.verdict {
+            wait(after: verdict)
+        }
         decideIfAllAnswered()
+    }
+
+    /// Why the node keeps a log that it does not use, and the groups that may need it.
+    var waiting: (verdict: RollbackVerdict, groups: [ReplicaGroupID])? {
+        phase == .waiting && keepAt == nil ? saved.verdict.map { ($0, groups.needing) } : nil
     }
 
     package var takesPart: Bool { phase == .takingPart }
@@ -112,6 +165,24 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
+    /// The node knows more of its cluster's id. A cluster with a life has been founded already.
+    package mutating func follow(_ id: ClusterID, at now: Instant) {
+        saved.clusterID = id
+        if id.needsFourthFormat, phase != .leaving { saveAt = now }
+        if id.life != nil { wouldFound = false }
+        decideIfAllAnswered()
+    }
+
+    /// A member of the cluster has called this empty node, which now asks it for the roster.
+    package mutating func awaitRoster() { if isAsking { isJoining = true } }
+
+    /// The node has founded a cluster although it belongs to another one.
+    package mutating func standAside() {
+        guard phase != .standingAside else { return }
+        (phase, saved.isLeft, restartsWhenSaved) = (.standingAside, true, true)
+        save()
+    }
+
     // MARK: Reports to peers
 
     /// Returns whether all peers are to get a report now.
@@ -126,10 +197,12 @@ package struct RollbackGuard: Sendable {
         to node: NodeID, durableFrame: UInt64, hasRecorded: Bool,
         running: SortedMap<NodeID, Incarnation>
     ) -> LogReport {
-        LogReport(
+        var report = LogReport(
             mark: LogMark(log: began.log, frame: durableFrame), began: began,
             hasActed: hasActed(hasRecorded: hasRecorded), ofReceiver: heard[node],
             running: takesPart ? running : SortedMap())
+        if phase == .waiting, saved.clusterID.life != nil { report.keptFor = groups.needing }
+        return report
     }
 
     // MARK: Answers of peers
@@ -148,16 +221,20 @@ package struct RollbackGuard: Sendable {
         _ report: LogReport, from node: NodeID, _ peer: Incarnation, own: Incarnation,
         hasActed: Bool, at now: Instant
     ) {
+        rolledBackPeers.note(report, from: node, peer, at: now)
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
         if let remembered = report.ofReceiver, remembered.incarnation != own {
             let isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
             if mayLeave, isBehind, !isPlanted(.rollbackIgnored) {
-                phase = .leaving
-                directives.append(.leaveLog(remembered.mark, rememberedBy: node))
-                return
+                nextReport = now
+                return judge(
+                    RollbackVerdict(
+                        number: own.rawValue, witness: node, remembered: remembered.mark))
             }
             if isNew, phase != .leaving { number(after: remembered.mark.log) }
+            if phase == .waiting { highestLog = max(highestLog, remembered.mark.log) }
         }
+        if phase == .waiting { release(report.released) }
         noteProcess(peer, of: node, by: report)
         if let known = heard[node], known.incarnation != peer, report.hasActed,
             known.mark > report.began
@@ -214,7 +291,7 @@ package struct RollbackGuard: Sendable {
     }
 
     private mutating func decideIfAllAnswered() {
-        guard awaited.isEmpty, isAsking, !isJoining else { return }
+        guard awaited.isEmpty, isAsking, !isJoining, !wouldFound else { return }
         decide()
     }
 
@@ -240,19 +317,61 @@ package struct RollbackGuard: Sendable {
         save()
     }
 
+    // MARK: A log that was rolled back
+
+    private mutating func judge(_ verdict: RollbackVerdict) {
+        // Leaders of an earlier program release no log.
+        guard !isNew, saved.clusterID.life != nil, !isPlanted(.oneWordLeavesLog) else {
+            return leave(after: verdict)
+        }
+        saved.verdict = verdict
+        save()
+        wait(after: verdict)
+    }
+
+    private mutating func wait(after verdict: RollbackVerdict) {
+        guard !groups.needing.isEmpty else { return leave(after: verdict) }
+        phase = .waiting
+        directives.append(.wait(verdict))
+    }
+
+    private mutating func release(_ released: [ReplicaGroupID]) {
+        groups.released += groups.needing.filter(released.contains)
+        groups.needing.removeAll(where: released.contains)
+        if groups.needing.isEmpty, let verdict = saved.verdict { leave(after: verdict) }
+    }
+
+    private mutating func leave(after verdict: RollbackVerdict) {
+        phase = .leaving
+        directives.append(.leaveLog(verdict))
+    }
+
+    /// With a higher number than all that peers remember, the log counts as the newest.
+    private mutating func keep() {
+        directives.append(.keepLog(except: groups.released))
+        saved.log = max(saved.log, highestLog, saved.verdict?.remembered.log ?? 0) + 1
+        (began.log, saved.verdict, saved.isLeft) = (saved.log, nil, false)
+        (phase, keepAt, groups.released) = (.numbering, nil, [])
+        save()
+    }
+
     // MARK: Time and disk
 
     package var nextDeadline: Instant? {
         switch phase {
         case .asking(let until): isJoining ? nil : until
         case .numbering, .takingPart: saveAt
+        case .waiting: Instant.earliest(saveAt, keepAt)
         case .leaving, .standingAside: nil
         }
     }
 
     package mutating func timeDidAdvance(to now: Instant) {
         if case .asking(let until) = phase, until <= now, !isJoining { decide() }
-        if takesPart || phase == .numbering, let saveAt, saveAt <= now { save() }
+        if phase == .waiting, let keepAt, keepAt <= now { keep() }
+        if takesPart || phase == .numbering || phase == .waiting, let saveAt, saveAt <= now {
+            save()
+        }
     }
 
     private mutating func save() {
@@ -266,6 +385,7 @@ package struct RollbackGuard: Sendable {
 
     /// The newest marks are durable.
     package mutating func didSave() {
+        if restartsWhenSaved { return directives.append(.restart) }
         guard phase == .numbering else { return }
         phase = .takingPart
         directives.append(.takePart)

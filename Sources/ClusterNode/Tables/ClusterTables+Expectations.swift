@@ -11,12 +11,9 @@ extension ClusterTables {
     /// As far as there are nodes for them; nil before format 3, when the files say it.
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? {
         guard let replicas = settings?.replicas, !roster.isEmpty else { return nil }
-        func staying(_ role: NodeRole) -> Int {
-            roster.count { $0.value.has(role) && ![.leaving, .gone].contains($0.value.state) }
-        }
-        return group == GroupNumbers.coordination
-            ? ReplicaPlacement.coordinationVotersCount(nodesCount: staying(.coordination))
-            : min(replicas, staying(.storage))
+        let nodes = roster.staying(with: NodeRole(votingIn: group))
+        guard group == GroupNumbers.coordination else { return min(replicas, nodes.count) }
+        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format)
     }
 
     /// The groups that should serve: no successor that has no partitions yet, and no parent that
@@ -29,6 +26,7 @@ extension ClusterTables {
             [GroupNumbers.coordination] + (publishedAccounts ?? accounts).membershipGroups)
         return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
+            planned.lastVoters = voters[group.id] ?? []
             // A parent's voters never move.
             if assignments[group.id]?.successors.isEmpty != false {
                 planned.votersCount = UInt16(group.kind == .coordination ? coordinating : stored)

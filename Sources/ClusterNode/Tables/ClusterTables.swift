@@ -25,6 +25,8 @@ struct ClusterTables: Sendable {
 
     /// The first as long as the table is missing. Never goes back.
     private(set) var format = ClusterFormat.first
+    /// Nil before format 4.
+    private(set) var clusterID: ClusterID?
     /// Nil as long as each node follows its configuration file.
     @OnHeap private(set) var settings: SettingsTable?
     /// Whether the tree has all tables. Before, nobody can say which rules the groups follow.
@@ -199,7 +201,8 @@ struct ClusterTables: Sendable {
         if ring.epoch != epoch { changes.append(.ring) }
         let format = format
         read(RookeryPaths.format, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
-            tables.format = max(tables.format, try FormatTable(decoding: bytes).format)
+            let table = try FormatTable(decoding: bytes)
+            (tables.format, tables.clusterID) = (max(tables.format, table.format), table.clusterID)
         }
         if self.format != format { changes.append(.format) }
         let settings = settings

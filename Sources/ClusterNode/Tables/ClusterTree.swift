@@ -40,8 +40,12 @@ extension ReplicaSet {
 
 extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
-    init(replicas: ReplicaSet, tables: ClusterTables) {
+    ///
+    /// - Parameter id: as far as this node knows it.
+    init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newLife: UInt64) {
         self.init()
+        clusterID = id.completed(by: ClusterID(origin: 0, life: newLife))
+        isClusterIDInUse = id.life != nil
         if let machine = replicas.tree {
             collect(RookeryPaths.root, from: machine)
         }
@@ -60,5 +64,41 @@ extension ControllerFacts {
         } catch {
             // The znode does not exist. The controller creates what is missing.
         }
+    }
+}
+
+extension CoordinationMachine {
+    /// Nil if the znode is missing. The value is nil if it does not decode.
+    func table<Value>(
+        at path: ZnodePath, _ decode: (Bytes) throws(DecodeFailure) -> Value
+    ) -> (value: Value?, version: Int32)? {
+        do throws(ZooKeeperError) {
+            let (bytes, stat) = try data(at: path, for: ClusterTables.reader)
+            do throws(DecodeFailure) {
+                return (try decode(bytes ?? Bytes()), stat.version)
+            } catch {
+                return (nil, stat.version)
+            }
+        } catch {
+            return nil
+        }
+    }
+
+    func size(of group: ReplicaGroupID) -> GroupSize? {
+        table(at: RookeryPaths.size(of: group), GroupSize.init(decoding:))?.value
+    }
+
+    func space(of node: NodeID) -> NodeSpace? {
+        table(at: RookeryPaths.space(of: node), NodeSpace.init(decoding:))?.value
+    }
+
+    func has(_ path: ZnodePath) -> Bool { table(at: path) { $0 } != nil }
+
+    /// Creates the znode, or replaces its present version.
+    func writing(_ data: Bytes, to path: ZnodePath) -> MultiOperation {
+        guard let version = table(at: path, { $0 })?.version else {
+            return .create(CreateRequest(path: path, data: data, mode: .persistent))
+        }
+        return .setData(SetDataRequest(path: path, data: data, version: version))
     }
 }

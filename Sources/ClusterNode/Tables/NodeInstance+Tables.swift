@@ -31,6 +31,8 @@ extension NodeInstance {
     mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
+        // A node with tables is no longer empty, also if they have no id.
+        if tables.areComplete { peers.adopt(tables.clusterID ?? .beforeFourthFormat, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(tables, at: moment.monotonic)
@@ -177,7 +179,8 @@ extension NodeInstance {
 
     private mutating func showTreeToController(at moment: Moment) {
         guard controller?.read({ $0.isLeading }) == true else { return }
-        let facts = ControllerFacts(replicas: replicas, tables: tables)
+        let facts = ControllerFacts(
+            replicas: replicas, tables: tables, of: peers.clusterID, newLife: newLife)
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
     }
 

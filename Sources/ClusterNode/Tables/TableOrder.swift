@@ -13,15 +13,17 @@ enum TableOrder: Sendable {
 
     // MARK: The format
 
-    /// Writes the newest format that all nodes read into `/rookery/format`.
+    /// Writes the newest format that all nodes read into `/rookery/format`. In format 4 the
+    /// controller then adds the cluster's id.
     static func finishUpgrade(
-        _ status: UpgradeStatus, tables: ClusterTables, for connection: ConnectionID
+        _ order: UpgradeOrder, _ status: UpgradeStatus, tables: ClusterTables,
+        for connection: ConnectionID
     ) -> TableOrder {
         guard status.newest > status.format else {
             return .answer(ChangeReply(200, status.encoded(), to: connection, audit: nil))
         }
         let caller = Caller(connection, .upgrade(status.newest))
-        if let obstacle = status.obstacle {
+        if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
         return .write(

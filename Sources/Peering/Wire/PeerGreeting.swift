@@ -61,16 +61,20 @@ public struct PeerProof: Hashable, Sendable {
     public var nonce: PeerNonce
     /// HMAC-SHA256, 32 bytes.
     public var code: Bytes
+    /// The sender's id, which the code covers. Nil unless both programs know format 4.
+    public var clusterID: ClusterID?
 
-    public init(nonce: PeerNonce, code: Bytes) {
+    public init(nonce: PeerNonce, code: Bytes, clusterID: ClusterID? = nil) {
         self.nonce = nonce
         self.code = code
+        self.clusterID = clusterID
     }
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 52)
         nonce.encode(into: &writer)
         writer.writeCounted(code)
+        if let clusterID { writer.write(clusterID) }
         return writer.take()
     }
 
@@ -78,6 +82,7 @@ public struct PeerProof: Hashable, Sendable {
         var reader = ByteReader(bytes)
         nonce = try PeerNonce(from: &reader)
         code = try reader.readCounted()
+        if reader.left > 0 { clusterID = try reader.read(ClusterID.self) }
         try reader.expectEnd()
     }
 }

@@ -9,6 +9,8 @@ public enum ConfigurationChange: Hashable, Sendable {
     case promote(NodeID)
     /// Makes the node's voter a learner.
     case demote(NodeID)
+    /// Demotes the voter and promotes the learner in one joint change.
+    case swap(voter: NodeID, learner: NodeID)
     /// Removes all replicas of the node from the group.
     case remove(NodeID)
     /// Makes the replicas of these nodes, now voters or learners, the only voters. Voters that are

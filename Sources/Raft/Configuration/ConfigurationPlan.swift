@@ -14,6 +14,7 @@ extension RaftConfiguration {
         case .addLearner(let member): adding(member)
         case .promote(let node): promoting(node)
         case .demote(let node): demoting(node)
+        case .swap(let voter, let learner): swapping(voter, for: learner)
         case .remove(let node): removing(node)
         case .setVoters(let nodes): setting(nodes)
         }
@@ -41,6 +42,16 @@ extension RaftConfiguration {
         }
         return withVoters(
             voters.filter { $0 != voter }, learners: learners.filter { $0.node != node } + [voter])
+    }
+
+    private func swapping(_ going: NodeID, for coming: NodeID) -> ConfigurationPlan {
+        guard let old = voter(on: going) else { return .refused(.unknownMember(going)) }
+        guard let new = learner(on: coming), voter(on: coming) == nil else {
+            return .refused(.notALearner(coming))
+        }
+        return withVoters(
+            voters.filter { $0 != old } + [new],
+            learners: learners.filter { $0 != new && $0.node != going } + [old])
     }
 
     private func removing(_ node: NodeID) -> ConfigurationPlan {

@@ -19,8 +19,9 @@ extension RaftInstance {
     }
 
     /// The caller knows of no node with data of the group. If this replica is on the first of these
-    /// nodes, it probes the others and creates the group.
+    /// nodes, it probes the others and creates the group. An empty list withdraws that permission.
     public mutating func allowBootstrap(by initialVoters: [NodeID], at now: Instant) {
+        if initialVoters.isEmpty { bootstrap = nil }
         guard bootstrap == nil, !hasGroupData, !isRemoved else { return }
         bootstrap = Bootstrap(initialVoters, own: identity.node)
         if bootstrap != nil { electionDeadline = now }

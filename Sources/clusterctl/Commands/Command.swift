@@ -17,7 +17,7 @@ enum CommandTable {
         EventsCommand.self, PageCommand.self, MetricsCommand.self,
         NodesCommand.self, NodeListCommand.self, NodeDrainCommand.self, NodeUndrainCommand.self,
         NodeRemoveCommand.self, GroupsCommand.self, GroupListCommand.self,
-        GroupMoveCommand.self, GroupSplitCommand.self,
+        GroupMoveCommand.self, GroupCancelCommand.self, GroupSplitCommand.self,
         GroupTransferCommand.self, GroupAddLearnerCommand.self, GroupPromoteCommand.self,
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
         ShardsCommand.self, StorageCommand.self, StorageScrubCommand.self, StoragePurgeCommand.self,

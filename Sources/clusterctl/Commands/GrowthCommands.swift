@@ -130,7 +130,8 @@ struct GroupMoveCommand: Command {
         options: [GrowthWait.option(until: "TO votes in place of FROM")],
         details: """
             The new replica votes when it has caught up, so the group never has fewer voters. The
-            controller does not balance the group for the next ten minutes.
+            controller does not balance the group for the next ten minutes. It takes the move back if
+            TO is away, has too little space or receives nothing for a minute.
             JSON: {group, from, to, outcome}.
             """)
 
@@ -153,10 +154,19 @@ struct GroupMoveCommand: Command {
         var moved = try endpoints.order(AdminRoutes.moveReplica(group, move))
         var left: [String]?
         if moved.outcome == .begun, let wait {
+            // The node that answers may not have read the order yet.
+            var (wasAssigned, isTakenBack) = (false, false)
             left = try wait.run(endpoints) { roster in
                 guard let row = roster[group] else { return ["\(group) has ended"] }
-                if row.voters.contains(move.to), !row.voters.contains(move.from) { return nil }
+                isTakenBack = wasAssigned && !row.assigned.contains(move.to)
+                wasAssigned = row.assigned.contains(move.to)
+                if isTakenBack || row.voters.contains(move.to) && !row.voters.contains(move.from) {
+                    return nil
+                }
                 return row.waitsFor.isEmpty ? ["\(move.to) does not vote yet"] : row.waitsFor
+            }
+            guard !isTakenBack else {
+                throw .bad("the move was taken back: \"clusterctl events --level warn\" says why")
             }
             if left == nil { moved.outcome = .done }
         }
@@ -165,6 +175,38 @@ struct GroupMoveCommand: Command {
         console.write(
             options.printsJSON ? moved.encoded().line : moved.outcome.line(done, begun: begun))
         return GrowthWait.status(left: left, &console)
+    }
+}
+
+/// `clusterctl group cancel`
+struct GroupCancelCommand: Command {
+    static let description = CommandDescription(
+        path: ["group", "cancel"], summary: "Takes back a change of a group's voters.",
+        operands: [.init("GROUP", help: "the group's number, such as 100 or g100")],
+        details: """
+            The group keeps the voters that it has now, and the controller does not balance it for
+            the next ten minutes. It still replaces a voter that is lost or being removed: end a
+            removal with "clusterctl node undrain". A split cannot be cancelled.
+            JSON: {group, voters, outcome}.
+            """)
+
+    private let group: ReplicaGroupID
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        group = try CommandArguments.id(arguments.operands[0], "a group's number")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let answer = try options.endpoints().order(AdminRoutes.cancelMove(group))
+        let voters = Diagnosis.names(answer.voters)
+        let text =
+            answer.outcome == .unchanged
+            ? "\(group) does not move: its voters are \(voters)\n"
+            : "\(group) keeps the voters \(voters)\n"
+        console.write(options.printsJSON ? answer.encoded().line : text)
+        return .good
     }
 }
 

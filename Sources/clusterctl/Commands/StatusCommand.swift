@@ -22,6 +22,9 @@ struct StatusCommand: Command {
             step, and no problem costs service or redundancy. Otherwise it exits with 1 and names
             each exception. A group's line is what its leader reports, or the most advanced replica
             if none leads.
+            Each line "must not fail" names a node, host or zone without which somebody would not be
+            served. With exit status 0 and no such line, any one of them may be lost.
+            JSON: must_not_fail is a list of {kind, name, groups}, or null with --node.
             With --may-stop, exits with 0 if the others serve everybody without the node and it
             would start again, and otherwise with 1. JSON: {node, may_stop, obstacles}.
             """)
@@ -81,7 +84,8 @@ struct StatusCommand: Command {
             )
         }
         let report = try ClusterReport(endpoints)
-        let obstacles = StopCheck(node, in: report.survey).obstacles
+        let obstacles = StopCheck(report.survey, places: endpoints.places).obstacles(
+            toStopping: node)
         console.write(options.printsJSON ? Self.json(node, obstacles) : Self.text(node, obstacles))
         report.responses.writeErrors(to: &console)
         if report.responses.status == .unreachable { return .unreachable }

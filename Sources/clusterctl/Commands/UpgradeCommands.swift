@@ -41,21 +41,36 @@ struct UpgradeFinishCommand: Command {
     static let description = CommandDescription(
         path: ["upgrade", "finish"],
         summary: "Makes the cluster write the newest format that all nodes support.",
+        options: [
+            .init(
+                "--without", "NODES",
+                help: "go on without these nodes, which are dead for good: 3,5")
+        ],
         details: """
             Do this when all nodes run the new program and it works well: older programs cannot open
             the data afterwards. Rejected while a node of the cluster is not registered or
             does not support the format; the answer names it. Does nothing if the newest format is in
-            force. JSON: as of "clusterctl upgrade".
+            force. A node that was left out stays in the cluster until "clusterctl node remove", and
+            can return only with the new program. JSON: as of "clusterctl upgrade".
             """)
 
-    init(_ arguments: CommandArguments) {}
+    private let order: UpgradeOrder
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let names = arguments.options["--without"]?.split(
+            separator: ",", omittingEmptySubsequences: false)
+        order = UpgradeOrder(
+            without: try (names ?? []).map { name throws(ControlFailure) in
+                try CommandArguments.id(String(name), "a node's number")
+            })
+    }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let before = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
-        switch try endpoints.askLeader(AdminRoutes.finishUpgrade()) {
+        switch try endpoints.askLeader(AdminRoutes.finishUpgrade(order)) {
         case .success(let upgrade):
             let isNew = before.map { $0 < upgrade.format } ?? true
             console.write(

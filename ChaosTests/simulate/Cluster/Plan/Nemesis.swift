@@ -129,7 +129,8 @@ struct Nemesis: Sendable {
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
             .overload, .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
             .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
-            .joinNodes, .splitGroups, .splitAccounts, .dismissNodes:
+            .joinNodes, .splitGroups, .splitAccounts, .dismissNodes, .loseDomain, .otherLife,
+            .wipeGroup, .smallDisk, .setReplicas, .cancelMove, .addresses:
             unreachable("the simulator refuses plans with \(kind)")
         }
     }

@@ -117,7 +117,7 @@ extension SimulatedCluster {
                 return removeSecondProcess()
             case .restart, .halt, .finished: return removeSecondProcess()
             case .sendToClient, .closeClient, .pauseClient, .resumeClient, .work, .dialSeed,
-                .locatePeers:
+                .locatePeers, .tryNextAddress:
                 break
             }
         }

@@ -304,9 +304,9 @@ public struct SimulatedCluster: Sendable {
             network.dial(
                 from: endpoint(node, connection), to: Int(peer.rawValue) - 1,
                 port: .peer(channel), at: now, into: &events)
-        case .dialSeed(let connection, let address): dialSeed(at: address, node, connection)
+        case .dialSeed(let connection, let address, _): dialSeed(at: address, node, connection)
         // The virtual network finds a node by its id.
-        case .locatePeers: break
+        case .locatePeers, .tryNextAddress: break
         case .refuse(let refusal): turnedAway(node, refusal)
         case .storage(let lane, let list): enqueue(list, lane, node)
         case .work(let id, .history(let step)):

@@ -1,0 +1,32 @@
+public import Base
+
+/// A node, host or zone that must not fail: without it somebody would not be served.
+public struct NeededDomain: AdminShape, CustomStringConvertible {
+    public let domain: FailureDomain
+    /// The groups that need it. Empty if it is needed only for clients, or as the way between two
+    /// other nodes.
+    public let groups: [ReplicaGroupID]
+
+    public init(_ domain: FailureDomain, by groups: [ReplicaGroupID]) {
+        (self.domain, self.groups) = (domain, groups)
+    }
+
+    /// Such as `zone a (g0, g100)`.
+    public var description: String {
+        groups.isEmpty ? "\(domain)" : "\(domain) (\(Diagnosis.names(groups)))"
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("kind", domain.kind.rawValue)
+        json.member("name", domain.name)
+        json.member("groups", ids: groups)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "must_not_fail")
+        domain = FailureDomain(try fields.choice("kind"), named: try fields.text("name"))
+        groups = try fields.idsIfAny("groups")
+    }
+}

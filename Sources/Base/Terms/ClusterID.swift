@@ -1,0 +1,67 @@
+/// Tells apart clusters that have the same name and secrets, such as one and its restored copy.
+///
+/// The id has two halves, because restored nodes must differ from the old ones before they have
+/// met each other, and a random number needs a leader that chooses it. A node may know both halves,
+/// only the origin, or nothing. It never changes a half that it knows.
+public struct ClusterID: Hashable, Sendable {
+    /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
+    public let origin: UInt64?
+    /// The random number that the first controller in format 4 has chosen.
+    public let life: UInt64?
+
+    public static let unknown = ClusterID(origin: nil, life: nil)
+    /// The id of every disk and every program from before format 4.
+    public static let beforeFourthFormat = ClusterID(origin: 0)
+
+    public init(origin: UInt64, life: UInt64? = nil) { (self.origin, self.life) = (origin, life) }
+
+    private init(origin: UInt64?, life: UInt64?) { (self.origin, self.life) = (origin, life) }
+
+    /// Whether nodes with these ids may belong together: each half is equal, or unknown to one.
+    public func fits(_ other: ClusterID) -> Bool {
+        completed(by: other) == other.completed(by: self)
+    }
+
+    /// This id, with its unknown halves taken from `other`.
+    public func completed(by other: ClusterID) -> ClusterID {
+        ClusterID(origin: origin ?? other.origin, life: life ?? other.life)
+    }
+
+    /// Whether a file can store this id only in format 4.
+    public var needsFourthFormat: Bool { self != .unknown && self != .beforeFourthFormat }
+}
+
+/// The known halves in hexadecimal digits with a hyphen between them, or `none`.
+extension ClusterID: LosslessStringConvertible {
+    public var description: String {
+        guard origin != nil else { return "none" }
+        return [origin, life].compactMap { $0.map(HexDigits.encode) }.joined(separator: "-")
+    }
+
+    public init?(_ text: String) {
+        guard text != Self.unknown.description else {
+            self = .unknown
+            return
+        }
+        let parts = text.split(separator: "-", omittingEmptySubsequences: false)
+        let halves = parts.compactMap { $0.utf8.count == 16 ? UInt64($0, radix: 16) : nil }
+        guard halves.count == parts.count, halves.count <= 2 else { return nil }
+        self.init(origin: halves[0], life: halves.dropFirst().first)
+    }
+}
+
+/// The number of known halves, and then these.
+extension ClusterID: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        let halves = [origin, life].compactMap(\.self)
+        writer.write(UInt8(halves.count))
+        for half in halves { writer.write(half) }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let count = try reader.read(UInt8.self)
+        try reader.expect(count <= 2, "a cluster id of \(count) halves")
+        origin = count > 0 ? try reader.read(UInt64.self) : nil
+        life = count > 1 ? try reader.read(UInt64.self) : nil
+    }
+}

@@ -1,0 +1,108 @@
+import AdminWire
+import Base
+import Placement
+import Raft
+import Settings
+
+/// Finds the groups that need a single node, host or zone, and says what would help.
+///
+/// It judges only where the voters are. Other problems say that a voter is away or behind.
+struct PlacementReview {
+    /// For the groups that this node leads: at most one of each code for a group.
+    private(set) var symptoms: [Symptom] = []
+
+    init(on node: borrowing NodeInstance) {
+        let tables = node.tables
+        for group in node.ledGroups where tables.assignments[group]?.successors.isEmpty == true {
+            guard let configuration = node.replicas.raft(of: group)?.configuration else { continue }
+            let voters = tables.nodes.filter { configuration.voterNodes.contains($0.id) }
+            let spread = VoterSpread(voters.map(PlacementNode.init))
+            // The only node, host or zone is no news: `clusterctl status` names it.
+            let exposed = FailureDomain.Kind.allCases.filter {
+                !spread.survivesAny($0) && Self.domainsCount($0, of: tables.nodes) > 1
+            }
+            guard !exposed.isEmpty else { continue }
+            let wanted = tables.wantedVotersCount(of: group) ?? voters.count
+            // `voters_missing` speaks for a group that has too few.
+            guard voters.count >= wanted else { continue }
+            review(group, voters.map(PlacementNode.init), wanted: wanted, exposed, on: node)
+        }
+    }
+
+    private mutating func review(
+        _ group: ReplicaGroupID, _ voters: [PlacementNode], wanted: Int,
+        _ exposed: [FailureDomain.Kind], on node: borrowing NodeInstance
+    ) {
+        let tables = node.tables
+        let able = tables.nodes.filter {
+            $0.roles.contains(NodeRole(votingIn: group)) && tables.roster[$0.id]?.state != .leaving
+        }
+        let best = VoterSpread(ReplicaPlacement.spread(wanted, over: able.map(PlacementNode.init)))
+        func verdict(_ kind: FailureDomain.Kind) -> String {
+            VoterSpread(voters).indispensable(kind).map { "\($0)" }.joined(separator: " and ")
+                + " must not fail"
+        }
+        if let kind = exposed.first(where: best.survivesAny) {
+            let needed = VoterSpread(voters).indispensable(kind)
+            let takers = able.filter { !PlacementNode($0).domains.contains(where: needed.contains) }
+            let obstacle = Self.obstacle(in: group, takers.map(\.id), on: node)
+            var symptom = Symptom(
+                .badlyPlaced, group: group, detail: "\(verdict(kind)): \(obstacle)")
+            symptom.isNotice = tables.format < .fourth
+            symptoms.append(symptom)
+        }
+        if let kind = exposed.first(where: { !best.survivesAny($0) }) {
+            let replicas =
+                group == GroupNumbers.coordination ? 3 : tables.settings?.replicas ?? wanted
+            let advice = Self.advice(kind, Self.domainsCount(kind, of: able), replicas: replicas)
+            symptoms.append(
+                Symptom(.singlePoint, group: group, detail: "\(verdict(kind)): \(advice)"))
+        }
+    }
+
+    /// Why the controller has not mended the placement yet.
+    ///
+    /// - Parameter takers: the nodes outside of the domain that must not fail.
+    private static func obstacle(
+        in group: ReplicaGroupID, _ takers: [NodeID], on node: borrowing NodeInstance
+    ) -> String {
+        guard node.tables.format >= .fourth else {
+            return "the controller mends that after `clusterctl upgrade finish`"
+        }
+        let assignment = node.tables.assignments[group]
+        if assignment?.voters != node.tables.voters[group] { return "the voters are changing" }
+        if assignment?.orderedEpoch != nil {
+            return "an operator has chosen the voters in the last ten minutes"
+        }
+        if assignment?.voters.count ?? 0 > node.tables.wantedVotersCount(of: group) ?? .max {
+            return "the controller is about to lower the number of voters"
+        }
+        return ChangeProgress(GrowthFacts(of: node)).obstacle(in: group, takers)
+    }
+
+    /// Three voters in three domains survive the loss of any one.
+    private static func advice(_ kind: FailureDomain.Kind, _ count: Int, replicas: Int) -> String {
+        let more =
+            kind == .node
+            ? "add nodes until three can vote"
+            : "add nodes until they are in three \(kind.rawValue)s"
+        let setting = "set `replicas` to 3"
+        guard count < 3 else { return setting }
+        return replicas < 3 ? "\(more), and \(setting)" : more
+    }
+
+    private static func domainsCount(_ kind: FailureDomain.Kind, of nodes: [NodeDescription]) -> Int
+    {
+        switch kind {
+        case .node: nodes.count
+        case .host: Set(nodes.map(\.host)).count
+        case .zone: Set(nodes.map(\.zone)).count
+        }
+    }
+}
+
+extension PlacementNode {
+    fileprivate init(_ node: NodeDescription) {
+        self.init(id: node.id, host: node.host, zone: node.zone)
+    }
+}

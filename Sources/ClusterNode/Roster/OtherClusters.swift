@@ -1,0 +1,31 @@
+import Base
+
+/// The nodes of other clusters with this name and secret that this node has heard lately.
+public struct OtherClusters: Sendable {
+    public struct Sighting: Hashable, Sendable, CustomStringConvertible {
+        /// The peer address of that node.
+        let address: String
+        let id: ClusterID
+        let ownID: ClusterID
+
+        public var description: String {
+            "the node at \(LogLine.foreign(address)) has the cluster id \(id), and this cluster has"
+                + " \(ownID)"
+        }
+    }
+
+    /// A running node is heard every few seconds.
+    private static let memory: Duration = .seconds(30)
+    private static let sightingsMaximum = 16
+
+    private var sightings: [(sighting: Sighting, at: Instant)] = []
+
+    mutating func note(_ sighting: Sighting, at now: Instant) {
+        sightings.removeAll { $0.sighting.address == sighting.address }
+        sightings = sightings.suffix(Self.sightingsMaximum - 1) + [(sighting, now)]
+    }
+
+    func recent(at now: Instant) -> [Sighting] {
+        sightings.filter { now - $0.at < Self.memory }.map(\.sighting)
+    }
+}

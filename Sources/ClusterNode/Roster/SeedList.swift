@@ -1,0 +1,91 @@
+import Base
+import Peering
+
+/// A node's seeds, and what each of their addresses has said last.
+///
+/// The name of a seed may stand for many nodes, this one among them. So a single address decides
+/// nothing: the node ends only if all addresses of a name refuse it.
+struct SeedList: Sendable {
+    private enum Reply: Equatable, Sendable {
+        case notAsked
+        case itself
+        /// It is silent, or has nothing against this node.
+        case other
+        case hangUps(Int)
+        case refusal(NodeRefusal)
+    }
+
+    /// Of each address, in a row.
+    private static let hangUpsMaximum = 10
+
+    /// One reply for each address. Until the shell has looked a name up, it counts as one address.
+    private var seeds: [(name: String, replies: [Reply])]
+
+    init(_ names: [String]) { seeds = names.map { ($0, [.notAsked]) } }
+
+    var isEmpty: Bool { seeds.isEmpty }
+    var targets: [RosterKeeper.Target] { targets { $0 != .itself } }
+    var unasked: [RosterKeeper.Target] { targets { $0 == .notAsked } }
+
+    private func targets(where isWanted: (Reply) -> Bool) -> [RosterKeeper.Target] {
+        seeds.flatMap { seed in
+            seed.replies.indices.filter { isWanted(seed.replies[$0]) }.map { .seed(seed.name, $0) }
+        }
+    }
+
+    /// The name has other addresses than before, or its first ones.
+    mutating func resolved(_ name: String, addressesCount: Int) {
+        for place in seeds.indices where seeds[place].name == name {
+            seeds[place].replies = Array(repeating: .notAsked, count: max(1, addressesCount))
+        }
+    }
+
+    /// - Parameter refusal: what the result means for this node, if that is its end.
+    mutating func note(
+        _ result: PeerCallResult, _ refusal: NodeRefusal?, from name: String, _ index: Int
+    ) {
+        for place in seeds.indices
+        where seeds[place].name == name && seeds[place].replies.indices.contains(index) {
+            let reply: Reply =
+                switch (result, seeds[place].replies[index]) {
+                case (.reachedItself, _): .itself
+                case (.hungUp, .hangUps(let count)): .hangUps(count + 1)
+                case (.hungUp, _): .hangUps(1)
+                case (.answered, _), (.otherCluster, _), (.otherSecret, _), (.failed, _):
+                    refusal.map(Reply.refusal) ?? .other
+                }
+            seeds[place].replies[index] = reply
+        }
+    }
+
+    /// The refusal if all seeds have proved another cluster id.
+    var otherClusterID: NodeRefusal? {
+        let refusal = Self.refusal(among: seeds.flatMap(\.replies))
+        let areProved = seeds.flatMap(\.replies).allSatisfy {
+            if case .refusal(.otherClusterID) = $0 { true } else { $0 == .itself }
+        }
+        return areProved ? refusal : nil
+    }
+
+    /// Why a node that has not joined yet should give up.
+    var refusalOfJoin: NodeRefusal? {
+        for refusal in seeds.compactMap({ Self.refusal(among: $0.replies) }) {
+            if case .otherClusterID = refusal { continue }
+            return refusal
+        }
+        let others = seeds.flatMap(\.replies).filter { $0 != .itself }
+        let allHangUp = others.allSatisfy {
+            if case .hangUps(let count) = $0 { count >= Self.hangUpsMaximum } else { false }
+        }
+        return allHangUp && !others.isEmpty ? .seedsHangUp : nil
+    }
+
+    /// The first refusal, if all replies but this node's own are refusals.
+    private static func refusal(among replies: [Reply]) -> NodeRefusal? {
+        let others = replies.filter { $0 != .itself }
+        let refusals = others.compactMap {
+            if case .refusal(let refusal) = $0 { refusal } else { nil }
+        }
+        return refusals.count == others.count ? refusals.first : nil
+    }
+}

@@ -1,0 +1,49 @@
+import Base
+import Placement
+import Raft
+
+/// The peers that keep a rolled-back log, and the groups that no longer need it.
+///
+/// A group's leader releases the log once a majority without that peer has answered it after the
+/// peer's first report. A node that keeps its log answers no leader. So a majority of a group never
+/// sets its logs aside, and an only copy stays. Registrations would prove nothing: they outlive
+/// their process, and for ever while the coordination group has no leader.
+struct RolledBackPeers: Sendable {
+    private struct Peer: Sendable {
+        let process: Incarnation
+        let since: Instant
+        var groups: [ReplicaGroupID]
+    }
+
+    private var peers = SortedMap<NodeID, Peer>()
+
+    mutating func note(
+        _ report: LogReport, from node: NodeID, _ process: Incarnation, at now: Instant
+    ) {
+        guard !report.keptFor.isEmpty else { return peers[node] = nil }
+        let since = peers[node].flatMap { $0.process == process ? $0.since : nil } ?? now
+        peers[node] = Peer(process: process, since: since, groups: report.keptFor)
+    }
+
+    /// The groups for which this node can tell the peer that they go on without its log. The leader
+    /// of the coordination group speaks for the groups that the cluster no longer has.
+    func released(
+        for node: NodeID, replicas: ReplicaSet, tables: ClusterTables, at now: Instant
+    ) -> [ReplicaGroupID] {
+        guard let peer = peers[node] else { return [] }
+        return peer.groups.filter { group in
+            let isRetired = tables.publishedPartitions != nil && tables.plan(of: group) == nil
+            let judge = isRetired ? GroupNumbers.coordination : group
+            guard replicas.isCaughtUpLeader(of: judge), let raft = replicas.raft(of: judge) else {
+                return false
+            }
+            let silent = raft.followers.filter { $0.lastResponseAt <= peer.since }.map(\.member)
+            let sound = raft.membersInStep(at: now).filter {
+                $0.node != node && !silent.contains($0)
+            }
+            return [raft.configuration.voters, raft.configuration.outgoing].allSatisfy {
+                $0.isEmpty || 2 * $0.count(where: sound.contains) > $0.count
+            }
+        }
+    }
+}

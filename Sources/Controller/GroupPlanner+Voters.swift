@@ -1,0 +1,165 @@
+import Base
+import Placement
+import Settings
+import ZooKeeperWire
+
+/// The changes of voters that a group needs: it has lost one, lacks one, or has one that must go.
+extension GroupPlanner {
+    // MARK: The way back
+
+    /// Takes back a change that cannot end: the voters in force become the assigned ones.
+    ///
+    /// Such a change would hold up splits and other moves for ever. There is no limit on the time
+    /// of a change that advances, since that would throw away large copies shortly before their
+    /// end. If the change ends after all, the way back is an ordinary move, and can go back too.
+    func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
+        let voters = inForce(group)
+        // Before format 3, nothing would bring a group back to its number of voters.
+        guard let assignment = groups[group], voters != assignment.voters,
+            voters.count <= Limits.votersMaximum,
+            voters.count >= assignment.voters.count || picture.settings?.replicas != nil
+        else { return nil }
+        let failed = assignment.voters.filter { !voters.contains($0) }.compactMap { node in
+            obstacle(on: node, asTargetOf: group).map { (node: node, obstacle: $0) }
+        }
+        let away = assignment.voters.filter(isAway)
+        let lacksMajority = 2 * away.count >= assignment.voters.count
+        guard let cause = failed.first ?? (lacksMajority ? (away[0], .away) : nil) else {
+            return nil
+        }
+        let isThird = picture.format ?? .first >= .third
+        let next = assignment.goingBack(to: voters, avoiding: isThird ? failed.map(\.node) : [])
+        let stall = RookeryPaths.stalled(group)
+        return ControllerChange(
+            reason: .wayBack(group, because: cause.node, cause.obstacle),
+            operations: [
+                picture.checking(RookeryPaths.voters(of: group)),
+                picture.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
+                picture.writing(next.encoded(), to: RookeryPaths.group(group)),
+            ].compactMap(\.self))
+    }
+
+    private func obstacle(
+        on node: NodeID, asTargetOf group: ReplicaGroupID
+    ) -> ControllerChange.Obstacle? {
+        if isAway(node) { return .away }
+        if picture.isLeaving(node) { return .leaving }
+        if picture.isDiskLow(on: node) { return .diskLow }
+        guard let epoch = groups[group]?.epoch, !isPlanted(.stalledMoveStays) else { return nil }
+        return picture.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
+    }
+
+    private func isAway(_ node: NodeID) -> Bool {
+        watch.isAway(node, for: min(settings.leaderGrace, settings.replicaGrace), at: now)
+    }
+
+    // MARK: Lost, missing and leaving voters
+
+    /// Replaces a lost voter. In a group that moves, the voter that was to go stays instead.
+    func repair(of group: ReplicaGroupID) -> ControllerChange? {
+        guard let lost = assigned(group).first(where: isLost) else { return nil }
+        let source = inForce(group).first { !assigned(group).contains($0) && watch.isPresent($0) }
+        return (source ?? newcomer(to: group, replacing: lost)).flatMap {
+            change((group, lost, $0))
+        }
+    }
+
+    func addition(to group: ReplicaGroupID) -> ControllerChange? {
+        guard mayChangeCount(of: group), let wanted = wantedCount(of: group),
+            assigned(group).count < wanted, let assignment = groups[group],
+            let node = newcomer(to: group, replacing: nil)
+        else { return nil }
+        let next = assignment.next(
+            voters: assignment.voters + [node], leader: assignment.preferredLeader)
+        return change((group, next), .voterAdded(group, node), given: node)
+    }
+
+    /// Replaces a voter whose node leaves or has lost its role, or drops it if the group has
+    /// enough without it.
+    func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
+        let leaving = assigned(group).filter {
+            picture.isLeaving($0)
+                || mendsPlacement && picture.roster[$0]?.has(NodeRole(votingIn: group)) == false
+        }
+        guard let node = leaving.first(where: { !watch.isPresent($0) }) ?? leaving.first else {
+            return nil
+        }
+        return dropping(node, from: group)
+            ?? newcomer(to: group, replacing: node).flatMap { change((group, node, $0)) }
+    }
+
+    /// The group needs a voter, so it takes an avoided node if there is no other.
+    private func newcomer(to group: ReplicaGroupID, replacing old: NodeID?) -> NodeID? {
+        moves.newcomer(to: group, replacing: old, among: preferredReceivers(for: group))
+            ?? moves.newcomer(to: group, replacing: old, among: receivers(for: group))
+    }
+
+    // MARK: Low disks
+
+    /// Moves the largest replica that fits elsewhere away from a low disk. One moves at a time,
+    /// since that may be enough. Only a full disk, on which the voter is of no use, is worth a
+    /// more crowded zone or host.
+    func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
+        guard mendsPlacement else { return nil }
+        return balance.lowDisks(at: now).firstResult { node in
+            let isGiving = moving.contains {
+                inForce($0).contains(node) && !assigned($0).contains(node)
+            }
+            guard !isGiving, watch.isPresent(node) else { return nil }
+            let bytes = { (group: ReplicaGroupID) in
+                NodeSpace.bytesNeeded(for: picture.sizes[group])
+            }
+            let held = free.filter {
+                $0 != GroupNumbers.coordination && groups[$0]?.parent == nil
+                    && assigned($0).contains(node)
+            }
+            return held.sorted { (bytes($1), $0) < (bytes($0), $1) }.firstResult { group in
+                let receivers = preferredReceivers(for: group)
+                guard let target = moves.newcomer(to: group, replacing: node, among: receivers),
+                    picture.spaces[node]?.isFull == true
+                        || moves.crowding(of: group, after: (group, node, target))
+                            <= moves.crowding(of: group)
+                else { return nil }
+                return change((group, node, target))
+            }
+        }
+    }
+
+    // MARK: Too many voters
+
+    /// Drops the voter that the group misses least.
+    func reduction(of group: ReplicaGroupID) -> ControllerChange? {
+        guard mayChangeCount(of: group) else { return nil }
+        let voters = assigned(group)
+        let choices = [
+            voters.filter { !watch.isPresent($0) }, voters.filter { !isUsable($0) }, voters,
+        ]
+        return choices.firstResult { moves.mostDispensable(in: group, among: $0) }
+            .flatMap { dropping($0, from: group) }
+    }
+
+    private func dropping(_ node: NodeID, from group: ReplicaGroupID) -> ControllerChange? {
+        let staying = assigned(group).filter { $0 != node }
+        guard let assignment = groups[group], let wanted = wantedCount(of: group),
+            staying.count >= wanted, watch.hasQuorum(staying)
+        else { return nil }
+        let next = assignment.next(voters: staying, leader: assignment.preferredLeader)
+        return change((group, next), .voterRemoved(group, node), given: nil)
+    }
+
+    /// Nil before format 3, when groups keep the number that they have.
+    private func wantedCount(of group: ReplicaGroupID) -> Int? {
+        guard let replicas = picture.settings?.replicas else { return nil }
+        guard group == GroupNumbers.coordination else { return replicas }
+        let count = VoterSpread.coordinationVotersCount(
+            among: picture.roster.staying(with: .coordination), replicas: replicas,
+            in: picture.format ?? .first)
+        return count > 0 ? count : nil
+    }
+
+    private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
+        guard let replicas = picture.settings?.replicas else { return false }
+        return picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
+            && !balance.keepsCount(of: group, replicas: replicas)
+    }
+}

@@ -1,0 +1,89 @@
+public import Base
+
+/// Keeps clusters apart that have the same name and secret.
+///
+/// A link is open only while the ids of its two nodes fit. Both ends of a link know each other
+/// from a roster or a file, so a node takes the halves that it lacks from the peer. It then tells
+/// all other peers before it sends them anything else, because these may have learnt another id.
+extension PeeringInstance {
+    public var clusterID: ClusterID { identity.clusterID }
+
+    /// Takes the halves of `id` that this node lacks. An id that does not fit changes nothing.
+    public mutating func adopt(
+        _ id: ClusterID, at moment: Moment, into directives: inout [PeeringDirective]
+    ) {
+        guard id.fits(clusterID), clusterID.completed(by: id) != clusterID else { return }
+        identity.clusterID = clusterID.completed(by: id)
+        directives.append(.identified(clusterID))
+        for index in links.indices {
+            guard case .open(let connection, _) = links[index].state else { continue }
+            if links[index].peerID.fits(clusterID) {
+                tellID(onLink: index, at: moment, into: &directives)
+            } else {
+                turnAway(links[index].peerID, onLink: index, connection, moment, &directives)
+            }
+        }
+    }
+
+    /// The peer has proved that it has this id. Returns false if the connection was closed for it.
+    @discardableResult mutating func takeID(
+        _ id: ClusterID, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) -> Bool {
+        guard id.fits(clusterID) else {
+            turnAway(id, onLink: index, connection, moment, &directives)
+            return false
+        }
+        links[index].peerID = id
+        adopt(id, at: moment, into: &directives)
+        return true
+    }
+
+    mutating func takeID(
+        in frame: PeerFrame, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        do throws(DecodeFailure) {
+            let id = try ClusterID(decoding: frame.payload)
+            takeID(id, onLink: index, connection, at: moment, into: &directives)
+        } catch {
+            reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
+        }
+    }
+
+    func tellID(onLink index: Int, at moment: Moment, into directives: inout [PeeringDirective]) {
+        guard links[index].format >= .fourth, case .open(_, let peer) = links[index].state else {
+            return
+        }
+        send(.clusterID, clusterID.encoded(), to: peer, onLink: index, moment, &directives)
+    }
+
+    mutating func turnAway(
+        _ id: ClusterID, onLink index: Int, _ connection: ConnectionID, _ moment: Moment,
+        _ directives: inout [PeeringDirective]
+    ) {
+        let peer = links[index].peer
+        reject(connection, .otherClusterID(peer, id, own: clusterID), at: moment, into: &directives)
+        directives.append(.metOtherCluster(peer, id))
+    }
+
+    // MARK: Proofs
+
+    /// - Parameter format: the newest that both programs know.
+    func proof(
+        as speaker: PeerAuthenticator.Speaker, over transcript: PeerAuthenticator.Transcript,
+        in format: ClusterFormat
+    ) -> PeerProof {
+        let id = format >= .fourth ? clusterID : nil
+        return PeerProof(
+            nonce: speaker == .dialer ? transcript.dialerNonce : transcript.acceptorNonce,
+            code: authenticator.code(speaker, of: id, over: transcript), clusterID: id)
+    }
+
+    func isRight(
+        _ proof: PeerProof, from speaker: PeerAuthenticator.Speaker,
+        over transcript: PeerAuthenticator.Transcript
+    ) -> Bool {
+        authenticator.isRight(proof.code, from: speaker, of: proof.clusterID, over: transcript)
+    }
+}

@@ -1,0 +1,68 @@
+public import Base
+import Settings
+
+/// How the voters of one group lie over zones and hosts.
+public struct VoterSpread: Sendable {
+    private let voters: [PlacementNode]
+
+    public init(_ voters: [PlacementNode]) { self.voters = voters }
+
+    /// The pairs of voters that share a zone, and the pairs that share a host. Fewer are better,
+    /// and the zones count first.
+    public var crowding: (inZone: Int, onHost: Int) {
+        var pairs = (inZone: 0, onHost: 0)
+        for (place, voter) in voters.enumerated() {
+            pairs.inZone += voters[..<place].count { $0.zone == voter.zone }
+            pairs.onHost += voters[..<place].count { $0.host == voter.host }
+        }
+        return pairs
+    }
+
+    /// The domains of this kind without which the voters have no majority, ascending.
+    public func indispensable(_ kind: FailureDomain.Kind) -> [FailureDomain] {
+        var counts = SortedMap<FailureDomain, Int>()
+        for domain in voters.flatMap(\.domains) where domain.kind == kind {
+            counts[domain, default: 0] += 1
+        }
+        return counts.filter { 2 * $0.value >= voters.count }.map(\.key)
+    }
+
+    public func survivesAny(_ kind: FailureDomain.Kind) -> Bool { indispensable(kind).isEmpty }
+
+    /// How many voters the coordination group should have.
+    ///
+    /// Five voters survive two lost nodes, but not always a lost zone: in the zones a, a, a, b and
+    /// c, only three voters do. Two voters need both their nodes, so a cluster of two that keeps
+    /// one replica of its data keeps one voter here as well.
+    ///
+    /// - Parameter nodes: those that may coordinate and are not being removed.
+    public static func coordinationVotersCount(
+        among nodes: [PlacementNode], replicas: Int, in format: ClusterFormat
+    ) -> Int {
+        let usual = nodes.count >= 5 ? 5 : min(3, nodes.count)
+        // A controller of an earlier program would undo any other choice.
+        guard format >= .fourth, !isPlanted(.coordinationCountsNodes) else { return usual }
+        guard usual == 5 else { return usual == 2 ? min(2, replicas) : usual }
+        let three = VoterSpread(ReplicaPlacement.spread(3, over: nodes))
+        let five = VoterSpread(ReplicaPlacement.spread(5, over: nodes))
+        let isThreeSafer = FailureDomain.Kind.allCases.contains {
+            three.survivesAny($0) && !five.survivesAny($0)
+        }
+        return isThreeSafer ? 3 : 5
+    }
+}
+
+extension SortedMap<NodeID, NodeRecord> {
+    /// The nodes of the roster that have this role and are not being removed.
+    public func staying(with role: NodeRole) -> [PlacementNode] {
+        filter { $0.value.has(role) && [.active, .draining].contains($0.value.state) }
+            .map { PlacementNode(id: $0.key, host: $0.value.host, zone: $0.value.zone) }
+    }
+}
+
+extension NodeRole {
+    /// The role that a node needs to be a voter of this group.
+    public init(votingIn group: ReplicaGroupID) {
+        self = group == GroupNumbers.coordination ? .coordination : .storage
+    }
+}

@@ -1,0 +1,34 @@
+import AdminWire
+import Base
+import Configuration
+
+/// Finds out who answers at the nodes' admin addresses, once for all requests of a command.
+final class AddressCheck {
+    private var misled: [NodeAnswer]?
+
+    /// Throws if nodes of two clusters answer.
+    ///
+    /// - Returns: a failure for each address at which another node of the one cluster answers.
+    func run(_ client: AdminClient, on nodes: [NodeConfiguration]) throws(ControlFailure)
+        -> [NodeAnswer]
+    {
+        if let misled { return misled }
+        let answers = try client.ask(nodes, AdminRoutes.health().request)
+        let found = answers.compactMap { answer in answer.answerer.map { (answer.node, $0) } }
+        for (node, one) in found {
+            guard
+                let (otherNode, other) = found.first(where: { !$0.1.clusterID.fits(one.clusterID) })
+            else { continue }
+            throw .bad(
+                "nothing was changed, because the addresses lead to two clusters: \(node.id) has the"
+                    + " cluster id \(one.clusterID), and \(otherNode.id) has \(other.clusterID)."
+                    + " Stop the node that does not belong, or correct the configuration")
+        }
+        let wrong = found.filter { $0.id != $1.node }.map { node, answerer in
+            let reason = "\(answerer.node) answers at the address of \(node.id)"
+            return NodeAnswer(node: node, outcome: .failure(.notReached(reason)))
+        }
+        misled = wrong
+        return wrong
+    }
+}
