@@ -46,8 +46,8 @@ package struct NodeStorage: Sendable {
     private enum Continuation: Sendable {
         case create(ReplicaGroupID, ReplicaID, requester: NodeID?)
         case begin(ReplicaGroupID)
-        /// With the file of its snapshot.
-        case remove(ReplicaGroupID, FileName?)
+        /// With the files of its snapshots.
+        case remove(ReplicaGroupID, [FileName])
     }
 
     private enum Leaving: Sendable {
@@ -83,6 +83,8 @@ package struct NodeStorage: Sendable {
     >()
     /// The file that the log names for each group.
     private var snapshotFiles: SortedMap<ReplicaGroupID, FileName> = SortedMap()
+    /// Saved snapshot files whose records are not durable yet.
+    private var unnamedFiles: [FileName] = []
     /// Snapshot files that the recovered log does not name.
     private var leftovers: [FileName] = []
     /// Files of an earlier log, kept until this node has replicas of everything again.
@@ -208,7 +210,12 @@ package struct NodeStorage: Sendable {
         // This record outlives the replica. It shows that the group exists, so that this node does
         // not bootstrap it again.
         append(.hardState(group, term: max(term, Term(1)), vote: nil))
-        continuations.append((lastRecord, .remove(group, snapshotFiles.removeValue(forKey: group))))
+        // `snapshotNamed` no longer follows for a file that was just saved, so it goes now too.
+        let named: FileName? = snapshotFiles.removeValue(forKey: group)
+        let unnamed: [FileName] = unnamedFiles.filter { SnapshotFile.identify($0)?.group == group }
+        unnamedFiles.removeAll(where: unnamed.contains)
+        let files: [FileName] = (named.map { [$0] } ?? []) + unnamed.filter { $0 != named }
+        continuations.append((lastRecord, .remove(group, files)))
         // The group's later purges do not reach this node, and its log has the group's texts.
         if group != GroupNumbers.coordination { log.renewFiles() }
     }
@@ -291,12 +298,14 @@ package struct NodeStorage: Sendable {
 
     /// The replica was removed while its snapshot was saved.
     package mutating func discard(_ file: FileName, of group: ReplicaGroupID) {
+        unnamedFiles.removeAll { $0 == file }
         if snapshotFiles[group] != file { remove([file]) }
     }
 
     /// The log names the snapshot at `position`, so only the newer of the group's two files stays.
     package mutating func snapshotNamed(_ position: SnapshotPosition, of group: ReplicaGroupID) {
         let saved = SnapshotFile.name(group: group, index: position.index)
+        unnamedFiles.removeAll { $0 == saved }
         guard let before = snapshotFiles[group], before != saved else {
             snapshotFiles[group] = saved
             return
@@ -412,6 +421,7 @@ package struct NodeStorage: Sendable {
             {
                 remove([before])
             }
+            unnamedFiles.append(file)
             directives.append(.snapshotSaved(material, replica, as: file))
         }
     }
@@ -422,7 +432,7 @@ package struct NodeStorage: Sendable {
         while let first = continuations.first, first.token <= token {
             continuations.removeFirst()
             switch first.continuation {
-            case .remove(_, let file): if let file { remove([file]) }
+            case .remove(_, let files): if !files.isEmpty { remove(files) }
             case .begin(let group):
                 guard let (image, replica) = successors.removeValue(forKey: group) else { continue }
                 directives.append(.successorBegan(image, replica))

@@ -144,6 +144,30 @@ struct NodeStorageTests {
         #expect(disk.lines() == ["has space for \(Self.group)"])
     }
 
+    @Test("a removed replica leaves no snapshot file, also if the log did not name it yet")
+    func removesUnnamedSnapshot() throws {
+        var disk: Disk = try Disk()
+        disk.storage.completed(disk.startToken)
+        _ = disk.lines()
+        let older: FileName = SnapshotFile.name(group: Self.group, index: LogIndex(2))
+        let newer: FileName = SnapshotFile.name(group: Self.group, index: LogIndex(5))
+        disk.storage.restored(Self.group, snapshot: older)
+        disk.storage.save(material(.own), of: ReplicaID(1))
+        #expect(disk.lines(completing: true) == ["disk bulk"])
+        #expect(disk.lines() == ["saved \(newer)"])
+        disk.storage.append(
+            .snapshotInstalled(Self.group, index: LogIndex(5), term: Term(1), file: newer))
+        disk.storage.removeReplica(of: Self.group, in: Term(1))
+        disk.storage.flush()
+        // A power cut could still bring back a log that needs one of the files.
+        #expect(disk.lines(completing: true) == ["disk log"])
+        var removed: [FileName] = []
+        for case .disk(_, let steps) in disk.storage.takeDirectives() {
+            for case .remove(let file) in steps { removed.append(file) }
+        }
+        #expect(removed == [older, newer])
+    }
+
     @Test("an old snapshot file is removed only when the log names the next one")
     func snapshots() throws {
         var disk = try Disk()
