@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import ClusterNode
 import Placement
@@ -55,6 +56,23 @@ struct JoinTests {
         try cluster.start(3)
         let servesAgain = cluster.run { $0.serves(3) }
         #expect(servesAgain)
+    }
+
+    @Test("a node with a wiped disk finds a leader that its file does not name")
+    func wipedNodeFindsJoinedLeader() throws {
+        var cluster: Cluster = try running()
+        try join(&cluster)
+        let hasJoined: Bool = cluster.run { $0.serves(3) }
+        #expect(hasJoined)
+        cluster.pass(.seconds(2))
+        #expect(try cluster.change(GroupNumbers.coordination, .promote, 4) == "done")
+        #expect(try cluster.change(GroupNumbers.coordination, .transfer, 4) == "done")
+        cluster.kill(1)
+        cluster.nodes[1].files = SortedMap()
+        try cluster.start(1)
+        let serves: Bool = cluster.run { $0.serves(1) }
+        #expect(serves)
+        #expect(cluster.leader(of: GroupNumbers.coordination) == 3)
     }
 
     @Test("a node whose seeds are away begins no cluster")

@@ -30,6 +30,8 @@ package struct RosterKeeper: Sendable {
         case registered
         /// It has links, but no registration.
         case fenced
+        /// It is fenced, and has a link to a program that knows no roster and takes no calls.
+        case fencedBesideOldProgram
         /// It has no link to any peer.
         case alone
     }
@@ -162,7 +164,10 @@ package struct RosterKeeper: Sendable {
     package mutating func callIfNeeded(_ standing: Standing, at now: Instant) {
         guard isDue(at: now) else { return }
         nextCall = now + (isJoining ? Self.joinInterval : Self.callInterval)
-        let isCutOff = known.isEmpty ? isNew && standing == .alone : standing != .registered
+        // Without a roster, links to the file's nodes do not help if a node that joined leads.
+        let isCutOff: Bool =
+            known.isEmpty
+            ? standing == .fenced || isNew && standing == .alone : standing != .registered
         let isMoved = known[own].map { !$0.describes(registration) } ?? false
         defer { wasCutOff = isCutOff }
         guard isJoining || isMoved || isCutOff && wasCutOff,
