@@ -107,7 +107,10 @@ extension Cluster {
             }
             let sections = try PeerSection.decode(frame.payload)
             seen += sections.filter { watched.contains($0.kind) }
-            let kept = sections.filter { $0.kind != .consensus || !heldGroups.contains($0.group) }
+            let kept = sections.filter {
+                $0.kind != .consensus
+                    || !heldGroups.contains($0.group) && withheldGroups[other.node] != $0.group
+            }
             frame.payload = PeerSection.encode(kept)
             tell(other.node, .peerReceived(other.connection, frame.encoded()))
         } catch {

@@ -51,6 +51,8 @@ struct Cluster {
     var narrowLinks: Set<Set<Int>> = []
     /// Consensus of these groups does not pass between nodes.
     var heldGroups: Set<ReplicaGroupID> = []
+    /// Consensus of a node's group does not reach that node.
+    var withheldGroups: [Int: ReplicaGroupID] = [:]
     /// Sections between nodes, of the kinds that a test wants to count.
     var watched: Set<PeerSection.Kind> = []
     var seen: [PeerSection] = []

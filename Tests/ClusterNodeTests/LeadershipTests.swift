@@ -101,6 +101,37 @@ struct LeadershipTests {
         #expect(isBack)
     }
 
+    @Test("does not go back and forth between two wrong clocks", arguments: [2, 3])
+    func restsAmongWrongClocks(votersCount: Int) throws {
+        var cluster: Cluster = try Cluster(5, shards: 1, replicas: votersCount)
+        let isLed: Bool = cluster.waitForLeaders()
+        #expect(isLed)
+        cluster.pass(.seconds(1))
+        for node in 0..<2 { cluster.nodes[node].wallOffset = 60_000 }
+        cluster.pass(.seconds(15))
+        let term: Term = try #require(cluster.nodes[0].instance?.consensus(of: Self.group)?.term)
+        cluster.pass(.seconds(25))
+        #expect(cluster.nodes[0].instance?.consensus(of: Self.group)?.term == term)
+        let leader: Int = try #require(cluster.leader(of: Self.group))
+        #expect((leader == 2) == (votersCount == 3))
+    }
+
+    @Test("is not claimed by a fenced node, which could not campaign")
+    func fencedNodeClaimsNothing() throws {
+        var cluster: Cluster = try Cluster()
+        let isLed: Bool = cluster.waitForLeaders()
+        #expect(isLed)
+        cluster.pass(.seconds(3))
+        #expect(cluster.nodes[1].instance?.preferredLeader(of: ReplicaGroupID(101)) == NodeID(2))
+        cluster.withheldGroups[1] = GroupNumbers.coordination
+        let isFenced: Bool = cluster.run { $0.nodes[1].instance?.isFenced == true }
+        #expect(isFenced)
+        cluster.watched = [.claim]
+        cluster.pass(.seconds(2))
+        #expect(cluster.leader(of: ReplicaGroupID(101)) != nil)
+        #expect(cluster.seen.isEmpty)
+    }
+
     @Test("is known to a node without a replica")
     func knownWithoutReplica() throws {
         var cluster = try Cluster(5, replicas: 3)

@@ -6,9 +6,10 @@ import Settings
 
 /// Decides which node leads which group.
 ///
-/// The preferred leader asks for its groups. A node that stops, or whose clock is off, transfers
-/// its own. A node that is drained, or whose disk is low or hangs, offers its own, and keeps those
-/// that no sound voter asks for. A group rests after each move.
+/// The preferred leader asks for its groups. A node that stops transfers its own. A node that is
+/// drained, whose clock is off, or whose disk is low or hangs, offers its own, and keeps those that
+/// no sound voter asks for. No node both offers and asks, so a group stays where it is if no voter
+/// can do better. A group rests after each move.
 package struct LeaderBalancer: Sendable {
     /// Between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
@@ -20,6 +21,8 @@ package struct LeaderBalancer: Sendable {
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
 
+    /// Whether this node's clock was far from the others at the last check.
+    var isClockOff: Bool = false
     private var restsUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var pausedUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
 
@@ -40,13 +43,16 @@ package struct LeaderBalancer: Sendable {
     func requestLeadership(of group: GroupFacts, at now: Instant) -> [GroupMessage] {
         guard group.preferredLeader == group.node.id, mayRequestLeadership(of: group.id, at: now)
         else { return [] }
-        return Self.claim(group, at: now)
+        return claim(group, at: now)
     }
 
     /// Asks the leader for its group, if this node could take over at once.
-    static func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
+    func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
         let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 } ?? false
+        // A fenced node would not campaign, and the leader takes no commands while it waits.
+        let mayLead: Bool = group.isCoordinationGroup || !group.node.isFenced
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
+            mayLead, !isClockOff,
             !group.node.isStalled || isPlanted(.stalledNodeTakesLeadership),
             let raft = group.raft, raft.role == .follower, raft.leader != nil,
             raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
@@ -82,7 +88,7 @@ package struct LeaderBalancer: Sendable {
         if campaignsLast || group.leader != nil {
             directives.append(.setPriority(group.id, campaignsLast ? 0 : .max))
         }
-        guard Self.offersGroups(group.node), group.node.format >= .rules, group.isLeader,
+        guard offersGroups(group.node), group.node.format >= .rules, group.isLeader,
             canTransfer(group.id, at: now), let raft = group.raft
         else { return directives }
         return directives
@@ -91,8 +97,8 @@ package struct LeaderBalancer: Sendable {
             }
     }
 
-    private static func offersGroups(_ node: GroupFacts.Node) -> Bool {
-        node.isDrained || node.space > .ample
+    private func offersGroups(_ node: GroupFacts.Node) -> Bool {
+        isClockOff || node.isDrained || node.space > .ample
             || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
     }
 
@@ -100,7 +106,7 @@ package struct LeaderBalancer: Sendable {
     /// offered it.
     func grants(_ group: GroupFacts, to node: NodeID, at now: Instant) -> Bool {
         guard !group.node.isStopping, group.isLeader,
-            group.preferredLeader == node || Self.offersGroups(group.node),
+            group.preferredLeader == node || offersGroups(group.node),
             canTransfer(group.id, at: now), let raft = group.raft,
             let follower = raft.followers.first(where: { $0.node == node && $0.isVoter })
         else { return false }

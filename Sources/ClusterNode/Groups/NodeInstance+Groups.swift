@@ -20,7 +20,10 @@ extension NodeInstance {
             sendToPeers(LeaderSearch.check(facts(of: group)))
         }
         reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
-        guard !peers.isClockOff(at: moment) else {
+        reconciler.leaders.isClockOff = peers.isClockOff(at: moment)
+        guard !reconciler.leaders.isClockOff else {
+            guard storage.format < .rules else { return offerLeaderships(at: moment) }
+            // Programs of format 1 know no offers.
             for group in ledGroups where reconciler.leaders.canTransfer(group, at: now) {
                 transferToAnyVoter(group, at: moment)
             }
