@@ -9,6 +9,7 @@ public struct RaftChecker: Sendable {
     private var trails: [SortedMap<ReplicaGroupID, ReplicaTrail>]
     private var committed = SortedMap<ReplicaGroupID, CommittedLog>()
     private(set) var elections = ElectionSafety()
+    var electionRate: ElectionsAreRare = ElectionsAreRare()
     private var logs = LogsMatch()
     private var states = StateMachineSafety()
     var votes = VotesOnce()
@@ -42,10 +43,12 @@ public struct RaftChecker: Sendable {
     ///
     /// - Returns: whether one of them is the first to report a new commit.
     mutating func observe(
-        _ instance: inout NodeInstance, on node: Int, into violations: inout [Violation]
+        _ instance: inout NodeInstance, on node: Int, at now: WorldTime,
+        into violations: inout [Violation]
     ) -> Bool {
         var isFirst = false
         instance.forEachReplica { replica in
+            electionRate.observe(replica, at: now, into: &violations)
             if observe(replica, on: node, into: &violations) { isFirst = true }
         }
         return isFirst

@@ -57,6 +57,7 @@ struct Nemesis: Sendable {
         guard cluster.quietUntil <= cluster.now else { return nil }
         let kind = random.choice(of: kinds)
         count += 1
+        cluster.raft.electionRate.faultBegan(at: cluster.now)
         cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
         inject(kind, on: random.below(cluster.nodes.count), &cluster)

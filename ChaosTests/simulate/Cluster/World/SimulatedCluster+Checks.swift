@@ -24,7 +24,7 @@ extension SimulatedCluster {
         coordination.observe(
             &nodes[node].process[0], on: node, at: now, clock, into: &violations)
         ring.observe(&nodes[node].process[0], on: node, into: &violations)
-        let isFirst = raft.observe(&nodes[node].process[0], on: node, into: &violations)
+        let isFirst = raft.observe(&nodes[node].process[0], on: node, at: now, into: &violations)
         guard isFirst else { return }
         hasNewCommits = true
         noteConfigurations(node)
