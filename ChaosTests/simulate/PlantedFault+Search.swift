@@ -259,6 +259,7 @@ extension PlantedFault {
             (.plan("stuck_links"), "a detour stays until the direct way works")
         case .stalledNodeKeepsLeading:
             (.plan("hanging_disks"), "a node whose disk hangs gives its groups away")
+        case .leadershipNeverRests: (.plan("elections"), "a group rests after each move")
         case .stalledNodeTakesLeadership:
             (.plan("hanging_disks"), "a node whose disk hangs takes no leadership")
         case .readingWaitsForStalledDisk:

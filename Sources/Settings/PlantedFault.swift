@@ -198,6 +198,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case stalledNodeKeepsLeading
     /// A node whose disk hangs asks for groups, and takes those that are transferred to it.
     case stalledNodeTakesLeadership
+    /// A new leader transfers its group at once.
+    case leadershipNeverRests
     /// Downloads and lookups wait for as long as reads hang.
     case readingWaitsForStalledDisk
     /// Coordination clients do not learn that a snapshot has replaced the tree.
