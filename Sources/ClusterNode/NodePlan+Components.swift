@@ -2,6 +2,7 @@ import Replication
 import Peering
 import LogStorage
 import Base
+import Controller
 import CoordinationService
 import Credentials
 import Gateway
@@ -39,6 +40,16 @@ extension NodePlan {
             session: ClusterSession(
                 node: node, registration: NodeRegistration(of: self, incarnation: incarnation),
                 at: moment.monotonic))
+    }
+
+    var controller: ControllerInstance {
+        ControllerInstance(foundation: foundation, settings: settings.controller)
+    }
+
+    func deliveryStreams(at now: Instant) -> DeliveryStreams {
+        DeliveryStreams(
+            own: node, groups: messageGroups.map(\.id), accountsGroup: membershipGroup?.id,
+            settings: settings.delivery, at: now)
     }
 
     func peerLinks(

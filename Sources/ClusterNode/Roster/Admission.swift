@@ -47,6 +47,14 @@ package struct AdmissionFacts: Sendable {
         self.files = files
     }
 
+    init(about caller: NodeID, on node: borrowing NodeInstance, at moment: Moment) {
+        self.init(known: node.roster.known, format: node.format, files: FileHashes(of: node.plan))
+        if node.isCurrent { current = node.tables.roster }
+        running = node.peers.runningProcesses(at: moment)[caller]
+        registered = node.replicas.registration(of: caller)?.incarnation
+        hasTree = node.replicas.lastIndex(of: GroupNumbers.coordination) > .zero
+    }
+
     /// The answer, and a record that the tree needs first.
     package func decide(
         on caller: NodeRegistration, of node: NodeID

@@ -39,9 +39,11 @@ package struct RosterKeeper: Sendable {
     package struct Standing: Sendable {
         package var isRegistered: Bool
         /// The format of each open link.
-        package var links = SortedMap<NodeID, ClusterFormat>()
+        package var links: SortedMap<NodeID, ClusterFormat>
 
-        package init(isRegistered: Bool) { self.isRegistered = isRegistered }
+        package init(isRegistered: Bool, links: SortedMap<NodeID, ClusterFormat> = SortedMap()) {
+            (self.isRegistered, self.links) = (isRegistered, links)
+        }
     }
 
     private static let joinInterval: Duration = .milliseconds(200)

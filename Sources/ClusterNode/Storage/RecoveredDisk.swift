@@ -1,0 +1,76 @@
+import Base
+import HistoryStorage
+import LogStorage
+import Replication
+import Settings
+
+/// A data directory as a start has read it, and the components that begin with it.
+struct RecoveredDisk {
+    /// With what the disk says about the node's cluster.
+    private(set) var plan: NodePlan
+    /// As they are once `directives` have been carried out.
+    private(set) var files: StoredFiles
+    private(set) var recovery: Recovery
+    let point: StartingPoint
+    var images: SortedMap<ReplicaGroupID, SnapshotImage>
+    /// They put back the log that an operator has named.
+    private let renames: [StorageDirective]
+
+    /// - Parameter reports: gets what cannot be read, also if the node must not start.
+    init(
+        _ stored: StoredFiles, under given: NodePlan, incarnation: Incarnation, seed: UInt64,
+        into reports: inout [NodeDirective]
+    ) throws(NodeStartFailure) {
+        var (plan, files) = (given, stored)
+        renames = plan.keptLog.map { files.putBackLog($0, leaving: incarnation.rawValue) } ?? []
+        let identity = LogIdentity(
+            cluster: LogIdentity.hash(ofClusterName: plan.cluster), node: plan.node,
+            incarnation: incarnation)
+        do throws(LogStorageFailure) {
+            recovery = try WriteAheadLog.recover(
+                from: files, identity: identity, settings: plan.settings.log,
+                formats: plan.formats, random: SeededRandom(seed: seed).stream(4))
+        } catch {
+            throw .log(error)
+        }
+        if recovery.isNew { try files.checkSpace(for: plan.settings.log) }
+        reports += files.unreadable.map { .observe(.unreadable($0.key, $0.value)) }
+        var random = SeededRandom(seed: seed).stream(5)
+        images = recovery.readSnapshots(in: files.contents, of: plan, random: &random)
+        point = StartingPoint(recovery, in: files, into: &reports)
+        plan.isLogPutBack = !renames.isEmpty
+        plan.isOutgrown = !point.roster.keys.allSatisfy(plan.nodes.map(\.id).contains)
+        plan.isFounded = point.clusterID.life != nil
+        try recovery.checkDamage(under: plan)
+        (self.plan, self.files) = (plan, files)
+    }
+
+    /// What the node says about its disk, and what must reach the disk before it takes part.
+    var directives: [NodeDirective] {
+        recovery.observations(on: plan.node, of: point.clusterID).map(NodeDirective.observe)
+            + [.storage(.log, renames + recovery.directives)]
+    }
+
+    func roster(at now: Instant) -> RosterKeeper {
+        RosterKeeper(
+            plan, incarnation: recovery.log.incarnation, saved: point.roster,
+            clusterID: point.clusterID, at: now)
+    }
+
+    func storage() -> NodeStorage {
+        var storage = NodeStorage(
+            recovery.log, startToken: recovery.token,
+            cluster: LogIdentity.hash(ofClusterName: plan.cluster),
+            segmentBytes: plan.settings.log.segmentBytes,
+            segmentsMaximum: plan.settings.logSegmentsMaximum)
+        storage.identify(as: point.clusterID)
+        storage.hasMarks = files.contents[LogMarks.file] != nil
+        return storage
+    }
+
+    func history(random: SeededRandom) -> HistoryStore {
+        HistoryStore(
+            files: files, cluster: LogIdentity.hash(ofClusterName: plan.cluster),
+            settings: plan.settings.history, transfer: plan.settings.replica, random: random)
+    }
+}
