@@ -97,13 +97,14 @@ extension NodeShell {
 
     /// Without a thread or a descriptor to spare, the names wait for the next turn.
     func beginLookUps() {
-        do throws(SystemCallFailure) { try peers.lookUps.begin() } catch {
+        for endpoint in peers.takeLookUps() { lookUps.add(endpoint) }
+        do throws(SystemCallFailure) { try lookUps.begin() } catch {
             printer.print(ShellObservation.seedUnknown(reason: "\(error)"))
         }
     }
 
     func lookedUp(_ endpoint: PeerEndpoint, _ result: Result<[SocketAddress], NameFailure>) {
-        peers.lookUps.ended(endpoint)
+        lookUps.ended(endpoint)
         var addresses: [SocketAddress]?
         switch result {
         case .success(let found): addresses = found

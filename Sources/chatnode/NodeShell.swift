@@ -41,6 +41,7 @@ final class NodeShell {
     let buffer = ReadBuffer()
     let listeners: [Listener]
     var peers: PeerAddresses
+    var lookUps: NameLookUps
     var certificates: Certificates?
     var fileWatch: FileWatch
     let signals: ProcessSignals
@@ -109,7 +110,8 @@ final class NodeShell {
             _ = try WorkerThread.start(name: "pages", ServedPages.Preparation())
             poll = try EventPoll(eventsMaximum: Self.eventsMaximum)
             messages = try Mailbox()
-            peers = PeerAddresses(of: configuration, results: messages)
+            peers = PeerAddresses(seeds: configuration.seeds, nodes: configuration.nodes)
+            lookUps = NameLookUps(results: messages)
             fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)

@@ -1,16 +1,16 @@
-import Base
-import Configuration
-import SystemIO
+package import Base
+package import Configuration
+package import SystemIO
 
-/// Where the other nodes are. Threads look their names up, again whenever they are dialled.
+/// Where the other nodes are. Their names are looked up again whenever they are dialled.
 ///
 /// An address in this node's file wins over the roster's, so that tunnels and relays work. A name
 /// stands for all its addresses: dials try them in turn, and stay with the one that works.
-struct PeerAddresses {
+package struct PeerAddresses {
     /// One attempt to reach an endpoint.
-    struct Dial {
+    package struct Dial {
         let endpoint: PeerEndpoint
-        let address: SocketAddress
+        package let address: SocketAddress
     }
 
     private struct Name {
@@ -23,7 +23,8 @@ struct PeerAddresses {
         var nextLookUp: Instant?
     }
 
-    var lookUps: NameLookUps
+    /// The names that wait for `takeLookUps`.
+    private var lookUps: [PeerEndpoint] = []
     /// A node without seeds gets one when a member of its cluster calls it.
     private var seeds: [PeerEndpoint]
     private var inFile = SortedMap<NodeID, PeerEndpoint>()
@@ -33,10 +34,9 @@ struct PeerAddresses {
     /// The last dial of each peer's channel for votes.
     var lastDials = SortedMap<NodeID, Dial>()
 
-    init(of configuration: ClusterConfiguration, results: Mailbox<ShellMessage>) {
-        lookUps = NameLookUps(results: results)
-        seeds = configuration.seeds
-        update(configuration.nodes)
+    package init(seeds: [PeerEndpoint], nodes: [NodeConfiguration]) {
+        self.seeds = seeds
+        update(nodes)
     }
 
     /// Of the file and the roster, with this node.
@@ -49,7 +49,7 @@ struct PeerAddresses {
     }
 
     /// A node whose address is none cannot be dialled, which the node then reports.
-    mutating func follow(_ roster: SortedMap<NodeID, String>) {
+    package mutating func follow(_ roster: SortedMap<NodeID, String>) {
         inRoster = SortedMap()
         for (node, text) in roster { inRoster[node] = PeerEndpoint(text) }
         lookUpNewNames()
@@ -70,14 +70,20 @@ struct PeerAddresses {
             let number = SocketAddress(host: endpoint.host, port: endpoint.port)
             names["\(endpoint)"] =
                 before["\(endpoint)"] ?? Name(addresses: number.map { [$0] } ?? [])
-            if number == nil, before["\(endpoint)"] == nil { lookUps.add(endpoint) }
+            if number == nil, before["\(endpoint)"] == nil { lookUps.append(endpoint) }
         }
+    }
+
+    /// The names to look up. `lookedUp` takes the results.
+    package mutating func takeLookUps() -> [PeerEndpoint] {
+        defer { lookUps = [] }
+        return lookUps
     }
 
     /// Returns whether the name has other addresses now.
     ///
     /// - Parameter addresses: nil after a failure, which keeps the old ones.
-    mutating func lookedUp(
+    package mutating func lookedUp(
         _ endpoint: PeerEndpoint, _ addresses: [SocketAddress]?, at now: Instant
     ) -> Bool {
         guard var name = names["\(endpoint)"] else { return false }
@@ -93,12 +99,12 @@ struct PeerAddresses {
     // MARK: Dials
 
     /// Nil while the node has no known address.
-    mutating func dial(_ node: NodeID, at now: Instant) -> Dial? {
+    package mutating func dial(_ node: NodeID, at now: Instant) -> Dial? {
         endpoint(of: node).flatMap { dial($0, index: nil, at: now) }
     }
 
     /// - Parameter index: the place of an address among those of the seed's name.
-    mutating func dial(seed: String, index: Int, at now: Instant) -> Dial? {
+    package mutating func dial(seed: String, index: Int, at now: Instant) -> Dial? {
         guard let endpoint = PeerEndpoint(seed) else { return nil }
         if !seeds.contains(endpoint) {
             seeds.append(endpoint)
@@ -111,17 +117,19 @@ struct PeerAddresses {
         guard let name = names["\(endpoint)"] else { return nil }
         if let due = name.nextLookUp, due <= now {
             names["\(endpoint)"]?.nextLookUp = nil
-            lookUps.add(endpoint)
+            lookUps.append(endpoint)
         }
         guard !name.addresses.isEmpty else { return nil }
         let address = name.addresses[(index ?? name.current) % name.addresses.count]
         return Dial(endpoint: endpoint, address: address)
     }
 
-    mutating func connected(_ dial: Dial) { names["\(dial.endpoint)"]?.answering = dial.address }
+    package mutating func connected(_ dial: Dial) {
+        names["\(dial.endpoint)"]?.answering = dial.address
+    }
 
     /// The next dial takes the next address, unless another failure has moved on already.
-    mutating func failed(_ dial: Dial) {
+    package mutating func failed(_ dial: Dial) {
         guard let name = names["\(dial.endpoint)"],
             name.addresses.firstIndex(of: dial.address) == name.current
         else { return }
@@ -130,7 +138,7 @@ struct PeerAddresses {
 
     /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It shows
     /// nothing at an address on which the peer may never have listened.
-    func isConclusive(_ dial: Dial) -> Bool {
+    package func isConclusive(_ dial: Dial) -> Bool {
         guard let name = names["\(dial.endpoint)"] else { return false }
         return name.addresses.count == 1 || name.answering == dial.address
     }
