@@ -61,8 +61,23 @@ struct BadDayTests {
             }
         }
 
+        /// Each letter is the zone or the host of a node.
+        func mustNotFail(
+            zones: String = "", hosts: String = "123", gateways: [Int] = [1, 2, 3, 4]
+        ) throws -> [String] {
+            let places = zip(1..., hosts).map { number, host in
+                NodeDescription(
+                    id: NodeID(UInt16(number)), clientURL: "", host: "\(host)",
+                    zone: String(zones.dropFirst(number - 1).prefix(1)),
+                    roles: gateways.contains(number) ? NodeRole.allCases : [.storage])
+            }
+            let check = StopCheck(try ClusterSurvey.decode(survey.encoded()), places: places)
+            return check.mustNotFail.map(\.description)
+        }
+
         func obstacles(to node: UInt16) throws -> [String] {
-            StopCheck(NodeID(node), in: try ClusterSurvey.decode(survey.encoded())).obstacles
+            StopCheck(try ClusterSurvey.decode(survey.encoded())).obstacles(
+                toStopping: NodeID(node))
         }
     }
 
@@ -176,5 +191,83 @@ struct BadDayTests {
             try cluster.problems() == [
                 "critical secrets_differ: the secret \"tokens\" of n1 differs from that of n2"
             ])
+    }
+
+    @Test(
+        "each node, host and zone without which somebody is not served must not fail",
+        arguments: [
+            ("abc", "123", []), ("aab", "123", ["zone a (g100)"]), ("", "121", ["host 1 (g100)"]),
+            ("aaab", "1112", ["host 1 (g100)", "zone a (g100)"]),
+        ] as [(String, String, [String])])
+    func domains(zones: String, hosts: String, needed: [String]) throws {
+        let cluster = Cluster(nodes: UInt16(hosts.count))
+        #expect(try cluster.mustNotFail(zones: zones, hosts: hosts) == needed)
+    }
+
+    @Test("the other voters must not fail while one is silent, whatever its leader still says")
+    func silentVoter() throws {
+        var cluster = Cluster()
+        cluster.survey.reports.removeLast()
+        cluster.survey.silent = [NodeID(3)]
+        #expect(
+            try cluster.mustNotFail().filter { $0.hasPrefix("node") } == [
+                "node n1 (g100)", "node n2 (g100)",
+            ])
+    }
+
+    @Test("the only gateway, and a zone with all bridges or all history, must not fail")
+    func otherNeeds() throws {
+        #expect(try Cluster().mustNotFail(gateways: [2]) == ["node n2", "host 2"])
+        var cluster = Cluster(nodes: 4)
+        cluster.see(.linkBroken, at: 1, about: 2)
+        #expect(try cluster.mustNotFail(zones: "abcc", hosts: "1234") == ["zone c"])
+        cluster = Cluster()
+        for node in 1...2 {
+            cluster.survey.reports[node].health?.groupsLackingHistory = [Self.group]
+        }
+        #expect(try cluster.mustNotFail() == ["node n1 (g100)", "host 1 (g100)"])
+    }
+
+    @Test(
+        "a group is lost if it has had voters, all of them answer, and none has data",
+        arguments: [
+            ([1, 2, 3], false, "group_lost"), ([1, 2, 4], false, "group_leaderless"),
+            ([], false, "group_leaderless"), ([1, 2, 3], true, "group_leaderless"),
+        ] as [([UInt16], Bool, String)])
+    func lost(lastVoters: [UInt16], hasData: Bool, code: String) throws {
+        var cluster = Cluster()
+        cluster.survey.planned[0].lastVoters = lastVoters.map { NodeID($0) }
+        let planned = cluster.survey.planned
+        cluster.survey.reports[0].health?.planned = planned
+        cluster.survey.reports[0].groups[0].role = .follower
+        cluster.survey.reports[0].groups[0].leader = nil
+        if !hasData { cluster.survey.reports[0].groups = [] }
+        #expect(try cluster.problems().map { $0.prefix { $0 != ":" } } == ["critical \(code)"])
+    }
+
+    @Test(
+        "only a bad placement that the cluster could mend costs redundancy",
+        arguments: [
+            (.badlyPlaced, false, "warning", false), (.badlyPlaced, true, "notice", true),
+            (.singlePoint, false, "notice", true), (.otherCluster, false, "warning", true),
+        ] as [(ProblemCode, Bool, String, Bool)])
+    func placement(code: ProblemCode, isNotice: Bool, severity: String, isGreen: Bool) throws {
+        var cluster = Cluster()
+        var symptom = Symptom(code, group: Self.group, detail: "zone a must not fail")
+        symptom.isNotice = isNotice
+        for node in 0..<2 { cluster.survey.reports[node].health?.symptoms = [symptom] }
+        let problems = Diagnosis.problems(in: try ClusterSurvey.decode(cluster.survey.encoded()))
+        #expect(problems.map(\.severity) == [severity])
+        #expect(Redundancy(problems).isComplete == isGreen)
+    }
+
+    @Test("the shapes of cancellations, upgrades and needed domains are read as they were written")
+    func shapes() throws {
+        try expectRoundTrip(MoveCancelled(group: Self.group, voters: [NodeID(1)], outcome: .done))
+        try expectRoundTrip(UpgradeOrder(without: [NodeID(3)]))
+        try expectRoundTrip(NeededDomain(FailureDomain(.zone, named: "a"), by: [Self.group]))
+        let parts = try #require(
+            AdminRoutes.finishUpgrade.path.parts(of: "/admin/v1/upgrade", body: ""))
+        #expect(try UpgradeOrder(parts: parts).lost == [])
     }
 }

@@ -199,6 +199,7 @@ struct RestorePlanTests {
         #expect(snapshots.map(\.index.rawValue) == [50, 50, 1])
         #expect(snapshots.allSatisfy { $0.format == .third })
         #expect(plan.log(of: NodeID(3)).isEmpty)
+        var ids: Set<ClusterID> = []
         for (node, expected) in [(one, [0, 1] as [UInt32]), (two, [1, 100])] {
             let files = plan.log(of: node)
             #expect(files.count == 1)
@@ -208,7 +209,11 @@ struct RestorePlanTests {
                     cluster: LogIdentity.hash(ofClusterName: "harbor"), node: node,
                     incarnation: Incarnation(1)), settings: LogStorageSettings(),
                 random: SeededRandom(seed: 2))
-            #expect(recovery.log.format == .third)
+            #expect(recovery.log.format == .fourth)
+            // The origin keeps out the nodes from before the restore.
+            #expect(!recovery.log.clusterID.fits(.beforeFourthFormat))
+            #expect(recovery.log.clusterID.life == nil)
+            ids.insert(recovery.log.clusterID)
             #expect(recovery.damage.isEmpty && recovery.groups.keys.map(\.rawValue) == expected)
             for snapshot in snapshots {
                 guard let group = recovery.groups[snapshot.group] else { continue }
@@ -217,6 +222,7 @@ struct RestorePlanTests {
                 #expect(configuration.isVoter(RaftMember(node: node, replica: group.replica)))
             }
         }
+        #expect(ids.count == 1)
     }
 }
 

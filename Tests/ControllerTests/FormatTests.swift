@@ -49,4 +49,22 @@ struct FormatTests {
         #expect(try Self.format(world) == .newest)
         #expect(world.reasons.contains(.format(.newest)))
     }
+
+    @Test(
+        "the tree gets the id in format 4, or if the nodes have it already",
+        arguments: [
+            (FormatTable(.third), false, false), (FormatTable(.third), true, true),
+            (FormatTable(.fourth), false, true),
+            (FormatTable(.fourth, clusterID: ClusterID(origin: 0, life: 6)), true, true),
+        ])
+    func identification(found: FormatTable, isInUse: Bool, isWritten: Bool) {
+        let id = ClusterID(origin: 0, life: 7)
+        var world = World.running(1...3, shards: 1)
+        world.tree.offer(id, isInUse: isInUse)
+        world.set(RookeryPaths.format, found.encoded())
+        world.run(for: .seconds(5))
+        let expected = isWritten ? FormatTable(.fourth, clusterID: id) : found
+        #expect(world.tree.facts.znodes[RookeryPaths.format]?.data == expected.encoded())
+        #expect(world.reasons.count { $0 == .clusterID(id) } == (isWritten ? 1 : 0))
+    }
 }

@@ -5,75 +5,6 @@ import Settings
 import Testing
 import ZooKeeperWire
 
-extension World {
-    /// All nodes run, and all groups have their voters. The ring moves in one step.
-    fileprivate static func running(_ nodes: ClosedRange<UInt16>, shards: UInt32) -> World {
-        var settings = ControllerSettings()
-        settings.arcsPerStepMaximum = Int(Limits.arcsCount)
-        var world = World(nodes: nodes, groups: [0, 1] + (100..<100 + shards), settings: settings)
-        for id in nodes { world.start(id) }
-        world.follow(seconds: 1)
-        return world
-    }
-
-    /// The groups take on their assigned voters within a second.
-    fileprivate mutating func follow(seconds: Int) {
-        for _ in 0..<seconds {
-            run(for: .seconds(1))
-            let before = tree.facts
-            for id in tree.groups { tree.reportVoters(of: id) }
-            if tree.facts != before { tell() }
-        }
-    }
-
-    fileprivate mutating func order(_ state: NodeRecord.State, for id: UInt16) throws {
-        var record = try #require(tree.record(id))
-        record.state = state
-        set(RookeryPaths.record(of: NodeID(id)), record.encoded())
-    }
-
-    fileprivate mutating func edit(_ id: UInt32, _ body: (inout GroupAssignment) -> Void) throws {
-        var assignment = try #require(tree.group(id))
-        body(&assignment)
-        set(RookeryPaths.group(ReplicaGroupID(id)), assignment.encoded())
-    }
-
-    /// Plans that 2000 and 2001 take over from 100.
-    fileprivate mutating func planSplit() throws {
-        let parent = try #require(tree.group(100))
-        for (id, range) in [(2_000, 0..<256), (2_001, 256..<512)] as [(UInt32, PartitionRange)] {
-            var successor = parent
-            (successor.partitions, successor.parent) = (range, ReplicaGroupID(100))
-            tree.put(RookeryPaths.group(ReplicaGroupID(id)), successor.encoded())
-        }
-        try edit(100) { $0.successors = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)] }
-    }
-
-    /// As the group's leader does.
-    fileprivate mutating func report(_ size: GroupSize, of id: UInt32) {
-        tree.put(RookeryPaths.size(of: ReplicaGroupID(id)), size.encoded())
-        tell()
-    }
-
-    /// Starts a node in the zone of all others.
-    fileprivate mutating func join(_ id: UInt16) {
-        for node in tree.registered.map(\.rawValue) + [id] {
-            tree.register(
-                node, NodeRegistration(host: "h\(node)", zone: "z", incarnation: Incarnation(1)))
-        }
-        tell()
-    }
-
-    fileprivate func voters(_ id: UInt32) -> [UInt16] {
-        tree.group(id)?.voters.map(\.rawValue) ?? []
-    }
-
-    /// The replicas of message groups on a node.
-    fileprivate func held(_ node: UInt16) -> Int {
-        tree.groups.count { $0 >= 100 && voters($0).contains(node) }
-    }
-}
-
 @Suite struct GrowthTests {
     @Test("the third format gets a roster, replicas and ranges in one change")
     func upgrade() throws {
@@ -118,7 +49,7 @@ extension World {
         #expect(world.voters(0) == [1, 2, 3, 4, 5])
     }
 
-    enum Obstacle: CaseIterable { case absentNode, lowDisk, sharedRuns, order, drain }
+    enum Obstacle: CaseIterable { case absentNode, lowDisk, noRoom, sharedRuns, order, drain }
 
     @Test("balance waits", arguments: Obstacle.allCases)
     func waiting(for obstacle: Obstacle) throws {
@@ -130,6 +61,9 @@ extension World {
             world.tree.put(RookeryPaths.record(of: NodeID(9)), NodeRecord().encoded())
             world.begin()
         case .lowDisk: world.tree.put(RookeryPaths.lowDisk(of: NodeID(4)), Bytes())
+        case .noRoom:
+            let space = NodeSpace(freeBytes: 1 << 30, roomBytes: 1 << 20)
+            world.tree.put(RookeryPaths.space(of: NodeID(4)), space.encoded())
         case .sharedRuns:
             for id in 100...101 as ClosedRange<UInt32> {
                 world.tree.put(RookeryPaths.sharedRuns(of: ReplicaGroupID(id)), Bytes())
@@ -193,7 +127,7 @@ extension World {
     }
 
     @Test(
-        "a move to a node that stays away is called off, unless ordered", arguments: [false, true])
+        "a move to a node that stays away is called off, also if ordered", arguments: [false, true])
     func callingOff(isOrdered: Bool) throws {
         var world = World.running(1...3, shards: 2)
         world.join(4)
@@ -204,7 +138,7 @@ extension World {
         world.run(for: .seconds(9))
         #expect(world.held(4) == 1)
         world.run(for: .seconds(3))
-        #expect((world.voters(group) == [1, 2, 3]) == !isOrdered)
+        #expect(world.voters(group) == [1, 2, 3])
         world.join(4)
         world.follow(seconds: 20)
         #expect(world.held(4) == 1)

@@ -90,6 +90,11 @@ struct TreeModel {
         facts.votersInForce[ReplicaGroupID(id)] = voters ?? group(id)?.voters
     }
 
+    /// What the controller's node knows of the cluster's id.
+    mutating func offer(_ id: ClusterID, isInUse: Bool) {
+        (facts.clusterID, facts.isClusterIDInUse) = (id, isInUse)
+    }
+
     // MARK: What is in it
 
     /// Ascending.

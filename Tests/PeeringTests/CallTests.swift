@@ -19,12 +19,15 @@ struct CallTests {
     func answered() throws {
         var pair = Pair()
         try call(in: &pair)
-        guard case .asked(let connection, second, "may I?") = pair.calls.first else {
+        guard
+            case .asked(let connection, PeerCaller(second, of: .unknown), "may I?") = pair.calls
+                .first
+        else {
             Issue.record("\(pair.calls)")
             return
         }
         pair.run(first) { $0.answer(connection, with: "yes", at: $1, into: &$2) }
-        #expect(pair.calls.dropFirst() == [.ended(.answered("yes"))])
+        #expect(pair.calls.dropFirst() == [.ended(.answered("yes", by: .unknown))])
         #expect(pair.wires.isEmpty)
     }
 

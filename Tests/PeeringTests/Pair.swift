@@ -1,6 +1,7 @@
 import Base
 import Peering
 import Settings
+import Testing
 
 /// Some nodes and the wires between them.
 struct Pair {
@@ -11,6 +12,7 @@ struct Pair {
     var now = Moment(monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000))
     var lastAccepted: UInt64 = 1
     var learnt: [String] = []
+    var failedGreetings: [Way] = []
     var calls: [PeerCallEvent] = []
     /// Nodes whose process is gone.
     var dead: Set<NodeID> = []
@@ -27,6 +29,8 @@ struct Pair {
     var stuck: Set<End> = []
     /// Ways on which a connection sticks at its first large frame.
     var narrow: Set<Way> = []
+    /// The network puts this id into each challenge.
+    var forgedID: ClusterID?
 
     struct Way: Hashable {
         var from: NodeID
@@ -119,7 +123,8 @@ struct Pair {
                 stuck.insert(end)
             }
             guard !stuck.contains(end) else { return }
-            run(other.node) { $0.received(other.connection, bytes, at: $1, into: &$2) }
+            let arriving = forged(bytes)
+            run(other.node) { $0.received(other.connection, arriving, at: $1, into: &$2) }
         case .close(let connection):
             cut(End(node: node, connection: connection))
             unanswered.removeAll { $0 == End(node: node, connection: connection) }
@@ -129,9 +134,28 @@ struct Pair {
         case .refused(let peer): learnt.append("\(node) refused by \(peer)")
         case .received(let peer, _, let sections, _):
             learnt.append("\(node) from \(peer): \(sections.map(\.kind))")
+        case .greetingFailed(let peer): failedGreetings.append(Way(from: node, to: peer))
+        case .identified(let id): learnt.append("\(node) is of \(id)")
+        case .metOtherCluster(let peer, let id): learnt.append("\(node) meets \(peer) of \(id)")
         case .call(let event): calls.append(event)
         case .observe(.rejected(_, let reason)): learnt.append("\(node) rejects: \(reason)")
         case .observe: break
+        }
+    }
+
+    private func forged(_ bytes: Bytes) -> Bytes {
+        guard let forgedID else { return bytes }
+        var decoder = PeerFrameDecoder()
+        decoder.append(bytes)
+        do {
+            guard var frame = try decoder.next(), frame.kind == .challenge else { return bytes }
+            var proof = try PeerProof(decoding: frame.payload)
+            proof.clusterID = forgedID
+            frame.payload = proof.encoded()
+            return frame.encoded()
+        } catch {
+            Issue.record(error)
+            return bytes
         }
     }
 

@@ -178,15 +178,15 @@ private func checkDamagedBytes<Value: Equatable>(
         var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
         groups[ReplicaGroupID(1)] = group([1, 2, 3], leader: 1)
         let moves = ReplicaMoves(groups: groups, places: places)
-        let change = try #require(
-            moves.substitution(
-                of: NodeID(1), in: ReplicaGroupID(1), among: (2...6).map { NodeID($0) }))
-        #expect(change.assignment.voters == [2, 3, 4].map { NodeID($0) })
-        #expect(change.assignment.epoch == 2)
-        #expect(change.assignment.preferredLeader == NodeID(4))
-        #expect(moves.substitution(of: NodeID(1), in: ReplicaGroupID(1), among: []) == nil)
-        let voters = [2, 3].map { NodeID($0) }
-        #expect(moves.substitution(of: NodeID(1), in: ReplicaGroupID(1), among: voters) == nil)
+        func newcomer(among candidates: [UInt16]) -> NodeID? {
+            moves.newcomer(
+                to: ReplicaGroupID(1), replacing: NodeID(1), among: candidates.map { NodeID($0) })
+        }
+        #expect(newcomer(among: [2, 3, 4, 5, 6]) == NodeID(4))
+        #expect(newcomer(among: []) == nil && newcomer(among: [2, 3]) == nil)
+        let next = try #require(groups.values.first).replacing(NodeID(1), with: NodeID(4))
+        #expect(next.voters == [2, 3, 4].map { NodeID($0) })
+        #expect(next.epoch == 2 && next.preferredLeader == NodeID(4))
     }
 
     @Test(

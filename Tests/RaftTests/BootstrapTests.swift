@@ -31,6 +31,18 @@ import Base
         #expect(cluster.leader == 0)
     }
 
+    @Test("no group is created after the permission was withdrawn")
+    func withdrawn() {
+        var cluster = RaftCluster(3, needsBootstrap: true)
+        cluster.crash(2)
+        cluster.advance(.seconds(1))
+        let now = cluster.now
+        cluster.peers[0].instance?.allowBootstrap(by: [], at: now)
+        cluster.start(2)
+        cluster.advance(.seconds(3))
+        #expect(cluster.leader == nil)
+    }
+
     @Test("an initial voter with a wiped disk creates no second group but joins the first again")
     func wiped() {
         var cluster = RaftCluster(3, needsBootstrap: true)

@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import HTTPWire
 import Synchronization
@@ -11,6 +12,8 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
     struct Reply: Sendable {
         var status = 200
         var body: Bytes
+        /// Nil for a node of an earlier version.
+        var answerer: Answerer?
     }
 
     private static let listenerKey: UInt64 = 0
@@ -31,9 +34,12 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
         self.script = Mutex(script)
     }
 
-    /// All requests received, in order, but for the roster with which every command begins.
+    /// All requests received, in order, but for those with which commands find their nodes.
     var requests: [HTTPRequest] {
-        received.withLock { $0.filter { $0.target.text != "/admin/v1/roster" } }
+        let preliminary = [
+            AdminRoutes.roster().request.target, AdminRoutes.health().request.target,
+        ]
+        return received.withLock { $0.filter { !preliminary.contains($0.target.text) } }
     }
 
     func stop() { stopSignal.ring() }
@@ -67,8 +73,12 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
             guard let request = try decoder.next() else { continue }
             received.withLock { $0.append(request) }
             let reply = reply(to: "\(request.method.rawValue) \(request.target.text)")
-            let response = HTTPResponse(
+            var response = HTTPResponse(
                 status: reply.status, headers: ["Connection": "close"], body: reply.body)
+            if let answerer = reply.answerer {
+                response.headers.append(Answerer.nodeHeader, answerer.node.digits)
+                response.headers.append(Answerer.clusterIDHeader, "\(answerer.clusterID)")
+            }
             _ = try response.encoded().withUnsafeBytes { bytes in
                 Result { try socket.write(bytes) }
             }.get()

@@ -19,6 +19,9 @@ struct ClusterCommandTests {
         g1     membership  n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
         g100   messages    n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
 
+        must not fail: host 127.0.0.1 (g1, g100)
+        must not fail: zone a (g1, g100)
+
         """
 
     @Test("status shows nodes and groups of a healthy cluster in tables")

@@ -100,4 +100,44 @@ struct GrowthCommandTests {
         #expect(errors == "g100 has no quorum (no_quorum)\n")
         #expect(cluster.responders[1]?.requests.isEmpty == true)
     }
+
+    @Test("a wait ends when the move is taken back")
+    func moveTakenBack() throws {
+        let moved = ReplicaMoved(
+            group: Self.parent, move: ReplicaMove(from: NodeID(1), to: NodeID(4)), outcome: .begun)
+        let rosters = ([1, 4, 1] as [UInt16]).map { assigned in
+            var group = RosterGroup(group: Self.parent, kind: .messages)
+            (group.voters, group.assigned) = ([NodeID(1)], [NodeID(assigned)])
+            return Self.roster([], groups: [group])
+        }
+        let cluster = try TestCluster([
+            [
+                "POST /admin/v1/groups/100/move": [.init(body: moved.encoded())],
+                Self.progressRequest: rosters,
+            ]
+        ])
+        let (status, _, errors) = cluster.run("group", "move", "100", "1", "4", "--wait", "30")
+        #expect(status == .bad && errors.contains("the move was taken back"))
+        #expect(cluster.responders[0]?.requests.count == 4)
+    }
+
+    @Test("a cancellation names the voters that stay")
+    func cancels() throws {
+        let replies = [GroupChanged.Outcome.done, .unchanged].map {
+            let answer = MoveCancelled(group: Self.parent, voters: [NodeID(1)], outcome: $0)
+            return AdminResponder.Reply(body: answer.encoded())
+        }
+        let cluster = try TestCluster([["POST /admin/v1/groups/100/cancel": replies]])
+        #expect(cluster.run("group", "cancel", "g100").output == "g100 keeps the voters n1\n")
+        #expect(cluster.run("group", "cancel", "100").output.hasPrefix("g100 does not move"))
+    }
+
+    @Test("an upgrade names the nodes that it goes without")
+    func upgradesWithout() throws {
+        let refusal = Scripts.rejection(409, "not_supported", "n3 is not dead, but registered")
+        let cluster = try TestCluster([["POST /admin/v1/upgrade": [refusal]]])
+        #expect(cluster.run("upgrade", "finish", "--without", "3,").status == .usage)
+        #expect(cluster.run("upgrade", "finish", "--without", "3,n5").status == .bad)
+        #expect(cluster.responders[0]?.requests.last?.body == #"{"without":[3,5]}"#)
+    }
 }

@@ -5,7 +5,8 @@ struct HelpTests {
     static let levels = [
         "", "status", "nodes", "groups", "group", "group list", "group transfer",
         "group add-learner", "group promote", "group demote", "group remove",
-        "group recover", "shards", "chat", "backup", "restore", "user export",
+        "group recover", "group cancel", "upgrade finish", "shards", "chat", "backup", "restore",
+        "user export",
         "user", "user import", "token", "token void", "push", "push test",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",

@@ -28,6 +28,18 @@ import Base
         cluster.expectService()
     }
 
+    @Test("a voter and a learner change places, also the leader", arguments: [1, 3] as [UInt16])
+    func swap(going: UInt16) throws {
+        var cluster = RaftCluster(3, spares: 1)
+        cluster.elect(0)
+        #expect(cluster.carryOut(.addLearner(m(4))).kind == .accepted)
+        #expect(cluster.carryOut(.swap(voter: n(going), learner: n(4))).kind == .accepted)
+        cluster.advance(.seconds(3))
+        let expected = configuration([1, 2, 3, 4].filter { $0 != going }, learners: [going])
+        for place in 0..<4 { #expect(cluster.configuration(place) == expected) }
+        cluster.expectService()
+    }
+
     @Test(
         "a change that is done already changes nothing",
         arguments: [
@@ -56,6 +68,8 @@ import Base
             Impossible(change: .addLearner(m(9, 0)), refusal: .unknownMember(n(9))),
             Impossible(change: .addLearner(m(2)), refusal: .notALearner(n(2))),
             Impossible(change: .setVoters([n(1), n(9)]), refusal: .unknownMember(n(9))),
+            Impossible(change: .swap(voter: n(4), learner: n(4)), refusal: .unknownMember(n(4))),
+            Impossible(change: .swap(voter: n(2), learner: n(3)), refusal: .notALearner(n(3))),
             Impossible(change: .setVoters([]), refusal: .noVoters),
         ])
     func changesThatCanNotBe(case example: Impossible) {

@@ -1,0 +1,44 @@
+import Base
+import Testing
+
+@Suite("The id of a cluster")
+struct ClusterIDTests {
+    private static let life = ClusterID(origin: 0, life: 7)
+
+    @Test(
+        "fits another one if each half is equal, or unknown to one",
+        arguments: [
+            (.unknown, life, true), (.beforeFourthFormat, life, true), (life, life, true),
+            (ClusterID(origin: 0, life: 8), life, false), (ClusterID(origin: 5), life, false),
+            (ClusterID(origin: 5, life: 7), life, false),
+            (ClusterID(origin: 5), .beforeFourthFormat, false),
+        ] as [(ClusterID, ClusterID, Bool)])
+    func fits(one: ClusterID, other: ClusterID, fits: Bool) {
+        #expect(one.fits(other) == fits && other.fits(one) == fits)
+        #expect((one.completed(by: other) == other) == fits)
+    }
+
+    @Test(
+        "is read as it was written",
+        arguments: [
+            (.unknown, "none", false), (.beforeFourthFormat, "0000000000000000", false),
+            (ClusterID(origin: 255), "00000000000000ff", true),
+            (life, "0000000000000000-0000000000000007", true),
+        ] as [(ClusterID, String, Bool)])
+    func forms(id: ClusterID, text: String, needsFourthFormat: Bool) throws {
+        #expect("\(id)" == text && ClusterID(text) == id)
+        #expect(try ClusterID(decoding: id.encoded()) == id)
+        #expect(id.needsFourthFormat == needsFourthFormat)
+    }
+
+    @Test(
+        "is no other text",
+        arguments: ["", "-", "7", "000000000000000g", "\(life)-", "\(life)-0000000000000001"])
+    func wrongText(_ text: String) { #expect(ClusterID(text) == nil) }
+
+    @Test("has no third half and no cut one", arguments: [(3, 24), (3, 16), (2, 15), (0, 1)])
+    func wrongBytes(halves: Int, bytesCount: Int) {
+        let bytes = Bytes([UInt8(halves)] + [UInt8](repeating: 1, count: bytesCount))
+        #expect(throws: DecodeFailure.self) { try ClusterID(decoding: bytes) }
+    }
+}
