@@ -19,6 +19,7 @@ import chatnode
 struct LogEventTests {
     private static let group = ReplicaGroupID(100)
     private static let peer = NodeID(2)
+    private static let id = ClusterID(origin: 0, life: 7)
     private static let failure = DecodeFailure.trailing(count: 1)
 
     private static let raft: [RaftObservation] = [
@@ -53,7 +54,8 @@ struct LogEventTests {
         .controller(.refused(.bootstrap(znodesCount: 12), .badVersion)),
         .controller(.flapping(peer)), .controller(.withoutQuorum(group)),
         .controllerChanges(.record(peer)),
-        .controllerChanges(.gone(peer)),
+        .controllerChanges(.gone(peer)), .controllerChanges(.clusterID(id)),
+        .controllerChanges(.wayBack(group, because: peer, .away)),
         .controllerChanges(.voterAdded(group, peer)),
         .controllerChanges(.voterRemoved(group, peer)),
         .controllerChanges(.move(group, from: peer, to: peer)),
@@ -84,13 +86,15 @@ struct LogEventTests {
     private static func node() throws -> [Observation] {
         let file = try #require(FileName("wal-1"))
         let run = Run(RunName(group: group, first: 1, last: Seal.none.next(stamp: 7)), bytes: 9)
+        let verdict = RollbackVerdict(
+            number: 5, witness: peer, remembered: LogMark(log: 1, frame: 9))
         return [
             .history(.wrote(run)), .history(.fetched(run, from: peer)), .history(.repaired(file)),
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
             .history(.scrubbed(bytes: 9)), .history(.purged),
             .history(.indexDropped(file, what: "x")),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
-            .started(NodeID(1), Incarnation(1)), .stopping, .fenced, .unfenced,
+            .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
             .tableUndecodable("/rookery/ring", failure), .formatFollowed(.newest),
             .formatUnknown(ClusterFormat(9), supported: ClusterFormat.supported),
@@ -114,7 +118,7 @@ struct LogEventTests {
             .recoveryIgnored(group, Term(3)),
             .snapshotRefused(group, from: peer, failure),
             .recovered(group, term: Term(3), snapshot: LogIndex(9), last: LogIndex(40)),
-            .rolledBack(frame: 4, remembered: LogMark(log: 1, frame: 9), by: peer),
+            .rolledBack(frame: 4, verdict), .logHeldBack(verdict), .logKept,
             .peerRolledBack(
                 peer, remembered: LogMark(log: 1, frame: 9), standsAside: true),
             .tornTailCut(file, offset: 12), .unreadable(file, ReadFailure(offset: 4_096, code: 5)),
@@ -124,9 +128,12 @@ struct LogEventTests {
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
             .audit(AuditedChange(.split(group), .begun)),
+            .audit(AuditedChange(.cancel(group), .done)),
             .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
             .audit(AuditedChange(.voidTokens, .done)),
             .roster(.seedSilent("a:1")), .roster(.waiting(seed: "a:1")), .roster(.joined),
+            .roster(.called(by: peer)), .roster(.calledTooLate(by: peer)),
+            .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
@@ -212,7 +219,7 @@ struct LogEventTests {
                 "push.rejected", "push.token_removed",
                 "raft.dropped_invalid_message", "replication.declined_replica",
                 "replication.rejected_snapshot", "roster.awaited_record", "roster.failed_decoding",
-                "roster.missed_seed", "storage.detected_peer_rollback",
+                "roster.met_other_cluster", "roster.missed_seed", "storage.detected_peer_rollback",
                 "storage.postponed_snapshot",
             ])
         #expect(
@@ -255,6 +262,7 @@ struct LogEventTests {
     private static let rows = """
         audit.requested_account_change info actor user action result
         audit.requested_backup info actor result
+        audit.requested_cancellation info actor group result
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
@@ -274,6 +282,7 @@ struct LogEventTests {
         controller.failed_decoding error znode reason
         controller.proposed_accounts info count
         controller.proposed_bootstrap info count
+        controller.proposed_cluster_id info
         controller.proposed_fewer_voters info group peer
         controller.proposed_format info format
         controller.proposed_leader info group peer
@@ -287,6 +296,7 @@ struct LogEventTests {
         controller.proposed_ring info epoch count
         controller.proposed_split info group
         controller.proposed_voter info group peer
+        controller.proposed_way_back warn group peer
         controller.recovered_decoding info znode
         coordination.became_read_only warn
         coordination.became_writable info
@@ -317,6 +327,7 @@ struct LogEventTests {
         hooks.skipped_event error group hook reason
         hooks.started debug group hook
         membership.failed_change warn chat reason
+        node.adopted_cluster_id info
         node.adopted_format info format
         node.adopted_ring info epoch count
         node.detected_clock_offset error ms
@@ -396,14 +407,19 @@ struct LogEventTests {
         replication.stopped_at_unknown_rules error group index reason
         roster.awaited_record info
         roster.failed_decoding warn reason
+        roster.founded_second_cluster error peer
         roster.joined info
+        roster.met_other_cluster warn
         roster.missed_seed warn
+        roster.was_called info peer
         storage.detected_low_space warn bytes
         storage.detected_peer_rollback error peer reason
         storage.detected_rollback error peer reason
         storage.detected_stall error action ms
         storage.ended_stall info action ms
         storage.failed_read error file offset reason
+        storage.held_back_log error peer
+        storage.kept_log warn
         storage.postponed_snapshot warn group bytes
         storage.recovered_group info group term index
         storage.regained_space info bytes

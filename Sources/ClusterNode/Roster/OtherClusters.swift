@@ -1,4 +1,4 @@
-import Base
+public import Base
 
 /// The nodes of other clusters with this name and secret that this node has heard lately.
 public struct OtherClusters: Sendable {
@@ -7,6 +7,10 @@ public struct OtherClusters: Sendable {
         let address: String
         let id: ClusterID
         let ownID: ClusterID
+
+        public init(address: String, id: ClusterID, ownID: ClusterID) {
+            (self.address, self.id, self.ownID) = (address, id, ownID)
+        }
 
         public var description: String {
             "the node at \(LogLine.foreign(address)) has the cluster id \(id), and this cluster has"
