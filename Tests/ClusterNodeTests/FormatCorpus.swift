@@ -40,13 +40,9 @@ struct FormatCorpus {
         return files
     }
 
-    /// Writes the corpus anew.
-    func write(
-        _ values: [(name: String, bytes: Bytes)], log files: SortedMap<FileName, Bytes>
-    ) throws {
+    func write(log files: SortedMap<FileName, Bytes>) throws {
         let log = folder.appending(path: "log")
         try FileManager.default.createDirectory(at: log, withIntermediateDirectories: true)
-        try write(values)
         for (name, bytes) in files {
             try Data(bytes.array).write(to: log.appending(path: name.text))
         }
@@ -71,7 +67,9 @@ struct FormatCorpus {
     }
 
     /// The files of a new log with `batches`.
-    static func log(of batches: [[WriteAheadLogRecord]]) throws -> SortedMap<FileName, Bytes> {
+    static func log(
+        of batches: [[WriteAheadLogRecord]], in cluster: ClusterID = .unknown
+    ) throws -> SortedMap<FileName, Bytes> {
         let recovery = try WriteAheadLog.recover(
             from: StoredFiles(), identity: identity, settings: settings,
             random: SeededRandom(seed: 1))
@@ -79,6 +77,7 @@ struct FormatCorpus {
         var log = recovery.log
         perform(recovery.directives, on: &files)
         log.didComplete(recovery.token)
+        log.identify(as: cluster)
         for batch in batches {
             for record in batch { log.append(record) }
             var directives: [StorageDirective] = []

@@ -139,7 +139,6 @@ struct FormatCorpusTests {
         let corpus = try FormatCorpus(.rules)
         let written = try FormatCorpus.log(
             of: FormatSamples.records + [[.entries(ReplicaGroupID(1), [Self.rulesEntry])]])
-        if FormatCorpus.isRewriting { return try corpus.write(Self.second, log: written) }
         for (name, bytes) in Self.second { #expect(corpus.values[name] == bytes, "\(name)") }
         #expect(try RulesEntry(decoding: try #require(corpus.values["rules"])) == Self.rules)
         #expect(
