@@ -56,4 +56,14 @@ extension Cluster {
                 && Set(wanted).count == 1
         }
     }
+
+    /// As the node's answers on the admin port name it.
+    mutating func clusterID(at node: Int) throws -> ClusterID {
+        let headers = try ask(AdminRoutes.health(), at: node).headers
+        let answerer = try #require(
+            Answerer(
+                node: headers[Answerer.nodeHeader], clusterID: headers[Answerer.clusterIDHeader]))
+        #expect(answerer.node == nodes[node].plan.node)
+        return answerer.clusterID
+    }
 }

@@ -16,8 +16,8 @@ extension Cluster {
         case .sendToClient(let connection, let bytes):
             sent[connection] = Bytes((sent[connection] ?? Bytes()).array + bytes.array)
         case .closeClient(let connection): closed.insert(connection)
-        case .pauseClient, .resumeClient, .locatePeers: break
-        case .dialSeed(let connection, let address):
+        case .pauseClient, .resumeClient, .locatePeers, .tryNextAddress: break
+        case .dialSeed(let connection, let address, _):
             guard let seed = nodes.flatMap(\.plan.nodes).first(where: { $0.peerAddress == address })
             else { return tell(node, .peerDialFailed(connection, wasRefused: true)) }
             dial(connection, seed.id, from: node)
@@ -136,7 +136,7 @@ extension Cluster {
     }
 
     private func incarnation(_ node: Int) -> Incarnation? {
-        for case .started(_, let incarnation) in nodes[node].observations.reversed() {
+        for case .started(_, let incarnation, _) in nodes[node].observations.reversed() {
             return incarnation
         }
         return nil

@@ -160,7 +160,7 @@ struct ExpiryTests {
         cluster.waitForFormat(format)
         try cluster.install(ClusterFormat.supported, at: 0)
         cluster.pass(.seconds(10))
-        _ = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
+        _ = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         cluster.waitForFormat(.third)
         cluster.pass(.seconds(2))
         let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))

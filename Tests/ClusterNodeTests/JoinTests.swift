@@ -86,4 +86,47 @@ struct JoinTests {
         try join(&cluster) { $0.seeds = ["node2:7000"] }
         #expect(refusal(in: &cluster) == "\(NodeRefusal.seedsHangUp)")
     }
+
+    @Test("a member that has lost its disk founds no cluster, although its file names only itself")
+    func wipedFounder() throws {
+        var cluster = try running()
+        let id = try cluster.clusterID(at: 0)
+        cluster.kill(0)
+        cluster.pass(.seconds(5))
+        cluster.nodes[0].files = SortedMap()
+        cluster.nodes[0].plan = Cluster.plans(1, shards: 2)[0]
+        cluster.nodes[0].plan.nodes[0].peerAddress = "node1:7000"
+        try cluster.start(0)
+        let serves = cluster.run { $0.serves(0) }
+        #expect(serves && cluster.nodes[0].instance?.registeredNodes?.count == 3)
+        #expect(try cluster.clusterID(at: 0) == id)
+    }
+
+    @Test(
+        "a disk of an earlier cluster stays out, and ends if it has seeds",
+        arguments: [false, true])
+    func otherLife(hasSeeds: Bool) throws {
+        var cluster = try running()
+        let (files, oldID) = (cluster.nodes[2].files, try cluster.clusterID(at: 2))
+        for node in 0..<3 { cluster.kill(node) }
+        for node in 0..<3 {
+            cluster.nodes[node].files = SortedMap()
+            try cluster.start(node)
+        }
+        cluster.waitForFormat(.newest)
+        cluster.pass(.seconds(2))
+        let id = try cluster.clusterID(at: 0)
+        try #require(!id.fits(oldID))
+        cluster.kill(2)
+        cluster.nodes[2].files = files
+        if hasSeeds { cluster.nodes[2].plan.seeds = ["node1:7000", "node3:7000"] }
+        try cluster.start(2)
+        cluster.pass(.seconds(8))
+        let refusal = NodeRefusal.otherClusterID(seed: "node1:7000", id, own: oldID)
+        #expect(cluster.nodes[2].halt == (hasSeeds ? "\(refusal)" : nil))
+        #expect(cluster.nodes.map(\.wantsRestart) == [false, false, false])
+        #expect((0..<3).map(cluster.serves) == [true, true, false])
+        let sighting = OtherClusters.Sighting(address: "node3:7000", id: oldID, ownID: id)
+        #expect(cluster.nodes[0].observations.contains(.roster(.otherCluster(sighting))))
+    }
 }

@@ -1,9 +1,11 @@
 import AdminWire
 import Base
 import ClusterNode
+import Controller
 import HTTPWire
 import LogStorage
 import Placement
+import Raft
 import Settings
 import Testing
 
@@ -66,6 +68,11 @@ struct OrderRefusalTests {
         #expect(try give(change(4, .drain), &cluster) == nil)
         #expect(try give(Self.move, &cluster) == "node_unfit")
         #expect(try give(change(4, .undrain), &cluster) == nil)
+        // The disk is not low yet, but the replica would make it so.
+        cluster.tell(3, .diskMeasured(DiskSpace(freeBytes: 7 << 20, totalBytes: 100 << 20)))
+        cluster.pass(.seconds(2))
+        let refusal = try AdminError.decode(try cluster.ask(Self.move, at: 0).body)
+        #expect(refusal.code == "disk_low" && refusal.message.hasPrefix("n4 has room for 0 MiB"))
         let low = DiskSpace(freeBytes: 1 << 20, totalBytes: 1 << 40)
         cluster.tell(3, .diskMeasured(low))
         #expect(try give(Self.move, &cluster) == "disk_low")
@@ -93,6 +100,7 @@ struct OrderRefusalTests {
         cluster.heldGroups = Self.halves
         #expect(try give(Self.split, &cluster) == nil)
         #expect(try give(Self.move, &cluster) == "change_running")
+        #expect(try give(AdminRoutes.cancelMove(Self.group), &cluster) == "change_running")
         cluster.pass(.seconds(3))
         #expect(try problems("change_stuck", &cluster).map(\.isPending) == [true])
         cluster.pass(.seconds(62))
@@ -129,5 +137,94 @@ struct OrderRefusalTests {
         #expect(
             try problems("files_differ", &cluster).map(\.what)
                 == ["hooks in the file of n3 differs from that of n1"])
+    }
+
+    @Test(
+        "a move that stands still is cancelled, or goes back by itself", arguments: [true, false])
+    func stuckMove(isCancelled: Bool) throws {
+        var cluster = try cluster(4) { $1.settings.controller.moveStallTimeout = .seconds(6) }
+        cluster.heldGroups = [Self.group]
+        #expect(try give(Self.move, &cluster) == nil)
+        cluster.pass(.seconds(3))
+        let stuck = try problems("change_stuck", &cluster)
+        #expect(stuck.map { $0.what.hasPrefix("the move of g100 is stuck") } == [true])
+        for outcome in isCancelled ? [GroupChanged.Outcome.done, .unchanged] : [] {
+            let response = try cluster.ask(AdminRoutes.cancelMove(Self.group), at: 0)
+            #expect(try MoveCancelled.decode(response.body).outcome == outcome)
+        }
+        cluster.pass(.seconds(7))
+        let wayBack = Observation.controllerChanges(
+            .wayBack(Self.group, because: NodeID(4), .stalled))
+        #expect(cluster.nodes.contains { $0.observations.contains(wayBack) } != isCancelled)
+        cluster.heldGroups = []
+        cluster.pass(.seconds(8))
+        #expect(try cluster.voters(of: Self.group) == [1, 2, 3])
+        #expect(try cluster.configuration(of: Self.group).learners == [])
+        #expect(cluster.nodes[0].instance?.assignment(of: Self.group)?.avoided == [NodeID(4)])
+    }
+
+    /// Each letter is the zone of a node.
+    private func cluster(zones: String, _ change: (inout NodePlan) -> Void) throws -> Cluster {
+        try cluster(zones.count) { _, plan in
+            for (place, zone) in zones.enumerated() { plan.nodes[place].zone = "\(zone)" }
+            change(&plan)
+        }
+    }
+
+    @Test(
+        "a zone that must not fail is named, with what would help",
+        arguments: [
+            ("aaa", .fourth, nil), ("abc", .fourth, nil),
+            ("aab", .fourth, "notice single_point: add nodes until they are in three zones"),
+            ("aabc", .fourth, "warning badly_placed: it waits for its turn"),
+            (
+                "aabc", .third,
+                "notice badly_placed: the controller mends that after `clusterctl upgrade finish`"
+            ),
+        ] as [(String, ClusterFormat, String?)])
+    func placement(zones: String, format: ClusterFormat, expected: String?) throws {
+        var cluster = try cluster(zones: zones) { $0.formats = .first...format }
+        let found = try problems("single_point", &cluster) + problems("badly_placed", &cluster)
+        let start = "g0, g1, g100: zone a must not fail"
+        #expect(found.allSatisfy { $0.what.hasPrefix(start) })
+        let texts = found.map { "\($0.severity) \($0.code)\($0.what.dropFirst(start.count))" }
+        #expect(texts == (expected.map { [$0] } ?? []))
+    }
+
+    @Test("voters leave a crowded zone, and the coordination group never has four")
+    func mends() throws {
+        var cluster = try cluster(zones: "aabc") {
+            $0.settings.controller.balanceDelay = .seconds(1)
+        }
+        cluster.pass(.seconds(20))
+        for group in cluster.groups {
+            #expect(try cluster.voters(of: group.id).suffix(2) == [3, 4])
+        }
+        #expect(try problems("badly_placed", &cluster).isEmpty)
+        for case .raft(GroupNumbers.coordination, .configurationChanged(let changed, _))
+            in cluster.nodes[2].observations
+        {
+            #expect(changed.voters.count == 3)
+        }
+    }
+
+    @Test("a group whose only voter has lost its disk is lost, and does not begin anew")
+    func lostGroup() throws {
+        var cluster = try cluster(4) { _, plan in
+            plan.replicasCount = 1
+            plan.groups[2] = GroupPlan(
+                id: Self.group, kind: .messages, shard: ShardID(0), voters: [NodeID(4)])
+        }
+        cluster.kill(3)
+        #expect(try problems("group_lost", &cluster).isEmpty)
+        cluster.nodes[3].files = SortedMap()
+        try cluster.start(3)
+        cluster.nodes[3].instance?.beginMonitoring(pages: [], replicasCount: 1)
+        let serves = cluster.run { $0.serves(3) }
+        #expect(serves)
+        _ = try problems("group_lost", &cluster)
+        cluster.pass(.seconds(5))
+        #expect(try problems("group_lost", &cluster).map(\.isPending) == [false])
+        #expect(cluster.leader(of: Self.group) == nil)
     }
 }

@@ -136,7 +136,7 @@ struct UpgradeTests {
             try cluster.install(Self.old, at: 0)
             Issue.record("started")
         } catch {
-            guard case .log(.otherFormat(_, 3, Self.old)) = error else {
+            guard case .log(.otherFormat(_, 3...4, Self.old)) = error else {
                 Issue.record("\(error)")
                 return
             }
@@ -155,7 +155,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 1, this node needs format 3")
+            "\($0)".contains("n1 reads format 1, this node needs format 4")
         }
         #expect(isRejected)
     }
@@ -172,7 +172,7 @@ struct UpgradeTests {
         cluster.waitForFormat(.rules)
         for node in 0..<3 { try cluster.install(ClusterFormat.supported, at: node) }
         cluster.pass(.seconds(15))
-        #expect(try cluster.ask(AdminRoutes.finishUpgrade(), at: 0).status == 200)
+        #expect(try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0).status == 200)
         cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
         _ = try cluster.register("first")
@@ -188,14 +188,14 @@ struct UpgradeTests {
         var cluster = try Cluster(3, shards: 1)
         cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
-        let idle = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
+        let idle = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         #expect(idle.status == 200)
         #expect(try UpgradeStatus.decode(idle.body).format == .newest)
 
         for node in 0..<2 { try cluster.install(.first...next, at: node) }
         cluster.pass(.seconds(15))
         #expect(try upgrade(&cluster).nodes.map(\.formats?.upperBound) == [next, next, .newest])
-        let refused = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
+        let refused = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         #expect(refused.status == 409)
         #expect(
             try AdminError.decode(refused.body).message
@@ -204,11 +204,47 @@ struct UpgradeTests {
         try cluster.install(.first...next, at: 2)
         cluster.pass(.seconds(15))
         #expect(cluster.formats == [.newest, .newest, .newest])
-        let finished = try cluster.ask(AdminRoutes.finishUpgrade(), at: 0)
+        let finished = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         #expect(finished.status == 200)
         #expect(try UpgradeStatus.decode(finished.body).format == next)
         cluster.waitForFormat(next)
         #expect(
             cluster.nodes[0].observations.contains(.audit(AuditedChange(.upgrade(next), .done))))
+    }
+
+    @Test("nodes can go back to format 3 until the upgrade is finished, also without a dead one")
+    func fourthFormat() throws {
+        var plans = Cluster.plans(3, shards: 1)
+        for node in plans.indices { plans[node].formats = .first ... .third }
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.third)
+        for formats in [ClusterFormat.supported, .first ... .third, ClusterFormat.supported] {
+            for node in 0..<3 { try cluster.install(formats, at: node) }
+            cluster.waitForFormat(.third)
+            cluster.pass(.seconds(12))
+            #expect(try cluster.clusterID(at: 0) == .beforeFourthFormat)
+        }
+        #expect(
+            !cluster.nodes[0].observations.contains {
+                if case .damaged = $0 { true } else { false }
+            })
+        cluster.kill(2)
+        cluster.pass(.seconds(15))
+        let refusals: [([UInt16], String)] = [
+            ([], "upgrade finish --without 3\""), ([2, 3], "n2 is not dead, but registered"),
+            ([3, 9], "n9 is not in the cluster"),
+        ]
+        for (lost, ending) in refusals {
+            let order = UpgradeOrder(without: lost.map { NodeID($0) })
+            let response = try cluster.ask(AdminRoutes.finishUpgrade(order), at: 0)
+            #expect(try AdminError.decode(response.body).message.hasSuffix(ending))
+        }
+        let order = UpgradeOrder(without: [NodeID(3)])
+        #expect(try cluster.ask(AdminRoutes.finishUpgrade(order), at: 0).status == 200)
+        try cluster.start(2)
+        cluster.waitForFormat(.fourth)
+        cluster.pass(.seconds(2))
+        let ids = try (0..<3).map { try cluster.clusterID(at: $0) }
+        #expect(Set(ids).count == 1 && ids[0].life != nil)
     }
 }

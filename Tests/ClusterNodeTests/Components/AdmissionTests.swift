@@ -43,8 +43,34 @@ struct AdmissionTests {
         let facts = facts(with: NodeRecord(caller))
         let answers: [Admission] = [
             .admitted(facts.known), .later(Roster()), .removed, .alive(Incarnation(3), at: "a:1"),
-            .format(.rules), .otherFiles(facts.files), .full,
+            .format(.rules), .otherFiles(facts.files), .full, .otherClusterID,
         ]
         for answer in answers { #expect(try Admission(decoding: answer.encoded()) == answer) }
+    }
+
+    @Test(
+        "gives a record only to an empty node, or to one with the cluster's life",
+        arguments: [
+            (.unknown, true), (ClusterID(origin: 0, life: 7), true), (.beforeFourthFormat, false),
+            (ClusterID(origin: 0, life: 8), false), (ClusterID(origin: 5), false),
+        ] as [(ClusterID, Bool)])
+    func ids(id: ClusterID, isTaken: Bool) {
+        var (facts, caller) = (self.facts(with: NodeRecord(), format: .fourth), self.caller)
+        (facts.ids, caller.files) = ((ClusterID(origin: 0, life: 7), id), facts.files)
+        let decision = facts.decide(on: caller, of: NodeID(5))
+        #expect(decision.answer == (isTaken ? .later(facts.known) : .otherClusterID))
+        #expect((decision.write != nil) == isTaken)
+    }
+
+    @Test(
+        "does not end a misfit for a removed namesake, and tells an earlier program what it reads")
+    func misfits() {
+        var (facts, caller) = (
+            self.facts(with: NodeRecord(state: .gone), format: .fourth), self.caller
+        )
+        facts.ids = (ClusterID(origin: 5, life: 7), .beforeFourthFormat)
+        #expect(facts.decide(on: caller, of: node).answer == .otherClusterID)
+        caller.formats = .first ... .third
+        #expect(facts.decide(on: caller, of: node).answer == .format(.fourth))
     }
 }

@@ -74,7 +74,9 @@ struct PeerLinksTests {
                 guard let other = ends[connection] else { return }
                 links[1 - node].handle(.peerReceived(other, frame), at: now)
             case .received(_, _, let sections, _): received[node].append(sections.count)
-            case .close, .opened, .lost, .refused, .replaced, .observe, .call: break
+            case .close, .opened, .lost, .refused, .replaced, .observe, .call, .greetingFailed,
+                .identified, .metOtherCluster:
+                break
             }
         }
 

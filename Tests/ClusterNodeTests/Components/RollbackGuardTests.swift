@@ -13,10 +13,14 @@ private struct Guarded {
 
     init(
         saved: LogMarks? = nil, frame: UInt64?, hasReplicas: Bool = false,
-        peers: [NodeID] = [NodeID(2), NodeID(3)]
+        peers: [NodeID] = [NodeID(2), NodeID(3)],
+        _ change: (inout RollbackGuard.Circumstances) -> Void = { _ in }
     ) {
+        var found = RollbackGuard.Circumstances()
+        change(&found)
         instance = RollbackGuard(
-            saved: saved, frame: frame, hasReplicas: hasReplicas, peers: peers, at: Self.start)
+            saved: saved, frame: frame, hasReplicas: hasReplicas, peers: peers, found,
+            at: Self.start)
     }
 
     static func report(
@@ -43,13 +47,17 @@ struct RollbackGuardTests {
         ReportedMark(LogMark(log: log, frame: frame), by: earlier)
     }
 
+    private func verdict(_ mark: LogMark, by witness: UInt16 = 2) -> RollbackVerdict {
+        RollbackVerdict(number: Guarded.own.rawValue, witness: NodeID(witness), remembered: mark)
+    }
+
     @Test("leaves a log that was copied before it had a number, and after it had replicas")
     func unnumbered() {
         var node = Guarded(frame: nil, hasReplicas: true)
         #expect(node.hear(2, Guarded.report(remembered(log: 0, 3))) == [])
         let later = remembered(log: 2, 90)
         let directives = node.hear(3, Guarded.report(later))
-        #expect(directives == [.leaveLog(later.mark, rememberedBy: NodeID(3))])
+        #expect(directives == [.leaveLog(verdict(later.mark, by: 3))])
     }
 
     @Test("lets a node take part once all peers have answered or are known to be gone")
@@ -75,7 +83,7 @@ struct RollbackGuardTests {
     @Test("leaves a log of which a peer remembers more, also if the peer comes a little later")
     func rolledBack() {
         let mark = LogMark(log: 1, frame: 101)
-        let expected: [RollbackGuard.Directive] = [.leaveLog(mark, rememberedBy: NodeID(2))]
+        let expected: [RollbackGuard.Directive] = [.leaveLog(verdict(mark))]
         var asking = Guarded(frame: 100)
         #expect(asking.hear(2, Guarded.report(remembered(101))) == expected)
         #expect(!asking.instance.takesPart)
@@ -117,7 +125,7 @@ struct RollbackGuardTests {
         #expect(marks == LogMarks(log: 2))
         var old = Guarded(saved: LogMarks(log: 3), frame: 900)
         let directives = old.hear(2, Guarded.report(remembered(log: 4, 20)))
-        #expect(directives == [.leaveLog(LogMark(log: 4, frame: 20), rememberedBy: NodeID(2))])
+        #expect(directives == [.leaveLog(verdict(LogMark(log: 4, frame: 20)))])
     }
 
     @Test("keeps a node aside if its peers have gone on with an older disk, also after a restart")
@@ -161,5 +169,87 @@ struct RollbackGuardTests {
         #expect(marks.peers[NodeID(2)]?.mark == LogMark(log: 1, frame: 75))
         #expect(marks.peers[NodeID(3)]?.mark == LogMark(log: 1, frame: 70))
         #expect(node.instance.nextDeadline == nil)
+    }
+
+    // MARK: Format 4
+
+    private let id = ClusterID(origin: 0, life: 7)
+    private let groups = [ReplicaGroupID(0), ReplicaGroupID(100)]
+
+    /// Its log has two groups. Its marks have a verdict if `remembered` is given.
+    private func member(remembered: LogMark? = nil, keepsLog: Bool = false) -> Guarded {
+        var saved = LogMarks(log: 1)
+        saved.verdict = remembered.map { verdict($0) }
+        return Guarded(saved: saved, frame: 100) {
+            ($0.clusterID, $0.groups, $0.keepsLog) = (id, groups, keepsLog)
+        }
+    }
+
+    private func releasing(_ group: ReplicaGroupID, log: UInt32 = 1) -> LogReport {
+        var report = Guarded.report(remembered(log: log, 101))
+        report.released = [group]
+        return report
+    }
+
+    @Test("saves its verdict, and leaves the log only when each of its groups has released it")
+    func release() {
+        var node = member()
+        let found = verdict(remembered(101).mark)
+        var saved = LogMarks(log: 1)
+        (saved.clusterID, saved.verdict) = (id, found)
+        #expect(node.hear(2, Guarded.report(remembered(101))) == [.save(saved), .wait(found)])
+        for _ in 0..<2 { #expect(node.hear(3, releasing(groups[0])) == []) }
+        node.instance.timeDidAdvance(to: Guarded.start + .seconds(5))
+        #expect(node.instance.phase == .waiting)
+        #expect(node.hear(2, releasing(groups[1])) == [.leaveLog(found)])
+    }
+
+    @Test("waits again after a restart, also if no peer objects")
+    func savedVerdict() {
+        var node = member(remembered: remembered(101).mark)
+        for peer: UInt16 in [2, 3] { _ = node.hear(peer, Guarded.report(nil)) }
+        node.instance.timeDidAdvance(to: Guarded.start + .seconds(60))
+        #expect(node.instance.phase == .waiting)
+    }
+
+    @Test("numbers a kept log above all that peers remember, without the groups that went on")
+    func keeps() throws {
+        var node = member(remembered: remembered(log: 2, 101).mark, keepsLog: true)
+        #expect(node.hear(3, releasing(groups[1], log: 4)) == [])
+        #expect(node.instance.nextDeadline == Guarded.start + .seconds(3))
+        node.instance.timeDidAdvance(to: Guarded.start + .seconds(3))
+        let directives = node.instance.takeDirectives()
+        #expect(directives.first == .keepLog(except: [groups[1]]))
+        guard case .save(let marks)? = directives.last else {
+            Issue.record("nothing is saved: \(directives)")
+            return
+        }
+        #expect(marks.log == 5 && marks.verdict == nil && !node.instance.takesPart)
+        node.instance.didSave()
+        #expect(node.hear(3, Guarded.report(remembered(log: 4, 101))) == [.takePart])
+    }
+
+    @Test("lets a founder wait for a call, unless it learns of a life", arguments: [true, false])
+    func founder(learns: Bool) {
+        var node = Guarded(frame: nil, peers: []) { $0.wouldFound = true }
+        #expect(node.instance.phase == .asking(until: Guarded.start + RollbackGuard.answerTimeout))
+        if learns {
+            node.instance.follow(id, at: Guarded.start)
+        } else {
+            node.instance.awaitRoster()
+        }
+        #expect((node.instance.phase == .numbering) == learns)
+        node.instance.timeDidAdvance(to: Guarded.start + .seconds(5))
+        #expect((node.instance.phase == .numbering) == learns)
+    }
+
+    @Test("restarts a node that has founded a second cluster once that is saved")
+    func secondCluster() {
+        var node = Guarded(frame: 5, peers: [])
+        _ = node.instance.takeDirectives()
+        node.instance.standAside()
+        #expect(node.instance.takeDirectives() == [.save(LogMarks(log: 1, isLeft: true))])
+        node.instance.didSave()
+        #expect(node.instance.takeDirectives() == [.restart])
     }
 }
