@@ -31,7 +31,9 @@ extension RollbackGuard {
         _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
         at now: Instant
     ) {
-        let isUsed = recovery.hasActed || point.marks != nil && !recovery.isNew
+        // A verdict beside a log without votes or entries is about the log that was left before.
+        let isNumbered = point.marks != nil && point.marks?.verdict == nil && !recovery.isNew
+        let isUsed = recovery.hasActed || isNumbered
         var start = Circumstances()
         start.clusterID = point.clusterID
         start.groups = recovery.groups.filter(\.value.hasData).map(\.key)
