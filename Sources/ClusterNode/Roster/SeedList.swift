@@ -24,12 +24,19 @@ struct SeedList: Sendable {
     init(_ names: [String]) { seeds = names.map { ($0, [.notAsked]) } }
 
     var isEmpty: Bool { seeds.isEmpty }
-    var targets: [RosterKeeper.Target] { targets { $0 != .itself } }
-    var unasked: [RosterKeeper.Target] { targets { $0 == .notAsked } }
 
-    private func targets(where isWanted: (Reply) -> Bool) -> [RosterKeeper.Target] {
-        seeds.flatMap { seed in
-            seed.replies.indices.filter { isWanted(seed.replies[$0]) }.map { .seed(seed.name, $0) }
+    /// All addresses but this node's own. A name that has no other is dialled all the same, because
+    /// only a dial makes the shell look for new addresses.
+    var targets: [RosterKeeper.Target] {
+        seeds.flatMap { name, replies in
+            let others = replies.indices.filter { replies[$0] != .itself }
+            return (others.isEmpty ? [0] : others).map { RosterKeeper.Target.seed(name, $0) }
+        }
+    }
+
+    var unasked: [RosterKeeper.Target] {
+        seeds.flatMap { name, replies in
+            replies.indices.filter { replies[$0] == .notAsked }.map { .seed(name, $0) }
         }
     }
 
