@@ -28,16 +28,19 @@ struct ClusterReport {
         nodes = (responses.answered.map(\.value.node) + down).sorted { $0.node < $1.node }
         var survey = ClusterSurvey(time: SystemClock.now().wall, planned: endpoints.plannedGroups)
         survey.reports = responses.answered.map(\.value)
+        // The file may name few of the nodes, and groups that the cluster has never had.
+        if responses.status == .unreachable { survey.planned = [] }
         survey.silent = responses.failed.filter(\.failure.isUnreachable).map(\.node.id)
         survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
         self.survey = survey
         groups = survey.groups
         diagnosis = Diagnosis.problems(in: survey)
         redundancy = Redundancy(diagnosis)
-        places = endpoints.nodes.count == endpoints.allNodes.count ? endpoints.places : nil
+        let isWhole = endpoints.nodes.count == endpoints.allNodes.count && !survey.reports.isEmpty
+        places = isWhole ? endpoints.places : nil
     }
 
-    /// Nil if only one node was queried, which says too little.
+    /// Nil if only one node was queried, or none has answered.
     private var mustNotFail: [NeededDomain]? {
         places.map { StopCheck(survey, places: $0).mustNotFail }
     }

@@ -6,6 +6,9 @@ public struct Diagnosis {
     /// A longer list of names ends with a count.
     private static let namesMaximum = 6
 
+    /// A change that has advanced this recently is under way, and not even a pending problem.
+    private static let changeSecondsMinimum: UInt32 = 15
+
     private let survey: ClusterSurvey
     private let groups: [GroupSummary]
     private let nodes: [NodeStatus]
@@ -126,9 +129,9 @@ public struct Diagnosis {
 
     private func silent(_ node: NodeID) -> Problem {
         var found = problem(.nodeSilent, "\(node) does not answer", on: node)
-        let own = groups.filter { $0.voters.contains(node) }
+        let own = groups.filter { voters(of: $0).contains(node) }
         guard let weakest = own.min(by: { spareVoters($0) < spareVoters($1) }) else { return found }
-        let left = "\(answering(weakest)) of \(weakest.voters.count) voters"
+        let left = "\(answering(weakest)) of \(voters(of: weakest).count) voters"
         let weak = Self.names(own.filter { spareVoters($0) == spareVoters(weakest) }.map(\.group))
         found.means =
             switch spareVoters(weakest) {
@@ -206,7 +209,7 @@ public struct Diagnosis {
         return causes.map { cause, symptoms in
             let ids = Set(symptoms.compactMap(\.group)).sorted()
             var found = problem(
-                code, "\(Self.names(ids)): \(cause)", on: nil,
+                code, ids.isEmpty ? cause : "\(Self.names(ids)): \(cause)", on: nil,
                 seconds: symptoms.map(\.seconds).max())
             if symptoms.allSatisfy(\.isNotice) {
                 found.severity = ProblemCode.Severity.notice.rawValue
@@ -228,6 +231,9 @@ public struct Diagnosis {
         found.means = consequence(of: stopped)
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
+        }
+        if stopped.contains(where: { $0.kind == .coordination }) {
+            found.todo += " Recover g0 first, with `chatnode --recover-coordination`."
         }
         if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
@@ -294,7 +300,7 @@ public struct Diagnosis {
         where !shown.contains(where: { $0.node == symptom.node && $0.group == symptom.group }) {
             shown.append(symptom)
         }
-        return shown.map { symptom in
+        return shown.filter { $0.seconds >= Self.changeSecondsMinimum }.map { symptom in
             var found = problem(
                 .changeStuck, symptom.detail, on: symptom.node, seconds: symptom.seconds)
             let waits = seen(.changeStuck).contains { $0.group == symptom.group && $0.isCritical }
@@ -340,12 +346,18 @@ public struct Diagnosis {
     }
 
     private func answering(_ group: GroupSummary) -> Int {
-        group.voters.count { !survey.silent.contains($0) }
+        voters(of: group).count { !survey.silent.contains($0) }
+    }
+
+    /// The tables still know the voters of a group of which no replica answers.
+    private func voters(of group: GroupSummary) -> [NodeID] {
+        guard group.voters.isEmpty else { return group.voters }
+        return survey.groupsInTables?.first { $0.group == group.group }?.lastVoters ?? []
     }
 
     /// How many more voters the group may lose.
     private func spareVoters(_ group: GroupSummary) -> Int {
-        answering(group) - group.voters.count / 2 - 1
+        answering(group) - voters(of: group).count / 2 - 1
     }
 
     // MARK: Ages and sentences

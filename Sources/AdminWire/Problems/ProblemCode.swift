@@ -87,7 +87,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .badlyPlaced:
             "A group needs one node, host or zone, although other voters would not. Before format 4 it is a notice."
         case .singlePoint:
-            "A group needs one of several nodes, hosts or zones, and no other choice of voters would help."
+            "A group or the clients need one of several nodes, hosts or zones, and no other choice of voters would help."
         case .groupLeaderless: "A group has had no leader for 2 s."
         case .nodeFenced: "A node cannot confirm its registration."
         case .replicaDamaged:
@@ -114,7 +114,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."
         case .diskFullSoon:
-            "A disk is nearly full, or will be in 24 hours at the rate of the last hour."
+            "A disk is nearly full, or will be in 24 hours at the rate of the last hour. It is critical below two segments of the log."
         case .diskSlow: "Syncs of the log have taken over 20 ms on average for a minute."
         case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
         case .clockOff:
@@ -142,7 +142,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Nobody can use the chats or accounts of that group. It does not begin anew by itself."
         case .otherCluster:
             "That node gets no link and no data, so it does no harm. Clients that reach it see other data."
-        case .badlyPlaced, .singlePoint: "If it fails, these groups lose their majority."
+        case .badlyPlaced: "If it fails, these groups lose their majority."
+        case .singlePoint:
+            "If it fails, these groups lose their majority, or no node serves clients."
         case .groupLeaderless: "The group takes no writes and answers no reads."
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:

@@ -11,7 +11,7 @@ public struct Symptom: AdminShape {
     public var detail: String
     /// How long it has lasted. Unlike a time, this is right on a node with a wrong clock.
     public var seconds: UInt32 = 0
-    /// It is critical, although its code is only a warning: a certificate has ended.
+    /// It is critical, although its code is only a warning, as when a certificate has ended.
     public var isCritical = false
     /// It is only a notice, although its code is a warning: the cluster cannot mend it yet.
     public var isNotice = false

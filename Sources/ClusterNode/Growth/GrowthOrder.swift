@@ -120,6 +120,8 @@ enum GrowthOrder: Hashable, Sendable {
         }
         var row = RosterStatus(facts)[node] ?? RosterNode(node: node, state: .active)
         row.state = RosterNode.State(record.state)
+        // These were the duties of the drain that ends now.
+        if action == .undrain { row.waitsFor = [] }
         let (tables, path) = (facts.tables, RookeryPaths.record(of: node))
         guard record != before else {
             return Plan(

@@ -8,11 +8,17 @@ import Settings
 ///
 /// It judges only where the voters are. Other problems say that a voter is away or behind.
 struct PlacementReview {
-    /// For the groups that this node leads: at most one of each code for a group.
+    /// For the groups that this node leads: at most one of each code for a group. The leader of the
+    /// coordination group also speaks for the clients.
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
         let tables = node.tables
+        if node.replicas.isLeader(of: GroupNumbers.coordination),
+            let symptom = Self.gatewaySymptom(among: tables.nodes)
+        {
+            symptoms.append(symptom)
+        }
         for group in node.ledGroups where tables.assignments[group]?.successors.isEmpty == true {
             guard let configuration = node.replicas.raft(of: group)?.configuration else { continue }
             let voters = tables.nodes.filter { configuration.voterNodes.contains($0.id) }
@@ -43,8 +49,7 @@ struct PlacementReview {
                 + " must not fail"
         }
         if let kind = exposed.first(where: best.survivesAny) {
-            let needed = VoterSpread(voters).indispensable(kind)
-            let takers = able.filter { !PlacementNode($0).domains.contains(where: needed.contains) }
+            let takers = able.filter { Self.helps(PlacementNode($0), among: voters) }
             let obstacle = Self.obstacle(in: group, takers.map(\.id), on: node)
             var symptom = Symptom(
                 .badlyPlaced, group: group, detail: "\(verdict(kind)): \(obstacle)")
@@ -60,9 +65,30 @@ struct PlacementReview {
         }
     }
 
+    /// Whether the voters would be less crowded with this node in place of one of them.
+    private static func helps(_ node: PlacementNode, among voters: [PlacementNode]) -> Bool {
+        voters.contains { going in
+            VoterSpread(voters.filter { $0 != going } + [node]).crowding
+                < VoterSpread(voters).crowding
+        }
+    }
+
+    /// The smallest domain that has all nodes for clients, if the cluster has others of its kind.
+    private static func gatewaySymptom(among nodes: [NodeDescription]) -> Symptom? {
+        let places = nodes.filter { $0.roles.contains(.gateway) }.map { PlacementNode($0).domains }
+        let shared = places.first?.first { domain in
+            places.allSatisfy { $0.contains(domain) } && domainsCount(domain.kind, of: nodes) > 1
+        }
+        return shared.map {
+            Symptom(
+                .singlePoint,
+                detail: "\($0) must not fail: give the role gateway to a node outside of it")
+        }
+    }
+
     /// Why the controller has not mended the placement yet.
     ///
-    /// - Parameter takers: the nodes outside of the domain that must not fail.
+    /// - Parameter takers: the nodes that would help.
     private static func obstacle(
         in group: ReplicaGroupID, _ takers: [NodeID], on node: borrowing NodeInstance
     ) -> String {
@@ -72,7 +98,8 @@ struct PlacementReview {
         let assignment = node.tables.assignments[group]
         if assignment?.voters != node.tables.voters[group] { return "the voters are changing" }
         if assignment?.orderedEpoch != nil {
-            return "an operator has chosen the voters in the last ten minutes"
+            return "an operator has chosen the voters in the last ten minutes; wait, or move one"
+                + " with `clusterctl group move`"
         }
         if assignment?.voters.count ?? 0 > node.tables.wantedVotersCount(of: group) ?? .max {
             return "the controller is about to lower the number of voters"

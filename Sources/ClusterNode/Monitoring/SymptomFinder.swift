@@ -125,7 +125,11 @@ struct SymptomFinder {
         var seen: [Symptom] = []
         switch readings.spaceLevel {
         case .full: seen.append(own(.diskFull, shortage(log)))
-        case .low: seen.append(own(.diskFullSoon, shortage(log)))
+        case .low:
+            var symptom = own(.diskFullSoon, shortage(log))
+            // A disk that others have filled counts as full only when the log needs its next file.
+            symptom.isCritical = readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
+            seen.append(symptom)
         case .ample:
             if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {
                 let hours = Int(left / 3_600) + 1

@@ -83,6 +83,8 @@ struct StatusCommand: Command {
                 "the \(endpoints.roster == nil ? "configuration" : "cluster") has no node \(node.digits)"
             )
         }
+        // The roster, and so the answer, could be that of the wrong cluster.
+        try endpoints.requireOneCluster()
         let report = try ClusterReport(endpoints)
         let obstacles = StopCheck(report.survey, places: endpoints.places).obstacles(
             toStopping: node)
