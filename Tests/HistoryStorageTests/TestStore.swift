@@ -39,6 +39,7 @@ struct TestStore: ListedRunFiles {
     var entryBytes = 0
     var filler: UInt8 = 0
     private(set) var arrived: Seal?
+    private(set) var supplyReport: SupplyReport?
     /// What the silent replica was asked for.
     private(set) var ignoredRuns: Set<RunName> = []
     /// How often the store has asked and then waited.
@@ -161,6 +162,7 @@ struct TestStore: ListedRunFiles {
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)
                 case .arrived(_, let seal): arrived = seal
+                case .supply(let report): supplyReport = report
                 case .sealed, .outdated, .logChecked: break
                 }
             }

@@ -92,7 +92,9 @@ extension HistoryStore {
         guard let own = groups[group]?.runs else { return }
         let scope = scope(of: group)
         for run in runs where scope.includes(run.name) && !own.knows(run.name.last) {
-            for other in groups.keys { groups.update(other) { $0.runs.dropUnconfirmed(run.name) } }
+            for other in groups.keys where other != suppliedGroup {
+                groups.update(other) { $0.runs.dropUnconfirmed(run.name) }
+            }
         }
     }
 

@@ -35,6 +35,8 @@ public struct HistoryStore: Sendable {
         /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
         case wantLogCheck
         case logChecked([LogDamage])
+        /// The answer to a `SupplyOrder`.
+        case supply(SupplyReport)
         case observe(HistoryObservation)
     }
 
@@ -47,6 +49,7 @@ public struct HistoryStore: Sendable {
         case searching(Searching)
         case reading(Reading)
         case copying(Copying)
+        case supplying(Supplying)
         case scrubbing
     }
 
@@ -109,6 +112,7 @@ public struct HistoryStore: Sendable {
     private var leftovers: [FileName]?
     var merging: HistoryJob?
     var indexing: HistoryJob?
+    var supplying: HistoryJob?
     /// Whether a search has met a run without an index since all indexes were last complete.
     var isIndexMissed = false
     /// The size of each search index. Only used for look-ups.
@@ -225,7 +229,8 @@ public struct HistoryStore: Sendable {
 
     /// Removes the files of a group without a replica here, but for those that other groups list.
     public mutating func discard(_ group: ReplicaGroupID) {
-        guard leftovers == nil, let state = groups[group], !state.isOpen else { return }
+        guard leftovers == nil, let state = groups[group], !state.isOpen, group != suppliedGroup
+        else { return }
         groups[group] = nil
         remove(state.partial.map { [$0.file] } ?? [])
         release(state.runs.all)
@@ -355,6 +360,7 @@ public struct HistoryStore: Sendable {
         case .searching(let searching): continueSearching(job, searching, event, at: now)
         case .reading(let reading): continueReading(job, reading, event, at: now)
         case .copying(let copying): continueCopying(job, copying, event, at: now)
+        case .supplying(let supplying): continueSupplying(job, supplying, event)
         case .scrubbing: continueScrubbing(job, event, at: now)
         case nil: break
         }
@@ -428,6 +434,7 @@ public struct HistoryStore: Sendable {
         case .sealing(let sealing): sealing.output
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.download?.output
+        case .supplying(let supplying): supplying.output
         case .indexing, .partFetching, .searching, .reading, .copying, .scrubbing, nil: nil
         }
     }

@@ -1,0 +1,235 @@
+public import Base
+public import LogStorage
+
+/// What the store is told while an operator supplies the files of a group that has no replica.
+public enum SupplyOrder: Sendable {
+    /// Ends any other supply. The store asks for these files, except those that it has intact.
+    case begin(ReplicaGroupID, runs: [Run], parts: [AttachmentPart])
+    /// Exactly the bytes that the store has asked for.
+    case take(Bytes)
+    /// Removes the group's other runs, which a replica would take for its own.
+    case clear
+    /// The files stay like any others of the group.
+    case end
+}
+
+/// The answer to each `SupplyOrder` but `end`.
+public enum SupplyReport: Hashable, Sendable {
+    case wants(FileName, Range<Int>)
+    /// All files are durable.
+    case whole
+    case cleared
+    // The supply has ended with each of these.
+    case damaged(FileName, what: String)
+    case outOfSpace(FileName)
+    /// The group's files have changed meanwhile, for example through a replica that was created.
+    case disturbed
+}
+
+/// The files come one after the other. The group lists them as it does those that a start finds.
+///
+///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
+///          └─yes──▶ checked ──intact─────────────────────────────┘
+extension HistoryStore {
+    struct Supplying: Sendable {
+        enum Phase: Sendable {
+            /// A worker checks a file that was here before.
+            case trying
+            case receiving
+            case whole
+            case clearing
+        }
+
+        let group: ReplicaGroupID
+        let runs: [Run]
+        let parts: [AttachmentPart]
+        /// Of the file that has its turn. The runs come first.
+        var place = 0
+        var phase = Phase.trying
+        var output: RunOutput?
+
+        var run: Run? { place < runs.count ? runs[place] : nil }
+        var part: AttachmentPart? {
+            parts.indices.contains(place - runs.count) ? parts[place - runs.count] : nil
+        }
+    }
+
+    private static var suppliedBytesMaximum: Int { 1 << 20 }
+
+    /// The group whose files must stay although it has no replica.
+    var suppliedGroup: ReplicaGroupID? { supply?.state.group }
+
+    private var supply: (job: HistoryJob, state: Supplying)? {
+        guard let job = supplying, case .supplying(let state)? = jobs[job] else { return nil }
+        return (job, state)
+    }
+
+    /// `Directive.supply` follows.
+    public mutating func handle(_ order: SupplyOrder) {
+        switch order {
+        case .begin(let group, let runs, let parts):
+            endSupply()
+            let job = nextJob()
+            supplying = job
+            if groups[group] == nil { groups[group] = Group() }
+            beginFile(job, Supplying(group: group, runs: runs, parts: parts))
+        case .take(let bytes): if let (job, state) = supply { take(bytes, job, state) }
+        case .clear: if let (job, state) = supply { clear(job, state) }
+        case .end: endSupply()
+        }
+    }
+
+    mutating func continueSupplying(_ job: HistoryJob, _ state: Supplying, _ event: JobEvent) {
+        var state = state
+        switch (event, state.phase) {
+        case (.worked(.checked(let scanner)), _) where !scanner.isAtEnd:
+            work(job, .check(scanner), .sealing)
+        case (.worked(.checked), .trying), (.worked(.bytes), .trying): finishFile(job, state)
+        case (.worked(.damaged), .trying), (.worked(.unreadable), .trying): askForFile(job, state)
+        case (.worked(.checked), .receiving): write(Bytes(), isLast: true, job, &state)
+        case (.worked(.damaged(let damage)), .receiving):
+            failSupply(.damaged(damage.run.file, what: damage.what))
+        case (.written, .receiving) where state.output?.isNamed == false: wantMore(job, state)
+        case (.written, .receiving): finishFile(job, state)
+        case (.outOfSpace, .clearing): failSupply(.disturbed)
+        case (.written, .clearing):
+            guard isWhole(state) else { return failSupply(.disturbed) }
+            directives.append(.supply(.cleared))
+        case (.outOfSpace, .receiving):
+            guard let file = state.run?.name.file ?? state.part?.file else {
+                unreachable("\(state.group) is supplied with no file")
+            }
+            remove(state.part.map { [$0.unfinishedFile] } ?? [])
+            remove(state.output.take().map { [$0.file] } ?? [])
+            jobs[job] = .supplying(state)
+            failSupply(.outOfSpace(file))
+        default: unreachable("\(state.group) is supplied, and got \(event) while \(state.phase)")
+        }
+    }
+
+    // MARK: One file
+
+    private mutating func beginFile(_ job: HistoryJob, _ state: Supplying) {
+        var state = state
+        (state.phase, state.output) = (.trying, nil)
+        jobs[job] = .supplying(state)
+        if let run = state.run {
+            guard groups.values.contains(where: { $0.runs.all.contains(run) }) else {
+                return askForFile(job, state)
+            }
+            // Its other readers may let it go during the check.
+            list(state)
+            work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .sealing)
+        } else if let part = state.part {
+            guard groups.values.contains(where: { $0.parts.has(part) }) else {
+                return askForFile(job, state)
+            }
+            list(state)
+            work(job, .readPart(part), .sealing)
+        } else {
+            state.phase = .whole
+            jobs[job] = .supplying(state)
+            directives.append(.supply(.whole))
+        }
+    }
+
+    private mutating func askForFile(_ job: HistoryJob, _ state: Supplying) {
+        var state = state
+        (state.phase, state.output) = (.receiving, state.run.map { RunOutput($0.name, by: job) })
+        if let run = state.run {
+            guard run.bytes < space.freeBytes else { return failSupply(.outOfSpace(run.name.file)) }
+            wantMore(job, state)
+        } else if let part = state.part {
+            guard part.range.count < space.freeBytes else {
+                return failSupply(.outOfSpace(part.file))
+            }
+            jobs[job] = .supplying(state)
+            directives.append(.supply(.wants(part.file, 0..<part.range.count)))
+        }
+    }
+
+    /// All bytes of the run so far are written.
+    private mutating func wantMore(_ job: HistoryJob, _ state: Supplying) {
+        guard let run = state.run, let output = state.output else { unreachable("more of no run") }
+        jobs[job] = .supplying(state)
+        guard output.bytes < run.bytes else {
+            let file = RunFile(run, in: output.file, cluster: cluster)
+            return work(job, .check(RunScanner(file)), .sealing)
+        }
+        let end = min(run.bytes, output.bytes + Self.suppliedBytesMaximum)
+        directives.append(.supply(.wants(run.name.file, output.bytes..<end)))
+    }
+
+    private mutating func take(_ bytes: Bytes, _ job: HistoryJob, _ state: Supplying) {
+        var state = state
+        guard let part = state.part else { return write(bytes, isLast: false, job, &state) }
+        guard part.matches(bytes) else {
+            return failSupply(.damaged(part.file, what: "its hash is wrong"))
+        }
+        directives.append(.disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
+    }
+
+    private mutating func write(
+        _ piece: Bytes, isLast: Bool, _ job: HistoryJob, _ state: inout Supplying
+    ) {
+        guard var output = state.output else { unreachable("a piece of no run") }
+        write(piece, isLast: isLast, to: &output, by: job)
+        state.output = output
+        jobs[job] = .supplying(state)
+    }
+
+    private mutating func finishFile(_ job: HistoryJob, _ state: Supplying) {
+        var state = state
+        list(state)
+        state.place += 1
+        beginFile(job, state)
+    }
+
+    private mutating func list(_ state: Supplying) {
+        groups.update(state.group) { group in
+            if let run = state.run { group.runs.add(run, isConfirmed: false) }
+            if let part = state.part { group.parts.add(part) }
+        }
+    }
+
+    // MARK: The end
+
+    /// A replica trusts every run up to its snapshot's seal. Those of the lost history may have
+    /// the same seals, so they must be gone for good before the log has the replica.
+    private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
+        var state = state
+        guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }
+        let supplied = Set(state.runs)
+        let others = group.runs.all.filter { !supplied.contains($0) }
+        for run in others { group.runs.dropUnconfirmed(run.name) }
+        let partial = group.partial.take()
+        groups[state.group] = group
+        remove(partial.map { [$0.file] } ?? [])
+        release(others)
+        state.phase = .clearing
+        jobs[job] = .supplying(state)
+        directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
+    }
+
+    private func isWhole(_ state: Supplying) -> Bool {
+        guard let group = groups[state.group], !group.isOpen else { return false }
+        return Set(group.runs.all).isSuperset(of: state.runs)
+            && state.parts.allSatisfy(group.parts.has)
+    }
+
+    private mutating func failSupply(_ report: SupplyReport) {
+        endSupply()
+        directives.append(.supply(report))
+    }
+
+    private mutating func endSupply() {
+        guard let (job, state) = supply else { return }
+        if let output = state.output {
+            // A file that is getting its name would otherwise stay without anybody listing it.
+            if output.isNamed { list(state) }
+            remove([output.file])
+        }
+        end(job)
+        supplying = nil
+    }
+}
