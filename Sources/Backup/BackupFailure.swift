@@ -9,6 +9,9 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case otherCluster(found: String, expected: String)
     /// The group does not continue the history that the backup has of it.
     case otherHistory(ReplicaGroupID)
+    /// The backup has an ancestor of the group instead.
+    case beforeSplit(ReplicaGroupID)
+    case lacksGroup(ReplicaGroupID)
 
     public var description: String {
         switch self {
@@ -22,6 +25,11 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
         case .otherHistory(let group):
             "the backup has another or a longer history of \(group) than the cluster: keep it,"
                 + " and use another folder"
+        case .beforeSplit(let group):
+            "the backup is from before the split that began \(group), so it needs a whole restore:"
+                + " see \"clusterctl restore --help\""
+        case .lacksGroup(let group):
+            "the backup has no \(group) with the partitions that this cluster gives it"
         }
     }
 }

@@ -22,7 +22,7 @@ public struct BackupManifest: Hashable, Sendable {
         public var runs: [Run] = []
         public internal(set) var parts: [AttachmentPart] = []
         /// The one that `index` is of.
-        var timeline = TimelineID.unnamed
+        public internal(set) var timeline = TimelineID.unnamed
         /// Of accounts for a membership group, else of chats.
         public internal(set) var partitions: PartitionRange = 0..<0
         /// Nil for a group with which the cluster began.
@@ -122,6 +122,24 @@ public struct BackupManifest: Hashable, Sendable {
     public var bytes: Int {
         let sizes: [Int] = groups.map(\.stateBytes) + runs.map(\.bytes)
         return (sizes + parts.map(\.range.count)).reduce(0, &+)
+    }
+
+    /// The saved state of a group that has lost every replica.
+    ///
+    /// - Parameter partitions: those that the cluster gives it; nil if it does not say them.
+    public func group(
+        _ id: ReplicaGroupID, with partitions: PartitionRange?
+    ) throws(BackupFailure) -> Group {
+        guard let group = groups.first(where: { $0.id == id }) else {
+            let isOlder =
+                GroupNumbers.isSuccessor(id)
+                && (GroupNumbers.storesAccounts(id) ? membershipGroups : messageGroups).contains {
+                    $0.id < id && $0.partitions.covers(partitions ?? $0.partitions)
+                }
+            throw isOlder ? .beforeSplit(id) : .lacksGroup(id)
+        }
+        guard group.partitions == partitions ?? group.partitions else { throw .lacksGroup(id) }
+        return group
     }
 
     /// Runs name their cluster.

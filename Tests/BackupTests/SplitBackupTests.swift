@@ -99,6 +99,21 @@ struct SplitBackupTests {
         #expect(manifest.runs == [cluster.run()])
     }
 
+    @Test("a lost group comes only from a backup that has this very group")
+    mutating func oneGroup() throws {
+        let (lower, other) = (Split.halves[0], ReplicaGroupID(101))
+        let before = try cluster.backUp([Split.parent], at: 50)
+        let after = try cluster.backUp(Split.halves, at: 70)
+        #expect(try after.group(lower.group, with: lower.partitions).runs == [cluster.run()])
+        #expect(throws: BackupFailure.beforeSplit(lower.group)) {
+            try before.group(lower.group, with: lower.partitions)
+        }
+        #expect(throws: BackupFailure.lacksGroup(other)) { try before.group(other, with: 0..<512) }
+        #expect(throws: BackupFailure.lacksGroup(lower.group)) {
+            try after.group(lower.group, with: 0..<256)
+        }
+    }
+
     @Test("a successor's run is its ancestor's, and has its partitions")
     mutating func runs() throws {
         let (whole, lower) = (cluster.run(), cluster.run(0..<512))
