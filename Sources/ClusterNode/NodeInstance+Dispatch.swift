@@ -47,6 +47,8 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if backup.hasDirectives {
                 carryOutBackup(at: moment, into: &directives)
+            } else if rebuilder.hasDirectives {
+                carryOutRebuilder(at: moment, into: &directives)
             } else if admin.hasWork {
                 serveAdmins(at: moment, into: &directives)
             } else if !observations.isEmpty {
@@ -133,6 +135,8 @@ extension NodeInstance {
             guard replicas.replicaID(of: parent) == replica, !replicas.knows(image.material.group)
             else { return }
             storage.begin(image, as: replica)
+        case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
+            rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
@@ -143,7 +147,8 @@ extension NodeInstance {
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _):
+            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _),
+            (.rebuild, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }

@@ -14,6 +14,7 @@ struct PendingWork: Sendable {
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
         /// The parent and its replica.
         case successor(of: ReplicaGroupID, ReplicaID)
+        case rebuild(UInt64)
         case release
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.

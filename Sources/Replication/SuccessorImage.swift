@@ -1,12 +1,14 @@
-import Base
+public import Base
 import Raft
 
-/// All that a replica of a successor begins with.
+/// All that a replica of a successor begins with, or that of a rebuilt group.
 public struct SuccessorImage: Sendable {
     /// Its first snapshot. It is the same on all voters.
     public let material: SnapshotMaterial
     /// The state in that snapshot, for `ReplicaRecovery`.
     public let restored: any Sendable
+    /// The replica's first term.
+    public let term: Term
 }
 
 /// Makes a `SuccessorImage` on a worker. Nobody serves its partitions meanwhile.
@@ -27,6 +29,6 @@ struct SuccessorMaking<Machine: ReplicatedMachine>: MachineRestoration {
             material: SnapshotMaterial(
                 group: share.group, position: position, origin: .own,
                 configuration: configuration, body: writer.take()),
-            restored: StoredRestoration<Machine>.Outcome.success(machine))
+            restored: StoredRestoration<Machine>.Outcome.success(machine), term: position.term)
     }
 }

@@ -197,7 +197,7 @@ public struct AuditQuery: AdminInput {
 }
 
 extension AdminParts {
-    fileprivate func value(of name: String) -> String? {
+    func value(of name: String) -> String? {
         query.split(separator: "&").first { $0.hasPrefix(name + "=") }
             .map { String($0.dropFirst(name.count + 1)) }
     }

@@ -27,6 +27,14 @@ public enum AdminRoutes {
     /// Transfers the leadership or changes the configuration. Only the group's leader can do this.
     public static let changeGroup = AdminRoute<ChangeOf<ReplicaGroupID, GroupChange>, GroupChanged>(
         .post, "/admin/v1/groups/*/change")
+    /// Gives a group that has lost every replica a first one on this node.
+    public static let rebuildGroup = AdminRoute<
+        ChangeOf<ReplicaGroupID, RebuildRequest>, RebuildProgress
+    >(.post, "/admin/v1/groups/*/rebuild")
+    public static let rebuildPiece = AdminRoute<RebuildPiece, RebuildProgress>(
+        .post, "/admin/v1/rebuild/piece")
+    public static let backupOrigin = AdminRoute<BackupTimelines, BackupOrigin>(
+        .post, "/admin/v1/rebuild/origin")
     public static let shards = Read<[ShardStatus]>(.get, "/admin/v1/shards")
     /// The ring that the node last read.
     public static let ring = AdminRoute<RingQuery, RingStatus>(.get, "/admin/v1/ring")

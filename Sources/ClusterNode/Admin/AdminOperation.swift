@@ -63,6 +63,7 @@ enum AdminDirective: Sendable {
     case changeSetting(SettingsStatus.Setting)
     case finishUpgrade(UpgradeOrder)
     case backup(BackupRequest)
+    case rebuild(GroupRebuilder.Request)
     case testPush(PushTest)
 
     /// Refuses for any response but the expected one.
@@ -103,7 +104,7 @@ extension AdminOperation {
 /// The table of all operations.
 package enum AdminOperations {
     private static let all: [any AdminOperation.Type] =
-        monitoring + cluster + growth + storage + users + apps
+        monitoring + cluster + growth + storage + users + apps + rebuilds
 
     package static var paths: [AdminPath] { all.map { $0.path } }
 

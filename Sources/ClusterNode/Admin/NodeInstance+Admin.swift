@@ -92,6 +92,8 @@ extension NodeInstance {
                 carryOutOrder(
                     .finishUpgrade(order, status, tables: tables, for: connection), at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
+            case .rebuild(let request):
+                rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)
             case .testPush(let test): admin.pushTests.begin(test, for: connection)
             }
         }

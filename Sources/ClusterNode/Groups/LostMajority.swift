@@ -90,6 +90,13 @@ enum LostMajority {
         if let leader = group.leader, registrations[leader] != nil {
             return GroupRefusal("has_quorum", "\(leader) leads \(group.id): nothing to recover")
         }
+        // Replicas of an earlier era elect nobody. The node that was to go on may have failed
+        // before it had a replica, or may be lost by now.
+        if raft.isSuperseded, let chosen = group.recovery?.node,
+            registrations[chosen] == nil || change.nodesWithout.contains(chosen)
+        {
+            return nil
+        }
         // A replica may vote unless its node is gone or has said that it does not have it.
         func isPresent(_ member: RaftMember) -> Bool {
             member == raft.identity.member

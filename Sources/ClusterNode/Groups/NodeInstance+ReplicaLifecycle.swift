@@ -63,7 +63,7 @@ extension NodeInstance {
         reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
-    /// The log has the replica of a successor, and names its first snapshot.
+    /// The log has the replica of a successor or a rebuilt group, and names its first snapshot.
     mutating func addSuccessor(_ image: SuccessorImage, as replica: ReplicaID, at moment: Moment) {
         let group = image.material.group
         if isPlanted(.successorBegunTwice) { _ = replicas.remove(group) }
@@ -71,13 +71,41 @@ extension NodeInstance {
         do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
             unreachable("\(group) cannot read the state of its parent: \(error)")
         }
-        observations.append(.successorBegan(group, at: image.material.position.index))
+        let index = image.material.position.index
+        guard !rebuilder.takeReplica(replica, of: group) else {
+            observations.append(.groupRecovered(group, commit: index, last: index))
+            // Another operator may have ordered a later recovery meanwhile.
+            return reconcile([group], by: LostMajority.check, at: moment)
+        }
+        observations.append(.successorBegan(group, at: index))
         let campaigns = tables.preferredLeader(of: group) == plan.node
         drive(group, .succeeded(campaigns: campaigns), at: moment)
         if isPlanted(.parentRemovedAtOnce), let parent = tables.assignments[group]?.parent,
             replicas.end(of: parent)?.successors.allSatisfy({ replicas.knows($0.group) }) == true
         {
             drive(parent, .retired, at: moment)
+        }
+    }
+
+    mutating func carryOutRebuilder(at moment: Moment, into directives: inout [NodeDirective]) {
+        for directive in rebuilder.takeDirectives() {
+            switch directive {
+            case .make(let making, let rebuild):
+                startWork(.restore(making), for: .rebuild(rebuild), into: &directives)
+            case .supply(let order): history.handle(order)
+            case .removeEmptyReplica(let group):
+                guard replicas.raft(of: group)?.isPassive == true else { continue }
+                removeReplica(of: group, at: moment, into: &directives)
+            case .record(let image, let replica):
+                let group = image.material.group
+                guard storage.canBegin(group), !replicas.hasReplica(of: group) else {
+                    rebuilder.handle(.overtaken, at: moment.monotonic)
+                    continue
+                }
+                storage.begin(image, as: replica)
+            case .release(let state): startWork(.release(state), for: .release, into: &directives)
+            case .answer(let answer, let connection): admin.respond(answer, to: connection)
+            }
         }
     }
 

@@ -46,7 +46,7 @@ struct ReplicaBlueprint: Sendable {
         self.seed = seed
     }
 
-    /// The replica of a successor. It has the id of the parent's replica.
+    /// The replica of a successor, with the id of the parent's replica, or of a rebuilt group.
     init(_ group: GroupPlan, _ image: SuccessorImage, as replica: ReplicaID, seed: UInt64) {
         let material = image.material
         self.group = group
@@ -54,7 +54,7 @@ struct ReplicaBlueprint: Sendable {
         initialVoters = []
         recovery = ReplicaRecovery(
             raft: RaftRecovery(
-                hardState: HardState(term: material.position.term, vote: nil),
+                hardState: HardState(term: image.term, vote: nil),
                 snapshot: material.position, configuration: material.configuration, entries: []),
             snapshotBody: material.body, restored: image.restored)
         self.seed = seed

@@ -192,12 +192,18 @@ package struct NodeStorage: Sendable {
         _ first: SnapshotMaterial, as replica: ReplicaID, in file: FileName
     ) {
         let (group, position) = (first.group, first.position)
+        let term = successors[group]?.image.term ?? position.term
         lastRecord = log.append(together: [
-            .replicaCreated(group, replica), .hardState(group, term: position.term, vote: nil),
+            .replicaCreated(group, replica), .hardState(group, term: term, vote: nil),
             .snapshotInstalled(group, index: position.index, term: position.term, file: file),
         ])
         snapshotFiles[group] = file
         continuations.append((lastRecord, .begin(group)))
+    }
+
+    /// Whether `begin` would take an image of the group now.
+    func canBegin(_ group: ReplicaGroupID) -> Bool {
+        !isCreating(group) && !saving.values.contains { $0.material.group == group }
     }
 
     private func isCreating(_ group: ReplicaGroupID) -> Bool {

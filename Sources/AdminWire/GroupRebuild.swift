@@ -1,0 +1,212 @@
+public import Base
+
+/// One step of giving a group without any replica a first one: the body of
+/// `POST /admin/v1/groups/<group>/rebuild`. All steps go to one node, and each may be repeated.
+public struct RebuildRequest: AdminShape {
+    public enum Step: Hashable, Sendable {
+        /// Ends any other rebuild on this node. Without a backup, the group begins empty.
+        case begin(SavedGroup?)
+        /// Asks how far the node is.
+        case poll
+        /// Orders the recovery. No step before it changes the cluster.
+        case finish
+    }
+
+    /// A random number, the same in all steps and pieces.
+    public var rebuild: UInt64
+    public var step: Step
+
+    public init(_ step: Step, of rebuild: UInt64) {
+        self.rebuild = rebuild
+        self.step = step
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("rebuild", digest: rebuild)
+        switch step {
+        case .begin(nil): json.member("step", "begin-empty")
+        case .begin(let saved?):
+            json.member("step", "begin")
+            json.member("backup", shape: saved)
+        case .poll: json.member("step", "poll")
+        case .finish: json.member("step", "finish")
+        }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "request")
+        rebuild = try fields.digest("rebuild")
+        switch try fields.text("step") {
+        case "begin-empty": step = .begin(nil)
+        case "begin": step = .begin(try fields.shape("backup") as SavedGroup)
+        case "poll": step = .poll
+        case "finish": step = .finish
+        default: throw .invalidField("step", expected: "one of begin, begin-empty, poll, finish")
+        }
+    }
+}
+
+/// What a backup's manifest says of one group. The state itself names the parts.
+public struct SavedGroup: AdminShape {
+    /// The node keeps the state in memory. It allocates only what has arrived.
+    public static let stateBytesMaximum = 64 << 30
+    /// Their list must fit one request.
+    public static let runsMaximum = 10_000
+
+    public var index: LogIndex
+    public var stateBytes: Int
+    public var runs: [BackupStatus.File]
+
+    public init(index: LogIndex, stateBytes: Int, runs: [BackupStatus.File]) {
+        self.index = index
+        self.stateBytes = stateBytes
+        self.runs = runs
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("index", numbered: index)
+        json.member("state_bytes", Int64(stateBytes))
+        json.member("runs", runs)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "backup")
+        index = LogIndex(UInt64(try fields.size("index")))
+        stateBytes = try fields.size("state_bytes")
+        runs = try fields.list("runs")
+        guard index > .zero else { throw .invalidField("index", expected: "at least 1") }
+        guard (1...Self.stateBytesMaximum).contains(stateBytes) else {
+            throw .invalidField("state_bytes", expected: "1 to \(Self.stateBytesMaximum)")
+        }
+        guard runs.count <= Self.runsMaximum, runs.allSatisfy({ $0.bytes > 0 }) else {
+            throw .invalidField("runs", expected: "at most \(Self.runsMaximum), and none empty")
+        }
+    }
+}
+
+/// Bytes that the node has asked for: `POST /admin/v1/rebuild/piece`. They are the body.
+public struct RebuildPiece: AdminInput {
+    public static let bytesMaximum = 1 << 20
+
+    public let rebuild: UInt64
+    /// The name of a run or a part; empty for the state.
+    public let file: String
+    public let offset: Int
+    public let bytes: Bytes
+
+    public init(_ bytes: Bytes, of file: String, at offset: Int, for rebuild: UInt64) {
+        self.rebuild = rebuild
+        self.file = file
+        self.offset = offset
+        self.bytes = bytes
+    }
+
+    public var parts: AdminParts {
+        let query = "rebuild=\(HexDigits.encode(rebuild))&offset=\(offset)"
+        return AdminParts(query: query + "&file=\(PercentText.encode(file))", body: bytes)
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let rebuild = parts.value(of: "rebuild").flatMap({ UInt64($0, radix: 16) }) else {
+            throw .invalidField("rebuild", expected: "hexadecimal digits")
+        }
+        guard let offset = parts.value(of: "offset").flatMap({ Int($0) }), offset >= 0 else {
+            throw .invalidField("offset", expected: "a number")
+        }
+        guard let file = PercentText.decode(parts.value(of: "file") ?? "") else {
+            throw .invalidField("file", expected: "a name")
+        }
+        guard (1...Self.bytesMaximum).contains(parts.body.count) else {
+            throw .invalidField("body", expected: "1 to \(Self.bytesMaximum) bytes")
+        }
+        self.init(parts.body, of: file, at: offset, for: rebuild)
+    }
+}
+
+/// The answer to each step and piece of a rebuild. It says what to send next.
+public enum RebuildProgress: AdminShape {
+    /// A piece with exactly these bytes. The name is empty for the state.
+    case wants(String, Range<Int>)
+    /// Poll.
+    case working
+    /// Finish.
+    case ready
+    /// The node has the replica.
+    case done
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        switch self {
+        case .wants(let file, let range):
+            json.member("stage", "wants")
+            json.member("file", file)
+            json.member("offset", Int64(range.lowerBound))
+            json.member("bytes", Int64(range.count))
+        case .working: json.member("stage", "working")
+        case .ready: json.member("stage", "ready")
+        case .done: json.member("stage", "done")
+        }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        switch try fields.text("stage") {
+        case "wants":
+            let (offset, count) = (try fields.size("offset"), try fields.size("bytes"))
+            guard (1...RebuildPiece.bytesMaximum).contains(count) else {
+                throw .invalidField("bytes", expected: "1 to \(RebuildPiece.bytesMaximum)")
+            }
+            self = .wants(try fields.text("file"), offset..<offset + count)
+        case "working": self = .working
+        case "ready": self = .ready
+        case "done": self = .done
+        default: throw .invalidField("stage", expected: "one of wants, working, ready, done")
+        }
+    }
+}
+
+/// The timelines of a backup's groups: the body of `POST /admin/v1/rebuild/origin`. They tell a
+/// backup of this cluster from that of another one with the same name.
+public struct BackupTimelines: AdminShape, AdminInput {
+    public var timelines: [TimelineID]
+
+    public init(_ timelines: [TimelineID]) { self.timelines = timelines }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("timelines", ids: timelines)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        timelines = try AdminFields(value, of: "request").idsIfAny("timelines")
+        let maximum = 2 * Int(Limits.partitionsCount)
+        guard timelines.count <= maximum else {
+            throw .invalidField("timelines", expected: "at most \(maximum)")
+        }
+    }
+}
+
+/// What one node's replicas say of `BackupTimelines`.
+public enum BackupOrigin: String, CaseIterable, AdminShape {
+    /// One of them has passed through one of these timelines.
+    case thisCluster = "this"
+    /// None has, although one of them remembers its whole past.
+    case otherCluster = "other"
+    case unknown
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("cluster", rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        self = try AdminFields(value, of: "answer").choice("cluster")
+    }
+}

@@ -1,0 +1,32 @@
+public import Base
+
+/// Why a group cannot go on from a backup or empty. Nodes and `clusterctl` say it alike.
+public enum LostGroup {
+    public static let adviceForCoordination =
+        "no backup has the coordination group. If a node has a replica of it, stop all nodes and"
+        + " start that one with chatnode --recover-coordination. Otherwise restore the whole"
+        + " cluster with clusterctl restore"
+    public static let adviceForFormat =
+        "--backup and --empty need format 4: finish the upgrade first: clusterctl upgrade finish"
+
+    /// Says which node still has data of the group; nil if none has.
+    ///
+    /// - Parameter relatives: its parent and its successors, while a split is under way. They have
+    ///   its data too.
+    public static func holder(
+        of group: ReplicaGroupID, or relatives: [ReplicaGroupID], among replicas: [GroupStatus]
+    ) -> String? {
+        let filled = replicas.filter { !$0.members.isEmpty }
+        if let leader = filled.first(where: { $0.group == group && $0.role == .leader }) {
+            return "\(leader.node) leads \(group): nothing to recover"
+        }
+        if let replica = filled.first(where: { $0.group == group }) {
+            return "\(replica.node) has data of \(group): go on from that, without --backup and"
+                + " --empty"
+        }
+        return filled.first { relatives.contains($0.group) }.map {
+            "\($0.node) has data of \($0.group), which has the partitions of \(group) in a split"
+                + " that is under way: recover \($0.group) instead"
+        }
+    }
+}

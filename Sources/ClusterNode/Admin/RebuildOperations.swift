@@ -1,0 +1,156 @@
+import AdminWire
+import Base
+import Controller
+import HistoryStorage
+import LogStorage
+import Placement
+import Raft
+import Settings
+
+extension AdminOperations {
+    /// The way on for a group that has lost every replica.
+    static let rebuilds: [any AdminOperation.Type] = [
+        RebuildGroup.self, TakeRebuildPiece.self, JudgeBackupOrigin.self,
+    ]
+}
+
+/// Decides whether the group may be rebuilt, and orders its recovery. `GroupRebuilder` does the
+/// rest. An upload takes time in which a node may return, so all nodes are asked before and after.
+struct RebuildGroup: AdminOperation, ResumedSteps {
+    static let route = AdminRoutes.rebuildGroup
+    private let group: ReplicaGroupID
+    private let request: RebuildRequest
+    /// Of the recovery that is on its way into the tree.
+    private var era = Era.first
+    var result: AwaitedResult?
+    private(set) var change: AuditedChange.Request?
+
+    init(input: ChangeOf<ReplicaGroupID, RebuildRequest>) {
+        (group, request) = (input.subject, input.body)
+    }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        switch request.step {
+        case .poll: return [.rebuild(.poll(request.rebuild))]
+        case .begin(let saved):
+            change = Self.change(of: group, on: node.plan.node, isFromBackup: saved != nil)
+            guard case .reports(let reports) = result else { return [.survey(self)] }
+            if let refusal = refusal(on: node, reports) { return [refusal] }
+            return [begin(with: saved, on: node, at: moment)]
+        case .finish: return finish(on: node)
+        }
+    }
+
+    private static func change(
+        of group: ReplicaGroupID, on node: NodeID, isFromBackup: Bool
+    ) -> AuditedChange.Request {
+        .group(group, action: isFromBackup ? "recover from a backup on" : "recover empty on", node)
+    }
+
+    private func begin(
+        with saved: SavedGroup?, on node: borrowing NodeInstance, at moment: Moment
+    ) -> AdminDirective {
+        guard let share = node.tables.share(of: group),
+            let rules = node.tables.wantedRules(node.plan, replicas: node.replicas)
+        else { return refuse(503, "not_ready", "this node has not read all tables yet") }
+        guard node.storage.level == .ample else {
+            return refuse(409, "disk_low", "the disk of \(node.plan.node) is low: make room there")
+        }
+        var runs: [Run] = []
+        for file in saved?.runs ?? [] {
+            guard let name = FileName(file.name).flatMap(RunName.init) else {
+                return refuse(400, "malformed", "\"\(LogLine.foreign(file.name))\" names no run")
+            }
+            runs.append(Run(name, bytes: file.bytes))
+        }
+        // The same request may come again, and its replica must then get another id.
+        var random = node.random.stream(
+            XXH64.hash(request.rebuild, seed: UInt64(bitPattern: moment.monotonic.nanoseconds)))
+        let plan = RebuildPlan(
+            rebuild: request.rebuild, share: share, saved: saved, runs: runs, rules: rules,
+            node: node.plan.node, replica: ReplicaBlueprint.newID(&random))
+        return .rebuild(.begin(plan))
+    }
+
+    private mutating func finish(on node: borrowing NodeInstance) -> [AdminDirective] {
+        if case .written(let error) = result {
+            guard let error else { return [.audit, .rebuild(.install(request.rebuild, era))] }
+            let message = "the recovery was not written into the coordination tree (\(error))"
+            return [refuse(503, "timeout", message)]
+        }
+        guard let saved = node.rebuilder.eraIfReady(request.rebuild, of: group) else {
+            return [.rebuild(.poll(request.rebuild))]
+        }
+        let own = node.plan.node
+        change = Self.change(of: group, on: own, isFromBackup: node.rebuilder.isFromBackup)
+        guard case .reports(let reports) = result else { return [.survey(self)] }
+        if let refusal = refusal(on: node, reports) { return [refusal] }
+        era = max(saved, node.tables.recoveries[group]?.era ?? .first).next(on: own)
+        let recovery = GroupRecovery(era: era, node: own).encoded()
+        return [.write([node.tables.writing(recovery, to: RookeryPaths.recovery(of: group))], self)]
+    }
+
+    /// Nil if the group may be rebuilt here.
+    private func refusal(
+        on node: borrowing NodeInstance, _ reports: [StatusReport]
+    ) -> AdminDirective? {
+        let (own, tables) = (node.plan.node, node.tables)
+        guard group != GroupNumbers.coordination else {
+            return refuse(409, "coordination_group", LostGroup.adviceForCoordination)
+        }
+        guard node.isReady, !node.isFenced, node.stopping == nil else {
+            let message = "\(own) is not registered: the coordination group needs its quorum first"
+            return refuse(409, "not_registered", message)
+        }
+        guard tables.format >= .fourth else {
+            return refuse(409, "old_format", LostGroup.adviceForFormat)
+        }
+        guard let assignment = tables.assignments[group] else {
+            return refuse(404, "not_found", "there is no group \(group)")
+        }
+        let relatives = assignment.successors + [assignment.parent].compactMap(\.self)
+        let holder = LostGroup.holder(of: group, or: relatives, among: reports.flatMap(\.groups))
+        return holder.map { refuse(409, "not_allowed", $0) }
+    }
+
+    private func refuse(_ status: Int, _ code: String, _ message: String) -> AdminDirective {
+        .refuse(status, AdminError(code: code, message: message))
+    }
+}
+
+struct TakeRebuildPiece: AdminOperation {
+    static let route = AdminRoutes.rebuildPiece
+    let input: RebuildPiece
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.rebuild(.take(input))]
+    }
+}
+
+/// Timelines are random, and a group remembers its own and those of its ancestors.
+struct JudgeBackupOrigin: AdminOperation {
+    static let route = AdminRoutes.backupOrigin
+    let input: BackupTimelines
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [respond(origin(by: node.replicas))]
+    }
+
+    private func origin(by replicas: ReplicaSet) -> BackupOrigin {
+        let named = input.timelines.filter { $0 != .unnamed }
+        var origin = BackupOrigin.unknown
+        for group in replicas.groups where group != GroupNumbers.coordination {
+            guard let timelines = replicas.loggedRules(of: group)?.timelines else { continue }
+            if named.contains(where: { timelines.contain(.zero, of: $0, at: .zero) }) {
+                return .thisCluster
+            }
+            // A group that was recovered may have begun empty, and so have forgotten its past.
+            let isWhole =
+                timelines.current?.era == .first && timelines.count <= Timelines.keptMaximum
+            if isWhole, !named.isEmpty, named.count == input.timelines.count {
+                origin = .otherCluster
+            }
+        }
+        return origin
+    }
+}

@@ -1,0 +1,59 @@
+import AdminWire
+import Base
+import HistoryStorage
+import LogStorage
+import Membership
+import Messages
+import Placement
+import Replication
+
+/// What the first replica of a lost group is made from.
+struct RebuildPlan: Sendable {
+    let rebuild: UInt64
+    let share: GroupShare
+    /// Nil if the group begins empty.
+    let saved: SavedGroup?
+    let runs: [Run]
+    let rules: MachineRules
+    let node: NodeID
+    let replica: ReplicaID
+
+    var group: ReplicaGroupID { share.group }
+
+    /// - Parameter state: the backup's, if there is one.
+    func making(from state: Bytes) -> any MachineRestoration {
+        guard GroupNumbers.storesAccounts(group) else {
+            return making(from: state, or: MessageMachine(group: group))
+        }
+        let first = MembershipMachine(group: GroupNumbers.membership)
+        return making(from: state, or: group == first.group ? first : first.successor(share))
+    }
+
+    private func making<Machine: ReplicatedMachine>(
+        from state: Bytes, or empty: Machine
+    ) -> any MachineRestoration {
+        RebuiltImageMaking<Machine>(
+            share, from: saved.map { .captured(state, at: $0.index) } ?? .empty(empty, newDescent),
+            under: rules, voter: (node, replica))
+    }
+
+    /// Only its descent tells a successor its partitions. An empty one inherits nothing, so it
+    /// names the one group that has neither runs nor partitions as its parent.
+    private var newDescent: Descent? {
+        guard GroupNumbers.isSuccessor(group) else { return nil }
+        let none = GroupShare(GroupNumbers.coordination, partitions: .allPartitions)
+        return Descent(of: share, from: [Ancestor(none, lastIndex: .zero, lastSeal: .none)])
+    }
+
+    /// Why the state and the runs are not those of the group; nil if they are.
+    func flaw(of image: RebuiltImage) -> String? {
+        guard (image.descent != nil) == GroupNumbers.isSuccessor(group) else {
+            return "\(RebuildFailure.otherGroup)"
+        }
+        let scope = RunScope(of: group, descent: image.descent)
+        guard runs.cover(through: image.seal, in: scope) else {
+            return "the runs are not those that the state of \(group) needs"
+        }
+        return nil
+    }
+}

@@ -1,0 +1,118 @@
+public import Base
+import Raft
+
+/// The first state of a group that has lost every replica, with one voter.
+public struct RebuiltImage: Sendable {
+    public typealias Outcome = Result<RebuiltImage, RebuildFailure>
+
+    fileprivate let image: SuccessorImage
+    /// That of the state's last timeline. The group must go on in a later one.
+    public let era: Era
+    public let seal: Seal
+    public let parts: [AttachmentPart]
+    public let descent: Descent?
+
+    /// The replica's first term is of the new era, so it can never lead in an old one. The snapshot
+    /// keeps a term of the first era, so the next timeline shares all of it.
+    public func image(in era: Era) -> SuccessorImage {
+        SuccessorImage(material: image.material, restored: image.restored, term: Term(firstOf: era))
+    }
+}
+
+/// Why a backup's state cannot be that of the group.
+public enum RebuildFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    case undecodable(DecodeFailure)
+    case otherGroup
+
+    public var description: String {
+        switch self {
+        case .undecodable(let failure): "cannot decode the state: \(failure)"
+        case .otherGroup: "the state is that of another group, or has other partitions"
+        }
+    }
+}
+
+/// Makes a `RebuiltImage.Outcome` on a worker.
+public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration {
+    public enum Source: Sendable {
+        /// The bytes of a `CapturedState`.
+        case captured(Bytes, at: LogIndex)
+        /// The state of this group before any command, and its descent if it is a successor.
+        case empty(Machine, Descent?)
+    }
+
+    private let share: GroupShare
+    private let source: Source
+    private let wanted: MachineRules
+    private let voter: (node: NodeID, replica: ReplicaID)
+
+    /// - Parameter wanted: the cluster's rules. They replace the limits of the backup.
+    public init(
+        _ share: GroupShare, from source: Source, under wanted: MachineRules,
+        voter: (node: NodeID, replica: ReplicaID)
+    ) {
+        self.share = share
+        self.source = source
+        self.wanted = wanted
+        self.voter = voter
+    }
+
+    public func restore() -> any Sendable {
+        do throws(RebuildFailure) {
+            return RebuiltImage.Outcome.success(try make())
+        } catch {
+            return RebuiltImage.Outcome.failure(error)
+        }
+    }
+
+    private func make() throws(RebuildFailure) -> RebuiltImage {
+        var rules = wanted
+        switch source {
+        case .empty(let machine, let descent):
+            rules.descent = descent
+            let state = StateImage(
+                time: WallTime(milliseconds: 0), rules: rules, machine: machine.snapshot.encode())
+            return try image(of: state, at: LogIndex(1))
+        case .captured(let bytes, let index):
+            var state: StateImage
+            do throws(DecodeFailure) {
+                state = try StateImage(captured: bytes)
+            } catch {
+                throw .undecodable(error)
+            }
+            guard state.rules.end == nil, state.rules.descent?.share ?? share == share,
+                state.rules.descent != nil
+                    || [0, rules.shardsCount].contains(state.rules.shardsCount)
+            else { throw .otherGroup }
+            (rules.timelines, rules.descent) = (state.rules.timelines, state.rules.descent)
+            state.rules = rules
+            return try image(of: state, at: index)
+        }
+    }
+
+    /// The replica gets the state from its bytes, as it will at each start.
+    private func image(
+        of state: StateImage, at index: LogIndex
+    ) throws(RebuildFailure) -> RebuiltImage {
+        var machine: Machine
+        do throws(DecodeFailure) {
+            machine = try Machine(group: share.group, restoring: state.machine)
+        } catch {
+            throw .undecodable(error)
+        }
+        machine.follow(state.rules)
+        var writer = ByteWriter()
+        for piece in state.body { writer.writeRaw(piece) }
+        let position = SnapshotPosition(index: index, term: Term(1))
+        let member = RaftMember(node: voter.node, replica: voter.replica)
+        let material = SnapshotMaterial(
+            group: share.group, position: position, origin: .own,
+            configuration: RaftConfiguration(voters: [member]), body: writer.take())
+        return RebuiltImage(
+            image: SuccessorImage(
+                material: material, restored: StoredRestoration<Machine>.Outcome.success(machine),
+                term: position.term),
+            era: state.rules.timelines.current?.era ?? .first, seal: machine.lastSeal,
+            parts: machine.sealedContents.parts, descent: state.rules.descent)
+    }
+}
