@@ -163,6 +163,17 @@ struct GroupCommandTests {
         #expect(errors == "n1 leads g100: nothing to recover\n")
     }
 
+    @Test(
+        "group recover takes one source for one group",
+        arguments: [
+            ["100", "--empty", "--backup", "b"], ["--all", "--empty"], ["100", "--on", "1"],
+            ["100", "--empty", "--from", "1"], ["100", "--backup", ""],
+        ])
+    func recoverHasOneSource(words: [String]) throws {
+        let cluster = try TestCluster([Scripts.answering(1)])
+        #expect(cluster.run(["group", "recover"] + words).status == .usage)
+    }
+
     @Test("group list shows each replica with its id, role and lag")
     func lists() throws {
         var leading = Scripts.replica(Scripts.messages, on: 1, leader: 1)

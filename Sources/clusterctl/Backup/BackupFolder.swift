@@ -79,22 +79,39 @@ struct BackupFolder {
     /// Reads every byte of the backup, and opens its states.
     func check(_ manifest: BackupManifest) throws(ControlFailure) -> GroupDifferences {
         try access {
-            let present = Set(try folder.contents())
-            if let file = manifest.files.first(where: { !present.contains($0.text) }) {
-                throw ControlFailure.bad("\(folder.path): the backup lacks the file \(file)")
-            }
+            try expect(manifest.files)
             var check = CutCheck(of: manifest.layout)
             for group in manifest.groups {
                 try check.open(group, state: try folder.read(group.stateFile.text))
             }
-            for run in manifest.runs {
-                guard let what = damage(of: run, in: run.name.file) else { continue }
-                throw BackupFailure.damaged(run.name.file, what: what)
-            }
-            if let part = manifest.parts.first(where: { $0.read(from: self) == nil }) {
-                throw BackupFailure.damaged(part.file, what: "its hash is wrong")
-            }
+            try self.check(manifest.runs, manifest.parts)
             return GroupDifferences(check)
+        }
+    }
+
+    /// The same for one group of the backup. The files of the others may be damaged.
+    func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure) {
+        try access {
+            try expect([group.stateFile] + group.runs.map(\.name.file) + group.parts.map(\.file))
+            var cut = CutCheck(of: manifest.layout)
+            try cut.open(group, state: try folder.read(group.stateFile.text))
+            try check(group.runs, group.parts)
+        }
+    }
+
+    private func expect(_ files: [FileName]) throws {
+        let present = Set(try folder.contents())
+        guard let file = files.first(where: { !present.contains($0.text) }) else { return }
+        throw ControlFailure.bad("\(folder.path): the backup lacks the file \(file)")
+    }
+
+    private func check(_ runs: [Run], _ parts: [AttachmentPart]) throws(BackupFailure) {
+        for run in runs {
+            guard let what = damage(of: run, in: run.name.file) else { continue }
+            throw .damaged(run.name.file, what: what)
+        }
+        if let part = parts.first(where: { $0.read(from: self) == nil }) {
+            throw .damaged(part.file, what: "its hash is wrong")
         }
     }
 

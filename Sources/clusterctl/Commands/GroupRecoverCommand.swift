@@ -7,13 +7,16 @@ import Placement
 struct GroupRecoverCommand: Command {
     static let description = CommandDescription(
         path: ["group", "recover"],
-        summary: "Brings back a group that lost its majority for good.",
+        summary: "Brings back a group that lost its majority or all replicas.",
         operands: [
             .init("GROUP", isOptional: true, help: "the group's number, such as 100 or g100")
         ],
         options: [
             .init("--all", help: "all groups without a leader"),
             .init("--from", "NODE", help: "the node with the replica (default: the newest log)"),
+            .init("--backup", "FOLDER", help: "no replica is left: go on from this backup"),
+            .init("--empty", help: "no replica is left: go on without the group's data"),
+            .init("--on", "NODE", help: "with these two, the node for the first replica"),
             .init("--accept-loss", help: "go on although entries may be missing"),
         ],
         details: """
@@ -26,13 +29,18 @@ struct GroupRecoverCommand: Command {
             From format 3 on, no id is given twice, clients read their chats again, and the groups
             repair their lists of members. Membership groups tell each other again what they have
             decided. In format 2 the command says what is left to you.
+            --backup and --empty need format 4, and are refused while a node that answers has data
+            of the group. The backup must be of this cluster, and from after the group's split.
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
-            is null without --accept-loss, and unprotected is a list of sentences.
+            is null without --accept-loss, and unprotected is a list of sentences. With --backup
+            or --empty also {source, backup_time}.
             """)
 
     private let group: ReplicaGroupID?
     private let source: NodeID?
     private let acceptsLoss: Bool
+    /// Nil if the group goes on from a replica.
+    private let lost: LostGroupRecovery?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let operand = arguments.operands.first
@@ -44,11 +52,13 @@ struct GroupRecoverCommand: Command {
         self.group = group
         source = try arguments.id("--from", "a node's number")
         acceptsLoss = arguments.has("--accept-loss")
+        lost = try LostGroupRecovery(of: group, arguments)
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
+        if let lost { return try lost.run(options, &console) }
         let endpoints = try options.endpoints()
         let responses = NodeResponses(
             try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: false)))
@@ -107,18 +117,28 @@ struct GroupRecoverCommand: Command {
                 ($0.lastTerm ?? $0.term, $0.last) < ($1.lastTerm ?? $1.term, $1.last)
             })
         else {
-            let place = source.map { "\($0)" } ?? "any node that answers"
-            throw .bad("no replica of \(summary.group) with data on \(place)")
+            let start = "no replica of \(summary.group) with data on"
+            if let source { throw .bad("\(start) \(source)") }
+            let advice =
+                summary.kind == .coordination
+                ? "" : ". If all its disks are lost, name it with --backup FOLDER or --empty"
+            throw .bad("\(start) any node that answers\(advice)")
         }
         let voters = replica.members.filter { $0.standing != .learner }
         let gone = voters.filter { voter in
             !summary.replicas.contains { $0.node == voter.node && $0.replica == voter.replica }
         }
         let answered = responses.answered.map(\.node.id)
+        // After an interrupted recovery, the node that was chosen then need not be a voter.
+        let without = answered.filter { node in
+            gone.contains { $0.node == node }
+                || !voters.contains { $0.node == node }
+                    && !summary.replicas.contains { $0.node == node && !$0.members.isEmpty }
+        }
         return PlannedRecovery(
             group: summary.group, source: replica.node,
             committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: replica.last,
-            gone: gone.map(\.node), nodesWithout: gone.map(\.node).filter(answered.contains))
+            gone: gone.map(\.node), nodesWithout: without)
     }
 
     private func carryOut(
@@ -164,7 +184,7 @@ private struct PlannedRecovery {
     let last: LogIndex
     /// Nodes whose voters are gone.
     let gone: [NodeID]
-    /// Those of them that answer.
+    /// Those of them that answer, and other nodes that answer and have neither vote nor data.
     let nodesWithout: [NodeID]
     var outcome: GroupChanged.Outcome?
     /// The one in force; nil if no node has said it.

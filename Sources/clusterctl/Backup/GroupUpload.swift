@@ -1,0 +1,94 @@
+import AdminWire
+import Backup
+import Base
+import Configuration
+import HistoryStorage
+import LogStorage
+import SystemIO
+
+/// Takes one node through the rebuild of a group, and sends it what it asks for.
+struct GroupUpload {
+    /// One group of a backup.
+    struct Source {
+        let folder: BackupFolder
+        let group: BackupManifest.Group
+        let time: WallTime
+    }
+
+    /// For the node to decode a state, check one run, or save the snapshot.
+    private static let workTimeout = Duration.seconds(600)
+
+    private let group: ReplicaGroupID
+    private let source: Source?
+    private let node: NodeConfiguration
+    private let endpoints: AdminEndpoints
+    private let rebuild = UInt64.random(in: 1...UInt64.max)
+    /// By the names under which the node asks. It gets no other file of this machine.
+    private var files: [String: FileName] = [:]
+
+    /// - Parameter source: nil if the group begins empty.
+    init(
+        _ group: ReplicaGroupID, from source: Source?, to node: NodeConfiguration,
+        _ endpoints: AdminEndpoints
+    ) {
+        (self.group, self.source, self.node, self.endpoints) = (group, source, node, endpoints)
+        guard let saved = source?.group else { return }
+        for file in saved.runs.map(\.name.file) + saved.parts.map(\.file) {
+            files[file.text] = file
+        }
+        files[""] = saved.stateFile
+    }
+
+    /// Returns when the node has the replica.
+    func run() throws(ControlFailure) {
+        var progress = try ask(.begin(source.map { Self.description(of: $0.group) }))
+        var deadline = SystemClock.instant() + Self.workTimeout
+        while true {
+            switch progress {
+            case .done: return
+            case .ready: progress = try ask(.finish)
+            case .wants(let name, let range):
+                let piece = RebuildPiece(
+                    try read(name, range), of: name, at: range.lowerBound, for: rebuild)
+                progress = try ask(AdminRoutes.rebuildPiece(piece))
+                deadline = SystemClock.instant() + Self.workTimeout
+            case .working:
+                guard SystemClock.instant() < deadline else {
+                    throw .bad("\(group): \(node.id) makes no progress: see clusterctl problems")
+                }
+                progress = try ask(.poll)
+            }
+        }
+    }
+
+    private static func description(of group: BackupManifest.Group) -> SavedGroup {
+        SavedGroup(
+            index: group.index, stateBytes: group.stateBytes,
+            runs: group.runs.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) })
+    }
+
+    private func read(_ name: String, _ range: Range<Int>) throws(ControlFailure) -> Bytes {
+        guard let folder = source?.folder, let file = files[name] else {
+            throw .bad("\(node.id) asks for \"\(Table.printable(name))\", which \(group) lacks")
+        }
+        return try folder.access {
+            try OpenFile(folder.folder.path(of: file.text), .read).read(range)
+        }
+    }
+
+    private func ask(_ step: RebuildRequest.Step) throws(ControlFailure) -> RebuildProgress {
+        try ask(AdminRoutes.rebuildGroup(group, RebuildRequest(step, of: rebuild)))
+    }
+
+    private func ask(_ call: AdminCall<RebuildProgress>) throws(ControlFailure) -> RebuildProgress {
+        guard let answer = try endpoints.ask(node, call) else {
+            throw .unreachable("\(node.id) was not asked")
+        }
+        do throws(AdminCallFailure) {
+            return try answer.shape()
+        } catch {
+            guard error.isUnreachable else { throw error.asControlFailure("\(group): ") }
+            throw .unreachable("\(group): \(node.id): \(error). It is safe to repeat the command")
+        }
+    }
+}

@@ -1,0 +1,181 @@
+import AdminWire
+import Backup
+import Base
+import Configuration
+import Placement
+import Settings
+
+/// `clusterctl group recover` with `--backup` or `--empty`.
+struct LostGroupRecovery {
+    private let group: ReplicaGroupID
+    /// Nil if the group begins empty.
+    private let path: String?
+    private let chosen: NodeID?
+    private let acceptsLoss: Bool
+
+    /// Nil without these options.
+    init?(of group: ReplicaGroupID?, _ arguments: CommandArguments) throws(ControlFailure) {
+        let (path, isEmpty) = (arguments.options["--backup"], arguments.has("--empty"))
+        guard path != nil || isEmpty else {
+            guard arguments.has("--on") else { return nil }
+            throw .usage("--on needs --backup or --empty; a replica is chosen with --from")
+        }
+        guard path == nil || !isEmpty else { throw .usage("use --backup or --empty, not both") }
+        guard path?.isEmpty != true else { throw .usage("FOLDER is empty") }
+        guard let group else { throw .usage("--backup and --empty take one group, not --all") }
+        guard !arguments.has("--from") else {
+            throw .usage("--from names a replica; the node for a new one is chosen with --on")
+        }
+        (self.group, self.path) = (group, path)
+        chosen = try arguments.id("--on", "a node's number")
+        acceptsLoss = arguments.has("--accept-loss")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        guard group != GroupNumbers.coordination else {
+            throw .bad("\(LostGroup.adviceForCoordination) (coordination_group)")
+        }
+        // Any node may have data of the group, whichever `--node` names.
+        let endpoints = try options.endpoints().widened
+        let responses = NodeResponses(
+            try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: false)))
+        ) { answer throws(AdminCallFailure) in try answer.list(of: GroupStatus.self) }
+        responses.writeErrors(to: &console)
+        guard responses.status == .good else { return responses.status }
+        let row = try lostGroup(in: endpoints.roster, responses)
+        let node = try target(for: row, among: responses.answered.map(\.node))
+        var plan = Plan(
+            group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
+        if let path { plan.source = try source(in: path, for: row, endpoints) }
+        if !options.printsJSON { console.write(plan.loss) }
+        if acceptsLoss {
+            try GroupUpload(group, from: plan.source, to: node, endpoints).run()
+            plan.outcome = .done
+        }
+        console.write(options.printsJSON ? plan.json : plan.text)
+        guard !acceptsLoss else { return .good }
+        console.writeError("nothing was changed: repeat it with --accept-loss to go on")
+        return .bad
+    }
+
+    /// The node checks all this again. Here it serves the plan.
+    private func lostGroup(
+        in roster: RosterStatus?, _ responses: NodeResponses<[GroupStatus]>
+    ) throws(ControlFailure) -> RosterGroup {
+        guard let roster, roster.isFenced || roster.format >= .fourth else {
+            throw .bad("\(LostGroup.adviceForFormat) (old_format)")
+        }
+        guard !roster.isFenced else {
+            throw .bad(
+                "no node is registered: the coordination group needs its quorum first"
+                    + " (not_registered)")
+        }
+        guard let row = roster.groups.first(where: { $0.group == group }) else {
+            throw .bad("there is no group \(group)")
+        }
+        let relatives = row.successors + [row.parent].compactMap(\.self)
+        let replicas = responses.answered.flatMap(\.value)
+        guard let holder = LostGroup.holder(of: group, or: relatives, among: replicas) else {
+            return row
+        }
+        throw .bad(holder)
+    }
+
+    /// An assigned voter keeps the replica, so it is the first choice.
+    private func target(
+        for row: RosterGroup, among answering: [NodeConfiguration]
+    ) throws(ControlFailure) -> NodeConfiguration {
+        let able = answering.filter { $0.roles.contains(.storage) && $0.id == chosen ?? $0.id }
+        guard let node = able.first(where: { row.assigned.contains($0.id) }) ?? able.first else {
+            throw .bad(
+                chosen.map { "\($0) does not answer, or lacks the role storage" }
+                    ?? "no node with the role storage answers")
+        }
+        return node
+    }
+
+    private func source(
+        in path: String, for row: RosterGroup, _ endpoints: AdminEndpoints
+    ) throws(ControlFailure) -> GroupUpload.Source {
+        let (folder, manifest) = try BackupFolder.open(path)
+        try folder.access { try manifest.expect(cluster: endpoints.configuration.cluster) }
+        let timelines = BackupTimelines(manifest.groups.map(\.timeline))
+        let origins = NodeResponses(try endpoints.askAll(AdminRoutes.backupOrigin(timelines))) {
+            answer throws(AdminCallFailure) in try answer.shape(BackupOrigin.self)
+        }.answered.map(\.value)
+        guard origins.contains(.thisCluster) || !origins.contains(.otherCluster) else {
+            throw .bad(
+                "\(path): the backup is of another cluster with the same name: the groups that are"
+                    + " left have never had its history")
+        }
+        let saved = try folder.access { try manifest.group(group, with: row.partitions) }
+        try folder.check(saved, of: manifest)
+        return GroupUpload.Source(folder: folder, group: saved, time: manifest.time)
+    }
+}
+
+/// Where the group goes on, from what, and what that loses.
+private struct Plan {
+    let group: RosterGroup
+    let node: NodeID
+    /// The nodes that did not answer.
+    let silent: [NodeID]
+    var source: GroupUpload.Source?
+    var outcome: GroupChanged.Outcome?
+
+    private var isMembership: Bool { GroupNumbers.storesAccounts(group.group) }
+
+    /// Printed before anything changes.
+    var loss: String {
+        let id = group.group
+        let what =
+            if let source {
+                "lost is all that \(id) has stored since the backup of \(source.time.iso8601)"
+            } else if isMembership {
+                "the accounts and chats of \(id) are gone: their users must register again, and"
+                    + " nobody can read these chats any more"
+            } else {
+                "the messages and attachments of \(id) are gone: its chats keep their members"
+            }
+        guard !silent.isEmpty else { return what + "\n" }
+        let nodes = silent.map { "\($0)" }.joined(separator: ", ")
+        return what + "\nno answer from \(nodes): a replica of \(id) there will be removed\n"
+    }
+
+    /// What the recovery leaves to the operator.
+    private var unprotected: [String] {
+        let erasures =
+            "what was erased since the backup is back: afterwards run"
+            + " \"clusterctl erasures apply\" with your last list"
+        let tokens =
+            "tokens and server keys that were revoked since the backup are valid again: afterwards"
+            + " run \"clusterctl token void\", and check \"clusterctl key list\""
+        let hooks = "event ids are used again: receivers of hooks must forget those they have seen"
+        guard source != nil else { return isMembership ? [] : [hooks] }
+        return [erasures, isMembership ? tokens : hooks]
+    }
+
+    var text: String {
+        let start = "\(group.group) \(outcome == nil ? "would go" : "goes") on"
+        let from = source.map { "from the backup at index \($0.group.index.digits)" } ?? "empty"
+        return "\(start) \(from), first on \(node)\n" + unprotected.map { "  \($0)\n" }.joined()
+    }
+
+    var json: String {
+        let index = JSONValue.integer(Int64(clamping: source?.group.index.rawValue ?? 0))
+        let missing = group.voters.isEmpty ? group.assigned : group.voters
+        let object: JSONObject = [
+            "group": .integer(Int64(group.group.rawValue)), "from": .integer(Int64(node.rawValue)),
+            "committed": index, "last": index,
+            "missing": .array(missing.map { .integer(Int64($0.rawValue)) }),
+            "outcome": outcome.map { .text($0.rawValue) } ?? .null,
+            "unprotected": .array(
+                (loss.split(separator: "\n").map(String.init) + unprotected).map { .text($0) }),
+            "source": .text(source == nil ? "empty" : "backup"),
+            "backup_time": source.map { .integer($0.time.milliseconds) } ?? .null,
+        ]
+        return JSONValue.array([.object(object)]).encoded().line
+    }
+}
