@@ -33,13 +33,17 @@ extension Rewind {
     }
 
     /// After a restore or a recovery.
-    mutating func check(after old: Memory) throws(Violation) {
-        people = [try logIn(old.people[0].name)]
+    ///
+    /// - Parameter hasOwner: false if the first person's account is lost, and with it all chats.
+    mutating func check(after old: Memory, hasOwner: Bool = true) throws(Violation) {
+        people = [hasOwner ? try logIn(old.people[0].name) : try register("new-owner")]
         var isAnyLost = false
-        for message in old.messages where !(try isThere(message)) { isAnyLost = true }
+        for message in old.messages where hasOwner {
+            if !(try isThere(message)) { isAnyLost = true }
+        }
         chats = []
         try live(steps: 30)
-        for new in others.map(\.session) {
+        for new in (hasOwner ? others : people).map(\.session) {
             let sessions = old.people.map(\.session)
             guard sessions.contains(where: { $0.user == new.user || $0.device == new.device })
             else { continue }
@@ -48,7 +52,7 @@ extension Rewind {
         if let chat = chats.first(where: old.chats.contains) {
             throw Violation("IdsAreGivenOnce", "\(chat) is given again")
         }
-        people += try checkTokens(of: old.people.dropFirst())
+        people += try checkTokens(of: old.people.dropFirst(hasOwner ? 1 : 0))
         if isAnyLost { try expectReset(of: old.cursor) }
         for chat in old.chats { try checkMembers(of: chat) }
         if cluster.plan.splitsAccounts { try checkAccounts(after: old) }

@@ -58,6 +58,8 @@ struct Rewind: Caller {
         case .beginAnew: try beginAnew()
         case .recoverCoordination: try recoverCoordination()
         }
+        // It comes last, so that it also meets groups that were restored or recovered before.
+        if random.chance(0.5) { try wipeGroup() }
     }
 
     /// People register, create chats, join and leave them, and write.
@@ -138,10 +140,10 @@ struct Rewind: Caller {
     }
 
     /// As `clusterctl group recover --all` does. The node may crash at any moment after the order.
-    private mutating func recoverAllGroups() throws(Violation) {
+    mutating func recoverAllGroups(except lost: ReplicaGroupID? = nil) throws(Violation) {
         var mayCrash = true
         for _ in 0..<20 {
-            let stopped = cluster.survey().groups.filter { $0.leader == nil }
+            let stopped = cluster.survey().groups.filter { $0.leader == nil && $0.group != lost }
             if stopped.isEmpty { return }
             for group in stopped {
                 let newest = group.replicas.max {

@@ -1,0 +1,172 @@
+import AdminWire
+import Backup
+import Base
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import HistoryStorage
+import LogStorage
+import Placement
+import Raft
+
+/// A group loses every replica, and goes on from a backup or empty. Besides the usual checks:
+///
+/// - *LostGroupsWait*: it has no leader before the operator's order, and that order is refused
+///   while a node has its data.
+/// - *AcceptedIsNeverLost*: all messages of the backup are there.
+extension Rewind {
+    mutating func wipeGroup() throws(Violation) {
+        // The loss before has taken some of the people and messages so far.
+        (people, chats, messages) = ([], [], [])
+        try live(steps: 12)
+        let group = random.chance(0.5) ? lostMembershipGroup() : lostMessageGroup
+        let backup = random.chance(0.6) ? try backUp() : nil
+        let source = backup == nil ? "empty" : "from a backup"
+        cluster.transcript.note(cluster.now, "wipeGroup: \(group) will go on \(source)")
+        let saved = backup == nil ? [] : messages
+        try live(steps: 12)
+        let lost = try remember()
+        let last = try loseMajority(of: group)
+        let refusal = attempt([(request(.begin(nil), group, 1), (last + 1) % cluster.nodes.count)])
+        if let status = refusal[0]?.status, status == 200 {
+            throw Violation("LostGroupsWait", "n\(last + 1) has \(group), which may begin anew")
+        }
+        stop([last])
+        // Otherwise the last replica returns after the recovery, and must be removed.
+        if random.chance(0.6) {
+            cluster.nodes[last].disk = VirtualDisk()
+            start(last, after: Nanoseconds.second)
+        }
+        pass(seconds: 12)
+        if let leader = cluster.nodes.indices.first(where: { cluster.leads($0, group) }) {
+            throw Violation("LostGroupsWait", "n\(leader + 1) leads \(group) without an order")
+        }
+        let began = cluster.now
+        try rebuild(group, from: backup)
+        try startAll()
+        try expectNoSession(from: began, "the recovery", of: group)
+        let hasOwner = backup != nil || membershipGroup(of: lost.people[0].user) != group
+        try check(after: lost, hasOwner: hasOwner)
+        for message in saved where !(try isThere(message)) {
+            throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")
+        }
+        guard let backup, !(try backUp().continues(backup)) else { return }
+        throw Violation("BackupsKeepTheirHistory", "the backup of \(group) is not continued")
+    }
+
+    /// Two disks go first, and the other groups get over that. So the coordination group keeps its
+    /// majority when the third one goes. Returns the node that has the last replica.
+    private mutating func loseMajority(of group: ReplicaGroupID) throws(Violation) -> Int {
+        try awaitGroups(except: nil)
+        let voters = random.shuffled(cluster.voters(of: group) ?? []).map(\.index)
+        stop(Array(voters.dropFirst()))
+        for node in voters.dropFirst() { cluster.nodes[node].disk = VirtualDisk() }
+        pass(seconds: 12)
+        try recoverAllGroups(except: group)
+        for node in voters.dropFirst() { start(node, after: 1) }
+        try awaitGroups(except: group)
+        return voters[0]
+    }
+
+    /// Waits until the groups have a leader, their assigned voters, and no other data anywhere.
+    private mutating func awaitGroups(except lost: ReplicaGroupID?) throws(Violation) {
+        for _ in 0..<240 {
+            pass(nanoseconds: 500 * Nanoseconds.millisecond)
+            let isWhole = cluster.survey().groups.allSatisfy { group in
+                let holders = group.replicas.filter { !$0.members.isEmpty }
+                let voters = holders.filter { replica in
+                    group.members.contains {
+                        $0.replica == replica.replica && $0.standing == .voter
+                    }
+                }
+                return group.group == lost
+                    || group.leader != nil && voters.count >= 3
+                        && voters.map(\.node) == group.voters.sorted()
+                        && (group.kind == .coordination || holders.count == voters.count)
+            }
+            if isWhole { return }
+        }
+        throw Violation("WorkCompletes", "groups do not become whole:" + cluster.unfinished)
+    }
+
+    /// As an operator who repeats the command until the group has a replica.
+    private mutating func rebuild(
+        _ group: ReplicaGroupID, from backup: SimulatedBackup?
+    ) throws(Violation) {
+        var outcome = "no attempt"
+        for attempt in 0..<12 {
+            let node = random.choice(of: cluster.nodes.indices.filter { cluster.nodes[$0].isUp })
+            let crashes = attempt < 2 && random.chance(0.4)
+            outcome = try upload(group, from: backup, to: node, crashes: crashes)
+            cluster.transcript.note(cluster.now, "rebuilding \(group) on n\(node + 1): \(outcome)")
+            pass(seconds: 5)
+            if cluster.nodes.indices.contains(where: { cluster.leads($0, group) }) { return }
+        }
+        throw Violation("WorkCompletes", "\(group) is not rebuilt: \(outcome)" + cluster.unfinished)
+    }
+
+    /// As `clusterctl group recover` does. Returns how that has ended.
+    ///
+    /// - Parameter crashes: the node loses its power at some step, or soon after the last one.
+    private mutating func upload(
+        _ group: ReplicaGroupID, from backup: SimulatedBackup?, to node: Int, crashes: Bool
+    ) throws(Violation) -> String {
+        let number = random.next()
+        var next = request(.begin(backup?.description(of: group)), group, number)
+        var isLast = false
+        for _ in 0..<10_000 {
+            if crashes, isLast || random.chance(0.05) {
+                _ = cluster.beginDirectCall(next.encoded(), isAdmin: true, to: node)
+                pass(nanoseconds: random.within(0...60_000 as ClosedRange<Int64>) * 1_000)
+                cluster.end(node, by: .powerLoss)
+                return "the node has crashed"
+            }
+            if random.chance(0.1) { _ = attempt([(next, node)]) }
+            guard let response = attempt([(next, node)])[0] else { return "no answer" }
+            guard response.status == 200 else { return response.body.text ?? "" }
+            switch try progress(in: response) {
+            case .done: return "done"
+            case .working: next = request(.poll, group, number)
+            case .ready: (next, isLast) = (request(.finish, group, number), true)
+            case .wants(let file, let range):
+                guard let bytes = backup?.bytes(of: file, in: group) else {
+                    throw Violation("BackupsOpen", "n\(node + 1) asks for \(file)")
+                }
+                let piece = RebuildPiece(
+                    bytes.slice(range), of: file, at: range.lowerBound, for: number)
+                next = Request(AdminRoutes.rebuildPiece(piece))
+            }
+        }
+        return "no end"
+    }
+
+    private func request(
+        _ step: RebuildRequest.Step, _ group: ReplicaGroupID, _ number: UInt64
+    ) -> Request {
+        Request(AdminRoutes.rebuildGroup(group, RebuildRequest(step, of: number)))
+    }
+
+    private func progress(in response: HTTPResponse) throws(Violation) -> RebuildProgress {
+        do throws(AdminFailure) {
+            return try RebuildProgress.decode(response.body)
+        } catch {
+            throw Violation("AnswersAreWellFormed", "\(response.body.text ?? ""): \(error)")
+        }
+    }
+}
+
+extension SimulatedBackup {
+    fileprivate func description(of id: ReplicaGroupID) -> SavedGroup? {
+        manifest.groups.first { $0.id == id }.map { group in
+            SavedGroup(
+                index: group.index, stateBytes: group.stateBytes,
+                runs: group.runs.map { .init(name: $0.name.description, bytes: $0.bytes) })
+        }
+    }
+
+    /// - Parameter file: empty for the state.
+    fileprivate func bytes(of file: String, in group: ReplicaGroupID) -> Bytes? {
+        guard file.isEmpty else { return FileName(file).flatMap { files[$0] } }
+        return manifest.groups.firstIndex { $0.id == group }.map { states[$0] }
+    }
+}
