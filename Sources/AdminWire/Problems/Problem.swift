@@ -21,6 +21,12 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
+    /// The disk will reject writes as soon as the log needs another file.
+    var isNearlyFullDisk: Bool {
+        code == ProblemCode.diskFullSoon.rawValue
+            && severity == ProblemCode.Severity.critical.rawValue
+    }
+
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("code", code)

@@ -20,7 +20,7 @@ public struct Redundancy {
             sentences(
                 .groupLost, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
                 .historyUnreadable, .secretsDiffer, .restartBlocked)
-            + diagnosis.filter(\.isEndedCertificate).map(\.what)
+            + diagnosis.filter { $0.isEndedCertificate || $0.isNearlyFullDisk }.map(\.what)
     }
 
     public var isComplete: Bool { exceptions.isEmpty && problems.isEmpty }

@@ -72,9 +72,8 @@ public struct StopCheck {
 
     /// While nobody writes, a voter is in step even if its disk takes nothing.
     private func diskTrouble(of voter: NodeID) -> String? {
-        found(.diskFull, .diskStalled, .diskFullSoon).first {
-            $0.node == voter && $0.severity == ProblemCode.Severity.critical.rawValue
-        }?.what
+        (found(.diskFull, .diskStalled) + problems.filter(\.isNearlyFullDisk))
+            .first { $0.node == voter }?.what
     }
 
     private func hasAllHistory(_ voter: NodeID, of group: ReplicaGroupID) -> Bool {

@@ -124,6 +124,16 @@ struct GroupFacts: Sendable {
         isOutgrown = tables.hasOutgrown(group)
     }
 
+    init(of group: ReplicaGroupID, on instance: borrowing NodeInstance) {
+        let node = Node(
+            instance.plan, tables: instance.tables, storage: instance.storage,
+            isReady: instance.isReady, isStopping: instance.stopping != nil,
+            isFenced: instance.isFenced)
+        self.init(
+            of: group, on: node, replicas: instance.replicas, tables: instance.tables,
+            routedLeader: instance.router.leader(of: group))
+    }
+
     var preferredLeader: NodeID? { plan?.preferredLeader }
     var isCoordinationGroup: Bool { id == node.coordinationGroup }
 }

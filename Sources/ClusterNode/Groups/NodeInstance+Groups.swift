@@ -48,14 +48,7 @@ extension NodeInstance {
 
     var ledGroups: [ReplicaGroupID] { replicas.ledGroups }
 
-    func facts(of group: ReplicaGroupID) -> GroupFacts {
-        let node = GroupFacts.Node(
-            plan, tables: tables, storage: storage, isReady: isReady, isStopping: stopping != nil,
-            isFenced: isFenced)
-        return GroupFacts(
-            of: group, on: node, replicas: replicas, tables: tables,
-            routedLeader: router.leader(of: group))
-    }
+    func facts(of group: ReplicaGroupID) -> GroupFacts { GroupFacts(of: group, on: self) }
 
     /// Carries out the decision about each group before it reads the facts of the next.
     mutating func reconcile(

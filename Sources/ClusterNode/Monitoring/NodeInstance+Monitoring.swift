@@ -20,16 +20,7 @@ extension NodeInstance {
         monitor.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
     }
 
-    var state: NodeStatus.State {
-        if stopping != nil { return .stopping }
-        let isWhole = isReady && acceptsClients && !replicas.hasStopped
-        return isWhole && reachesMembership ? .ready : .starting
-    }
-
-    /// Nobody can log in without a membership group. Any one group costs only what it stores.
-    private var reachesMembership: Bool {
-        replicas.reachesAccounts(in: tables, from: plan, router, peers)
-    }
+    var state: NodeStatus.State { NodeStatus.State(of: self) }
 
     public mutating func report(at moment: Moment) -> StatusReport {
         let readings = NodeReadings(of: self, at: moment)
@@ -85,20 +76,12 @@ extension NodeInstance {
             case .answer(let gathering):
                 let reports = gathering.survey.reports
                 if admin.resume(gathering.connection, with: .reports(reports)) { continue }
-                admin.respond(answer(to: gathering, at: moment), to: gathering.connection)
+                let answer = gathering.answer(on: self, at: moment)
+                admin.respond(answer, to: gathering.connection)
             case .refuse(let connection):
                 admin.respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), to: connection)
             case .observe(let observation): observations.append(observation)
             }
         }
-    }
-
-    private func answer(to gathering: Gathering, at moment: Moment) -> AdminAnswer {
-        let overview = Overview(gathering.survey, on: self)
-        if let answer = gathering.answer(with: overview) { return answer }
-        let groups = GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic)
-        return monitor.metrics(
-            NodeReadings(of: self, at: moment), groups: groups, overview: overview, plan: plan,
-            replicas: replicas, hooks: hooks)
     }
 }

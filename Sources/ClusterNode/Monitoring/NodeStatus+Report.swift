@@ -29,6 +29,23 @@ extension NodeStatus {
     }
 }
 
+extension NodeStatus.State {
+    /// Nobody can log in without a membership group. Any one group costs only what it stores.
+    init(of node: borrowing NodeInstance) {
+        guard node.stopping == nil else {
+            self = .stopping
+            return
+        }
+        guard node.isReady, node.acceptsClients, !node.replicas.hasStopped,
+            node.replicas.reachesAccounts(in: node.tables, from: node.plan, node.router, node.peers)
+        else {
+            self = .starting
+            return
+        }
+        self = .ready
+    }
+}
+
 extension NodeStatus.Disk {
     init(_ level: SpaceLevel) {
         switch level {

@@ -1,4 +1,5 @@
 import AdminWire
+import Base
 
 extension Overview {
     /// The reports of all nodes, with the tables of this one.
@@ -8,5 +9,18 @@ extension Overview {
             withRuns: false)
         let roster = RosterStatus(GrowthFacts(of: node, reports: survey.reports))
         self.init(survey: survey, ring: ring, roster: roster)
+    }
+}
+
+extension Gathering {
+    /// The answer from all that has come, or the page of metrics.
+    func answer(on node: borrowing NodeInstance, at moment: Moment) -> AdminAnswer {
+        let overview = Overview(survey, on: node)
+        if let answer = answer(with: overview) { return answer }
+        let groups = GroupStatus.list(
+            node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
+        return node.monitor.metrics(
+            NodeReadings(of: node, at: moment), groups: groups, overview: overview, plan: node.plan,
+            replicas: node.replicas, hooks: node.hooks)
     }
 }

@@ -31,6 +31,17 @@ package struct LogReport: Equatable, Sendable {
     }
 }
 
+extension LogReport {
+    init(of node: borrowing NodeInstance, to peer: NodeID, at moment: Moment) {
+        self = node.rollback.report(
+            to: peer, durableFrame: node.storage.durableFrame,
+            hasRecorded: node.storage.hasRecorded,
+            running: node.peers.runningProcesses(at: moment))
+        released = node.rollback.rolledBackPeers.released(
+            for: peer, replicas: node.replicas, tables: node.tables, at: moment.monotonic)
+    }
+}
+
 extension LogReport: ByteCodable {
     package func encode(into writer: inout ByteWriter) {
         writer.write(mark)

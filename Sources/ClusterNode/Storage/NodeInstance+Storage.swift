@@ -81,11 +81,7 @@ extension NodeInstance {
     }
 
     private mutating func reportLog(to node: NodeID, at moment: Moment) {
-        var report = rollback.report(
-            to: node, durableFrame: storage.durableFrame, hasRecorded: storage.hasRecorded,
-            running: peers.runningProcesses(at: moment))
-        report.released = rollback.rolledBackPeers.released(
-            for: node, replicas: replicas, tables: tables, at: moment.monotonic)
+        let report = LogReport(of: self, to: node, at: moment)
         sendSection(.logReport, report.encoded(), of: GroupNumbers.coordination, to: node)
     }
 
