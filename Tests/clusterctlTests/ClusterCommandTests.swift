@@ -176,6 +176,13 @@ struct ClusterCommandTests {
         #expect(cluster.run("status", "--may-stop", "9").status == .usage)
     }
 
+    @Test("--may-stop says no if no node answers")
+    func mayNotStopUnseen() throws {
+        let (status, output, _) = try TestCluster([nil, nil]).run("status", "--may-stop", "1")
+        #expect(status == .unreachable)
+        #expect(output.contains("must not be stopped"))
+    }
+
     @Test("--wait returns when the last node is ready")
     func waits() throws {
         var script = Scripts.answering(1)

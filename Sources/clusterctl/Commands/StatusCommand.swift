@@ -86,8 +86,11 @@ struct StatusCommand: Command {
         // The roster, and so the answer, could be that of the wrong cluster.
         try endpoints.requireOneCluster()
         let report = try ClusterReport(endpoints)
-        let obstacles = StopCheck(report.survey, places: endpoints.places).obstacles(
-            toStopping: node)
+        // Without any report there are no groups, and so nothing that would speak against it.
+        let obstacles: [String] =
+            report.responses.status == .unreachable
+            ? ["no node answers"]
+            : StopCheck(report.survey, places: endpoints.places).obstacles(toStopping: node)
         console.write(options.printsJSON ? Self.json(node, obstacles) : Self.text(node, obstacles))
         report.responses.writeErrors(to: &console)
         if report.responses.status == .unreachable { return .unreachable }
