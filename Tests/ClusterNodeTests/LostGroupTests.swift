@@ -32,13 +32,13 @@ struct LostGroupTests {
                 $0.replica.sealBytes = 1_000
                 $0.controller.balanceDelay = .seconds(3_600)
             }
-            for place in plans.indices {
-                plans[place].groups = plans[place].groups.map {
-                    $0.id == group
-                        ? GroupPlan(id: group, kind: $0.kind, shard: $0.shard, voters: [NodeID(4)])
-                        : $0
-                }
+            // The other group has one voter too, or the controller would give this one three.
+            let groups: [GroupPlan] = plans[0].groups.map { (plan: GroupPlan) -> GroupPlan in
+                guard plan.kind != .coordination else { return plan }
+                let voter: NodeID = plan.id == group ? NodeID(4) : NodeID(1)
+                return GroupPlan(id: plan.id, kind: plan.kind, shard: plan.shard, voters: [voter])
             }
+            for place in plans.indices { plans[place].groups = groups }
             (self.group, cluster) = (group, try Cluster(plans: plans))
             let isLed = cluster.waitForLeaders()
             try #require(isLed)

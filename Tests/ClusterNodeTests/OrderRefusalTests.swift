@@ -102,8 +102,10 @@ struct OrderRefusalTests {
         #expect(try give(Self.move, &cluster) == "change_running")
         #expect(try give(AdminRoutes.cancelMove(Self.group), &cluster) == "change_running")
         cluster.pass(.seconds(3))
+        #expect(try problems("change_stuck", &cluster).isEmpty)
+        cluster.pass(.seconds(17))
         #expect(try problems("change_stuck", &cluster).map(\.isPending) == [true])
-        cluster.pass(.seconds(62))
+        cluster.pass(.seconds(45))
         let stuck = try #require(try problems("change_stuck", &cluster).first)
         #expect(!stuck.isPending && stuck.severity == "critical")
         #expect(stuck.what.hasPrefix("the split of g100 is stuck"))
@@ -146,8 +148,10 @@ struct OrderRefusalTests {
         cluster.heldGroups = [Self.group]
         #expect(try give(Self.move, &cluster) == nil)
         cluster.pass(.seconds(3))
-        let stuck = try problems("change_stuck", &cluster)
-        #expect(stuck.map { $0.what.hasPrefix("the move of g100 is stuck") } == [true])
+        // The symptom is too young to be a problem.
+        let overview = try Overview.decode(try cluster.ask(AdminRoutes.overview(), at: 0).body)
+        let symptoms: [Symptom] = overview.survey.reports.flatMap { $0.health?.symptoms ?? [] }
+        #expect(symptoms.contains { $0.detail.hasPrefix("the move of g100 is stuck") })
         for outcome in isCancelled ? [GroupChanged.Outcome.done, .unchanged] : [] {
             let response = try cluster.ask(AdminRoutes.cancelMove(Self.group), at: 0)
             #expect(try MoveCancelled.decode(response.body).outcome == outcome)
