@@ -342,7 +342,7 @@ extension RollbackVerdict {
     var explanation: String {
         "takes no part, since \(witness) remembers more of its log than its disk has. It keeps the"
             + " log until each of its groups has a majority without it. If \(witness) is right and"
-            + " that majority is lost, recover g0 and then the others from \(witness). If \(witness) is wrong,"
-            + " stop it, and start this node with --keep-log \(number)"
+            + " that majority is lost, recover g0 and then the others from \(witness). If"
+            + " \(witness) is wrong, stop it, and start this node with --keep-log \(number)"
     }
 }

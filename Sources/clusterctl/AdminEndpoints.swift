@@ -119,8 +119,8 @@ struct AdminEndpoints {
             .sorted { $0.node.id < $1.node.id }
     }
 
-    /// Call it before a change, and before advice on one. It throws if the nodes' addresses lead to two clusters, since the
-    /// change could then reach the wrong one.
+    /// Call it before a change, and before advice on one. It throws if the nodes' addresses lead
+    /// to two clusters, since the change could then reach the wrong one.
     ///
     /// - Returns: a failure for each address at which another node of this cluster answers.
     @discardableResult func requireOneCluster() throws(ControlFailure) -> [NodeAnswer] {

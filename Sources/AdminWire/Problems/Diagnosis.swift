@@ -233,7 +233,7 @@ public struct Diagnosis {
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
         if stopped.contains(where: { $0.kind == .coordination }) {
-            found.todo += " Recover g0 first, with `chatnode --recover-coordination`."
+            found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
         }
         if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
