@@ -20,7 +20,7 @@ final class AddressCheck {
                 let (otherNode, other) = found.first(where: { !$0.1.clusterID.fits(one.clusterID) })
             else { continue }
             throw .bad(
-                "nothing was changed, because the addresses lead to two clusters: \(node.id) has the"
+                "nothing was done, because the addresses lead to two clusters: \(node.id) has the"
                     + " cluster id \(one.clusterID), and \(otherNode.id) has \(other.clusterID)."
                     + " Stop the node that does not belong, or correct the configuration")
         }

@@ -300,7 +300,8 @@ public struct Diagnosis {
         where !shown.contains(where: { $0.node == symptom.node && $0.group == symptom.group }) {
             shown.append(symptom)
         }
-        return shown.filter { $0.seconds >= Self.changeSecondsMinimum }.map { symptom in
+        return shown.filter { $0.seconds >= Self.changeSecondsMinimum || $0.isCritical }.map {
+            symptom in
             var found = problem(
                 .changeStuck, symptom.detail, on: symptom.node, seconds: symptom.seconds)
             let waits = seen(.changeStuck).contains { $0.group == symptom.group && $0.isCritical }

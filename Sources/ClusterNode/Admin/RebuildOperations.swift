@@ -109,6 +109,12 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             return refuse(404, "not_found", "there is no group \(group)")
         }
         let relatives = assignment.successors + [assignment.parent].compactMap(\.self)
+        // In a split, either the parent or its successors serve the partitions.
+        guard tables.publishedMap(like: group)?.contains(group) != false else {
+            let message =
+                "\(group) is part of a split and serves nobody: recover \(relatives.names)"
+            return refuse(409, "change_running", message)
+        }
         let holder = LostGroup.holder(of: group, or: relatives, among: reports.flatMap(\.groups))
         return holder.map { refuse(409, "not_allowed", $0) }
     }

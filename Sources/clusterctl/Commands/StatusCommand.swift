@@ -24,7 +24,8 @@ struct StatusCommand: Command {
             if none leads.
             Each line "must not fail" names a node, host or zone without which somebody would not be
             served. With exit status 0 and no such line, any one of them may be lost.
-            JSON: must_not_fail is a list of {kind, name, groups}, or null with --node.
+            JSON: must_not_fail is a list of {kind, name, groups}, or null with --node and if no node
+            answers.
             With --may-stop, exits with 0 if the others serve everybody without the node and it
             would start again, and otherwise with 1. JSON: {node, may_stop, obstacles}.
             """)
