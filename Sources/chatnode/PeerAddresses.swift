@@ -136,8 +136,8 @@ package struct PeerAddresses {
         names["\(dial.endpoint)"]?.current = (name.current + 1) % name.addresses.count
     }
 
-    /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It shows
-    /// nothing at an address on which the peer may never have listened.
+    /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It
+    /// shows nothing at an address on which the peer may never have listened.
     package func isConclusive(_ dial: Dial) -> Bool {
         guard let name = names["\(dial.endpoint)"] else { return false }
         return name.addresses.count == 1 || name.answering == dial.address

@@ -34,7 +34,7 @@ public struct PeerFrame: Hashable, Sendable {
         case ping = 8
         /// Has the size of a `ping`, and tests the other direction. Since format 3.
         case pong = 9
-        /// The sender's `ClusterID`, if it has learnt more of it since the greeting. Since format 4.
+        /// The sender's `ClusterID`, if it has learnt more of it after greeting. Since format 4.
         case clusterID = 10
         /// A caller's proof and its question, each with a length. Since format 3.
         case question = 96
