@@ -1,0 +1,15 @@
+/// Keeps a component that few turns change on the heap, so that the node stays small.
+///
+/// Unlike `OnHeap`, it always has a value, and changes that in place. It is no property wrapper,
+/// because an initializer in another file could not set one.
+struct Boxed<Value: Sendable>: Sendable {
+    /// One element.
+    private var values: [Value]
+
+    init(_ value: Value) { values = [value] }
+
+    var value: Value {
+        _read { yield values[0] }
+        _modify { yield &values[0] }
+    }
+}
