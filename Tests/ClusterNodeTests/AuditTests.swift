@@ -39,6 +39,8 @@ struct AuditTests {
     func groups() throws {
         var cluster = try Cluster()
         let group = ReplicaGroupID(100)
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
         cluster.pass(.seconds(1))
         let leader = try #require(cluster.leader(of: group))
         let other = UInt16((leader + 1) % 3 + 1)

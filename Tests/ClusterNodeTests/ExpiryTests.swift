@@ -161,7 +161,7 @@ struct ExpiryTests {
         try cluster.install(ClusterFormat.supported, at: 0)
         cluster.pass(.seconds(10))
         _ = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
-        cluster.waitForFormat(.third)
+        cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
         let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
         #expect(rules?.format == .third)

@@ -88,7 +88,7 @@ struct JoinTests {
     }
 
     @Test("a member that has lost its disk founds no cluster, although its file names only itself")
-    func wipedFounder() throws {
+    func wipedMember() throws {
         var cluster = try running()
         let id = try cluster.clusterID(at: 0)
         cluster.kill(0)

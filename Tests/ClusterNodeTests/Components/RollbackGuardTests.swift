@@ -229,8 +229,9 @@ struct RollbackGuardTests {
         #expect(node.hear(3, Guarded.report(remembered(log: 4, 101))) == [.takePart])
     }
 
-    @Test("lets a founder wait for a call, unless it learns of a life", arguments: [true, false])
-    func founder(learns: Bool) {
+    @Test(
+        "waits for a call before a bootstrap, unless it learns of a life", arguments: [true, false])
+    func bootstrap(learns: Bool) {
         var node = Guarded(frame: nil, peers: []) { $0.wouldFound = true }
         #expect(node.instance.phase == .asking(until: Guarded.start + RollbackGuard.answerTimeout))
         if learns {
