@@ -313,7 +313,7 @@ extension PlantedFault {
             )
         case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
         case .onlyReplicasReport:
-            (.plan("going_back"), "a voter without a replica reports that its group has no leader")
+            (.plan("wiped_group"), "a voter without a replica reports that its group has no leader")
         }
     }
 }

@@ -157,9 +157,15 @@ struct Supervisor {
             let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
             print("reached: " + counts.joined(separator: ", "))
         }
-        if !checked.isEmpty {
-            let counts = CheckedCase.allCases.map { "\($0) \(checked[$0.rawValue] ?? 0)" }
-            print("checked: " + counts.joined(separator: ", "))
+        let hasCorrespondents = CheckedCase.required.contains { checked[$0.rawValue] ?? 0 > 0 }
+        let cases = CheckedCase.allCases.filter {
+            checked[$0.rawValue] ?? 0 > 0
+                || hasCorrespondents && CheckedCase.ofCorrespondents.contains($0)
+        }
+        if !cases.isEmpty {
+            print(
+                "checked: "
+                    + cases.map { "\($0) \(checked[$0.rawValue] ?? 0)" }.joined(separator: ", "))
         }
         let seconds = max(0.001, Self.seconds(from: began, to: Self.now()))
         let runs = options.isOnce ? "once" : "twice"

@@ -29,6 +29,8 @@ public struct Simulation: Sendable {
     private var phaseBegan = WorldTime.start
     private var sweeps = 0
     private var eventsCount = 0
+    /// Up to the end of the reading. The faults that follow force further elections.
+    private var electionsCount: Int?
 
     /// Interval between checks of all invariants.
     private static let sweepInterval = 250 * Nanoseconds.millisecond
@@ -45,7 +47,7 @@ public struct Simulation: Sendable {
         cluster = SimulatedCluster(
             plans: blueprint.firstPlans + blueprint.plans.dropFirst(blueprint.firstPlans.count),
             plan: plan, chance: chance, detail: detail)
-        if plan.nodeChanges > 0 {
+        if plan.joinsFromSeeds {
             for node in cluster.nodes.indices.suffix(plan.lateNodes) { cluster.lose(node) }
         } else if plan.lateNodes > 0 {
             cluster.growLater(blueprint.plans, firstCount: blueprint.firstPlans.count)
@@ -85,20 +87,39 @@ public struct Simulation: Sendable {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }
         guard phase == .done, !hasViolations else { return result }
+        electionsCount = cluster.raft.elections.electionsCount
         if plan.splitsAccounts || plan.acquaintances > 0, !cluster.isRestored {
             perform(FinalAudit(simulation: self, people: people, gone: gone))
         }
-        if plan.zones > 0, !hasViolations { perform(ZoneLoss(self)) }
-        guard plan.goesBack, !hasViolations else { return result }
-        var rewind = Rewind(self)
-        var found: [Violation] = []
-        do throws(Violation) { try rewind.run() } catch { found = [error] }
-        self = rewind.simulation
-        let stillValid = cluster.violations.filter {
-            ["NodesEndForAReason", "NodeStarts", "NodeRests"].contains($0.checker)
+        if !hasViolations, !cluster.isRestored { perform(DomainLoss(self)) }
+        if plan.has(.cancelMove), !hasViolations { perform(StuckMove(self)) }
+        guard !hasViolations else { return result }
+        if plan.goesBack {
+            end(with: Rewind(self))
+        } else if plan.has(.wipeGroup) {
+            end(
+                with: LostDisks(self), judgedBy: "MajorityKeepsLogs", "OperatorIsTold",
+                "GreenSurvives")
+        } else if plan.has(.otherLife) {
+            end(with: OtherLife(self), judgedBy: "LivesStayApart")
+        } else if plan.hasOneFounder {
+            end(with: EmptyFounder(self))
         }
-        (cluster.violations, workload.violations) = (stillValid + found, [])
         return result
+    }
+
+    /// The last part of a run loses data, which makes most checkers void.
+    ///
+    /// - Parameter checkers: those that still hold, besides the ones that judge processes.
+    private mutating func end(with part: consuming some Caller, judgedBy checkers: String...) {
+        var found: [Violation] = []
+        do throws(Violation) { try part.run() } catch { found = [error] }
+        self = part.simulation
+        let valid = ["NodesEndForAReason", "NodeStarts", "NodeRests"] + checkers
+        // Until data is lost, a violation of any checker stops the part.
+        guard cluster.isRestored || !hasViolations else { return }
+        let stillValid = cluster.violations.filter { valid.contains($0.checker) }
+        (cluster.violations, workload.violations) = (stillValid + found, [])
     }
 
     var hasViolations: Bool { !cluster.violations.isEmpty || !workload.violations.isEmpty }
@@ -172,6 +193,7 @@ public struct Simulation: Sendable {
             BadDayChecks.sweep(&cluster, workload)
         }
         cluster.checkRevokedTokens()
+        cluster.checkStatusIfDue()
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
         if plan.isLive, cluster.hook.record.since == nil, cluster.busyReadersCount() != nil {
             cluster.hook.record.since = cluster.now
@@ -227,6 +249,12 @@ public struct Simulation: Sendable {
             if let missing = BadDayChecks.wrongReport(&cluster) {
                 return checkTimeLimit(passed, "to report \(missing)")
             }
+            if let unrest = cluster.unrest() {
+                if passed > plan.healSeconds * Nanoseconds.second {
+                    cluster.violations.append(unrest)
+                }
+                return
+            }
             checkHistory()
             guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
             cluster.putBackBackups()
@@ -255,6 +283,7 @@ public struct Simulation: Sendable {
 
     private mutating func checkTimeLimit(_ passed: Int64, _ what: String) {
         guard passed > plan.healSeconds * Nanoseconds.second else { return }
+        if let stray = cluster.strayNode { cluster.violations.append(stray) }
         cluster.violations.append(
             Violation(
                 "WorkCompletes",
@@ -291,8 +320,9 @@ public struct Simulation: Sendable {
             simulated: cluster.now, eventsCount: eventsCount,
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
-            electionsCount: cluster.raft.elections.electionsCount,
-            coordination: coordination.counts, growth: cluster.growth.cases, checked: checked,
+            electionsCount: electionsCount ?? cluster.raft.elections.electionsCount,
+            coordination: coordination.counts, growth: cluster.growth.cases,
+            checked: checked.merging(cluster.safety.counts, uniquingKeysWith: +),
             tail: cluster.transcript.tail)
     }
 }

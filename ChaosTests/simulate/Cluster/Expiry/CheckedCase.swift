@@ -1,4 +1,4 @@
-/// What the correspondents have checked. The supervisor adds it up over all seeds.
+/// What the correspondents and the checkers of safety have checked. The supervisor adds it up over all seeds.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles
@@ -14,7 +14,24 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case commitRaces, repeatedCommits, repeatedMessages, welcomes
     case keyPackages, lastResorts, repeatedKeyUploads
 
-    /// Each run must reach these, whatever its faults.
+    /// Answers of `status`, and outages that it had to report.
+    case green, notGreen, outagesTold
+    /// The loss of a domain near the end of a run.
+    case oneNodeLost, severalNodesLost, nothingToLose, oldChatsServed
+    /// At rest, three voters of the coordination group on five nodes or more.
+    case threeCoordinators
+    case movesEnded, movesTakenBack, repairsBesideMoves
+    case oneAddressChanged, allAddressesChanged, joinsAtOnce, removedIDsEmpty
+    case foundersReturned, foundersStoodAside
+    case forgottenNodes, restoredCopies, strangersEnded, upgradesWithoutNode
+    /// All voters were wiped, and had empty replicas afterwards or none.
+    case groupsWiped, groupsWithoutReplica
+    case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
+
+    /// The supervisor prints all of these, also if a search has not reached them.
+    static let ofCorrespondents = Array(allCases.prefix { $0 != .green })
+
+    /// Each run with correspondents must reach these, whatever its faults.
     static let required: [CheckedCase] = [
         .liveEntries, .expiredMessages, .goneFromDisks, .keptOnDisks, .threadCounts,
         .pagesWithoutReplies, .commitRaces, .repeatedCommits, .welcomes, .keyPackages,

@@ -10,7 +10,7 @@ import ZooKeeperWire
 
 extension FaultPlan {
     /// Whether the cluster's nodes or groups change during the run.
-    var grows: Bool { splits > 0 || nodeChanges > 0 || splitsAccounts }
+    var grows: Bool { splits > 0 || nodeChanges > 0 || splitsAccounts || disturbsPlacement }
 
     var splitsAccounts: Bool { accountSplits > 0 || splitsBySize }
 
@@ -26,6 +26,10 @@ struct GrowthLedger: Sendable {
     /// Empty in a plan without growth.
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
     private(set) var roster = SortedMap<NodeID, NodeRecord.State>()
+    private(set) var records = SortedMap<NodeID, NodeRecord>()
+    /// The setting `replicas`; nil until the tree has it.
+    private(set) var replicas: Int?
+    var votersChangedAt = WorldTime.start
     /// The applied index of the replica that was read last.
     private(set) var index = LogIndex.zero
     /// The ends that any replica has applied.
@@ -77,14 +81,19 @@ struct GrowthLedger: Sendable {
         _ tree: CoordinationMachine, at applied: LogIndex, into violations: inout [Violation]
     ) {
         index = applied
-        (assignments, roster) = (SortedMap(), SortedMap())
+        (assignments, roster, records) = (SortedMap(), SortedMap(), SortedMap())
         do {
             for (number, data) in try Self.children(of: "/rookery/groups", in: tree) {
                 assignments[ReplicaGroupID(number)] = try GroupAssignment(decoding: data)
             }
             for (number, data) in try Self.children(of: "/rookery/roster", in: tree) {
-                roster[NodeID(UInt16(number))] = try NodeRecord(decoding: data).state
+                let (id, record) = (NodeID(UInt16(number)), try NodeRecord(decoding: data))
+                (roster[id], records[id]) = (record.state, record)
             }
+            // The controller writes the settings before the roster.
+            guard !roster.isEmpty else { return }
+            let settings = try tree.data(at: "/rookery/settings", for: []).data
+            replicas = try settings.flatMap { try SettingsTable(decoding: $0).replicas }
         } catch {
             violations.append(Violation("TablesAreWellFormed", "at \(applied): \(error)"))
         }

@@ -32,13 +32,13 @@ struct GrowthOperator: Sendable {
     private var random: SeededRandom
     private var tasks: [(at: WorldTime, task: Task)] = []
     private var orders: [(until: WorldTime, order: Order)] = []
-    /// The removed nodes that have come back with their old disks.
+    /// The removed nodes that have come back, with their old disks or empty ones.
     private var returned: [Int] = []
 
     init(plan: FaultPlan, chance: Chance) {
         random = chance.stream(.nemesis, member: 2)
         guard plan.grows else { return }
-        let joiners = plan.nodeChanges > 0 ? (0..<plan.nodes).suffix(plan.lateNodes) : 0..<0
+        let joiners = plan.joinsFromSeeds ? (0..<plan.nodes).suffix(plan.lateNodes) : 0..<0
         let first = Self.firstTaskMilliseconds
         let span = max(0, plan.faultSeconds * 1_000 - first)
         for task in joiners.map(Task.join) + repeatElement(.split, count: plan.splits)
@@ -92,6 +92,10 @@ struct GrowthOperator: Sendable {
         case .join(let node):
             arm(CrashPoint.ofJoins, &cluster)
             cluster.admit(node)
+            let next = tasks.firstIndex { if case .join = $0.task { true } else { false } }
+            guard let next, random.chance(0.3) else { return }
+            cluster.count(.joinsAtOnce)
+            begin(tasks.remove(at: next).task, &cluster)
         case .split, .splitAccounts:
             arm(CrashPoint.ofSplits, &cluster)
             // The newest groups make further generations.
@@ -184,6 +188,10 @@ struct GrowthOperator: Sendable {
         guard !returned.contains(node) else { return }
         returned.append(node)
         cluster.admit(node)
+        // An empty node whose file names only itself has nobody to ask.
+        guard node > 0 || !cluster.plan.hasOneFounder, random.chance(0.3) else { return }
+        cluster.wipe(node)
+        cluster.count(.removedIDsEmpty)
     }
 
     // MARK: After the faults

@@ -52,10 +52,11 @@ extension SimulatedCluster {
         guard let applied = nodes[node].process.readFirst({ $0.applied(of: group) }),
             isRestored ? applied != growth.index && leads(node, group) : applied > growth.index
         else { return }
-        let before = growth.roster
+        let (before, voters) = (growth.roster, growth.assignments.values.map(\.voters))
         nodes[node].process.first?.withCoordination { _, tree in
             growth.read(tree, at: applied, into: &violations)
         }
+        if growth.assignments.values.map(\.voters) != voters { growth.votersChangedAt = now }
         for (id, state) in growth.roster where state != before[id] {
             switch state {
             case .active: if before[id] == nil, !plans[id.index].seeds.isEmpty { noteJoin(of: id) }
@@ -131,6 +132,7 @@ extension SimulatedCluster {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is not gone: \(refusal)"))
         }
         if nodes[node].startedGone { growth.cases.append(.oldDiskRefused) }
+        nodes[node].refusal = refusal
         lose(node, by: .exit)
     }
 

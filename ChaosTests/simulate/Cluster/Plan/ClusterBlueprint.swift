@@ -33,6 +33,8 @@ struct ClusterBlueprint: Sendable {
             settings.history.scrubInterval = .seconds(10)
         }
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }
+        if plan.disturbsPlacement { Self.hurryController(&settings) }
+        if plan.has(.cancelMove) { Self.slowMoves(&settings) }
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
         }
@@ -47,21 +49,31 @@ struct ClusterBlueprint: Sendable {
         if plan.scenes > 0 { settings.gateway.hasDirectory = true }
         if isPlanted(.termUsedTwice) { settings.replica.raft.termsSkippedMaximum = 0 }
         if !plan.settings.isEmpty { Self.apply(plan.settings, to: &settings) }
-        let all = Self.plans(plan, nodes: plan.nodes, settings)
-        plans = plan.nodeChanges > 0 ? all.map { Self.joining($0, plan) } : all
-        firstPlans = Self.plans(plan, nodes: plan.nodes - plan.lateNodes, settings)
+        let nodes = plan.places(chance).enumerated().map { index, place in
+            NodeDescription(
+                id: NodeID(index: index),
+                clientURL: "http://\(SimulatedCluster.address(ofNode: index))",
+                peerAddress: "n\(index + 1):7081", host: "h\(place.host + 1)",
+                zone: plan.zones > 0 ? "z\(place.zone + 1)" : "")
+        }
+        let all = Self.plans(plan, of: nodes, settings)
+        plans = plan.joinsFromSeeds ? all.map { Self.joining($0, plan) } : all
+        var first = Self.plans(plan, of: nodes.dropLast(plan.lateNodes), settings)
+        // Otherwise the cluster would keep the one replica with which it begins.
+        if plan.hasOneFounder { first[0].replicasCount = 3 }
+        firstPlans = first
     }
-
-    static func peerAddress(of node: NodeID) -> String { "\(node):7081" }
 
     /// The file of a node that names only itself. All other nodes are its seeds, also those that do
     /// not run.
-    private static func joining(_ full: NodePlan, _ plan: FaultPlan) -> NodePlan {
+    static func joining(_ full: NodePlan, _ plan: FaultPlan) -> NodePlan {
         var own = full
-        own.nodes = [full.nodes[full.node.index]]
-        own.groups = groups(plan, [full.node])
+        own.nodes = [full.own]
+        own.groups = groups(plan, own.nodes)
         own.ring = Ring.balanced(over: [full.node], epoch: RingEpoch(1))
-        own.seeds = full.nodes.filter { $0.id != full.node }.map(\.peerAddress)
+        own.seeds =
+            plan.has(.addresses)
+            ? [AddressBook.seedsName] : full.nodes.filter { $0.id != full.node }.map(\.peerAddress)
         return own
     }
 
@@ -77,17 +89,9 @@ struct ClusterBlueprint: Sendable {
     }
 
     private static func plans(
-        _ plan: FaultPlan, nodes count: Int, _ settings: NodeSettings
+        _ plan: FaultPlan, of nodes: [NodeDescription], _ settings: NodeSettings
     ) -> [NodePlan] {
-        let ids = (1...count).map { NodeID(UInt16($0)) }
-        let nodes = ids.map {
-            NodeDescription(
-                id: $0,
-                clientURL: "http://\(SimulatedCluster.address(ofNode: $0.index))",
-                peerAddress: peerAddress(of: $0), host: plan.zones > 0 ? "h\($0)" : "",
-                zone: plan.zones > 0 ? plan.zone(of: $0) : "")
-        }
-        let groups = groups(plan, ids)
+        let (ids, groups) = (nodes.map(\.id), groups(plan, nodes))
         return ids.map { id in
             NodePlan(
                 cluster: "simulated", node: id, nodes: nodes, groups: groups,
@@ -110,14 +114,15 @@ struct ClusterBlueprint: Sendable {
         return shared
     }
 
-    static func groups(_ plan: FaultPlan, _ ids: [NodeID]) -> [GroupPlan] {
+    static func groups(_ plan: FaultPlan, _ nodes: [NodeDescription]) -> [GroupPlan] {
+        let ids = nodes.map(\.id)
         let shards = (0..<plan.shards).map { ShardID(UInt16($0)) }
         let numbers =
             [GroupNumbers.coordination, GroupNumbers.membership]
             + shards.map { GroupNumbers.messages(of: $0) }
         let placement = ReplicaPlacement(
             groups: numbers,
-            nodes: ids.map { PlacementNode(id: $0, host: "h\($0)", zone: plan.zone(of: $0)) },
+            nodes: nodes.map { PlacementNode(id: $0.id, host: $0.host, zone: $0.zone) },
             replicas: min(3, ids.count))
         return numbers.map { number in
             let shard = GroupNumbers.shard(of: number)
@@ -142,6 +147,19 @@ struct ClusterBlueprint: Sendable {
         // Simulated consensus frames are lost silently, which no TCP connection would do.
         settings.replica.snapshotAnswerTimeout = .seconds(2)
         return settings
+    }
+
+    /// Delays that end within a run.
+    private static func hurryController(_ settings: inout NodeSettings) {
+        settings.controller.orderedVotersInterval = .seconds(6)
+        settings.controller.moveStallTimeout = .seconds(12)
+        settings.controller.flapDelay = .seconds(5)
+    }
+
+    /// Each move needs a snapshot, which a disk can hold up, and takes the only place for moves.
+    private static func slowMoves(_ settings: inout NodeSettings) {
+        settings.controller.groupsMovingMaximum = 1
+        (settings.replica.snapshotLogEntries, settings.replica.keptEntries) = (10, 2)
     }
 
     /// Sessions that expire within a run, and queues that fill up.

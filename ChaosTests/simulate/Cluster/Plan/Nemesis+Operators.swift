@@ -52,7 +52,7 @@ extension SimulatedCluster {
         var other = plan
         other.shards += 1
         plans[node].partitions = .balanced(shardsCount: other.shards)
-        plans[node].groups = ClusterBlueprint.groups(other, plans[node].nodes.map(\.id))
+        plans[node].groups = ClusterBlueprint.groups(other, plans[node].nodes)
         end(node, by: .kill)
     }
 

@@ -16,6 +16,7 @@ struct Nemesis: Sendable {
         case drift(node: Int)
         case wall(node: Int)
         case secondProcess
+        case move(ReplicaGroupID, orderedAt: Int)
     }
 
     /// Short enough that some messages are refused.
@@ -39,6 +40,7 @@ struct Nemesis: Sendable {
         meanInterval = plan.faultIntervalMilliseconds * Nanoseconds.millisecond
         endsAt = WorldTime.start.advanced(by: plan.faultSeconds * Nanoseconds.second)
         var kinds = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
+        kinds.removeAll(where: NemesisKind.endings.contains)
         if plan.isSwarm, kinds.count > 1 {
             kinds = Array(self.random.shuffled(kinds).prefix((kinds.count + 1) / 2))
         }
@@ -126,11 +128,17 @@ struct Nemesis: Sendable {
         case .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind:
             beginBadDay(kind, on: someLeader(cluster) ?? node, &cluster)
+        case .loseDomain: loseDomain(around: node, &cluster)
+        case .smallDisk: shrinkDisk(node, &cluster)
+        case .setReplicas: setReplicas(node, &cluster)
+        case .cancelMove: moveAndCancel(node, &cluster)
+        case .addresses: changeAddresses(of: node, &cluster)
+        // The run ends with these.
+        case .otherLife, .wipeGroup: break
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
             .overload, .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
             .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
-            .joinNodes, .splitGroups, .splitAccounts, .dismissNodes, .loseDomain, .otherLife,
-            .wipeGroup, .smallDisk, .setReplicas, .cancelMove, .addresses:
+            .joinNodes, .splitGroups, .splitAccounts, .dismissNodes:
             unreachable("the simulator refuses plans with \(kind)")
         }
     }
@@ -149,6 +157,9 @@ struct Nemesis: Sendable {
         case .paused(let node): cluster.resume(node)
         case .links: clearLinks(&cluster)
         case .secondProcess: cluster.endSecondProcess()
+        case .move(let group, let node):
+            cluster.transcript.note(cluster.now, "n\(node + 1): operator cancels \(group)")
+            cluster.sendAdminRequest(AdminRoutes.cancelMove(group), to: node)
         case .slowDisk(let node):
             cluster.nodes[node].syncMean = cluster.syncMean
         case .fullDisk(let node):

@@ -46,7 +46,8 @@ extension SimulatedCluster {
             checkCoverage(of: instance, on: node)
             raft.processStarted(node: node)
             nodes[node].incarnation = incarnation
-            nodes[node].startedAt = now
+            (nodes[node].startedAt, nodes[node].runsSince) = (now, now)
+            (nodes[node].locatedPeers, nodes[node].refusal) = (SortedMap(), nil)
             nodes[node].startedGone = growth.state(of: node) == .gone
             coordination.expiries.processStarted(node: node)
             ring.processStarted(node: node)
@@ -57,6 +58,7 @@ extension SimulatedCluster {
             network.setListening(node: node, processNumber: nodes[node].processNumber)
             observe(node)
             perform(directives, node)
+            resolveSeeds(for: node)
             if nodes[node].isUp { scheduleTurn(node, at: now) }
         } catch {
             refused(node, error)
@@ -122,7 +124,7 @@ extension SimulatedCluster {
         transcript.note(now, "n\(node + 1) ends by \(end)")
         transcript.mix(0xE4D, UInt64(node))
         nodes[node].process = []
-        nodes[node].status = .down
+        (nodes[node].status, nodes[node].stoppedAt) = (.down, now)
         nodes[node].inbox = []
         nodes[node].turnAt = nil
         nodes[node].killAfterDirectives = nil
@@ -142,14 +144,14 @@ extension SimulatedCluster {
     mutating func pause(_ node: Int) {
         guard nodes[node].status == .running else { return }
         transcript.note(now, "n\(node + 1) is paused")
-        nodes[node].status = .paused
+        (nodes[node].status, nodes[node].stoppedAt) = (.paused, now)
         nodes[node].turnAt = nil
     }
 
     mutating func resume(_ node: Int) {
         guard nodes[node].status == .paused else { return }
         transcript.note(now, "n\(node + 1) resumes")
-        nodes[node].status = .running
+        (nodes[node].status, nodes[node].runsSince) = (.running, now)
         coordination.expiries.resumed(node: node, at: now)
         scheduleTurn(node, at: now)
     }

@@ -60,6 +60,8 @@ public struct SimulatedCluster: Sendable {
     var runs = RunLedger()
     var growth: GrowthLedger
     var aim: CrashAim
+    var addresses: AddressBook
+    var safety = SafetyLedger()
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
     /// How far the membership groups had committed when scenes connected, the earliest first.
@@ -75,6 +77,7 @@ public struct SimulatedCluster: Sendable {
         self.plan = plan
         growth = GrowthLedger(founded: plans[0].groups)
         aim = CrashAim(random: chance.stream(.nemesis, member: 3))
+        addresses = AddressBook(plans, random: chance.stream(.nemesis, member: 10))
         ring = RingChecker(nodes: plans.count)
         coordination = CoordinationChecker(
             nodes: plans.count, isEnabled: plan.coordinationClients > 0,
@@ -301,12 +304,12 @@ public struct SimulatedCluster: Sendable {
         case .resumeClient(let connection):
             network.setReading(endpoint(node, connection), true)
         case .dial(let connection, let peer, let channel):
-            network.dial(
-                from: endpoint(node, connection), to: Int(peer.rawValue) - 1,
-                port: .peer(channel), at: now, into: &events)
-        case .dialSeed(let connection, let address, _): dialSeed(at: address, node, connection)
-        // The virtual network finds a node by its id.
-        case .locatePeers, .tryNextAddress: break
+            dial(peer, channel, from: node, connection)
+        case .dialSeed(let connection, let seed, let index):
+            dial(seed: seed, index: index, from: node, connection)
+        case .locatePeers(let located): nodes[node].locatedPeers = located
+        // Only the name of the seeds has several addresses.
+        case .tryNextAddress: break
         case .refuse(let refusal): turnedAway(node, refusal)
         case .storage(let lane, let list): enqueue(list, lane, node)
         case .work(let id, .history(let step)):
@@ -327,7 +330,15 @@ public struct SimulatedCluster: Sendable {
 
     private mutating func note(_ observation: Observation, of node: Int) {
         transcript.note(now, "n\(node + 1) \(observation)")
-        if case .raft(_, .becameLeader) = observation { noteNewLeader(node) }
+        if case .raft(let group, .becameLeader) = observation {
+            safety.ledAt[group] = now
+            noteNewLeader(node)
+        }
+        if case .logHeldBack(let verdict) = observation { nodes[node].verdict = verdict.number }
+        if case .rolledBack(_, let verdict) = observation {
+            nodes[node].verdict = verdict.number
+            checkLeftLog(of: node)
+        }
         if case .peering(.lost) = observation { badDay?.lastLostLink = now }
         if case .raft(_, .diverged) = observation {
             violations.append(Violation("CommittedStays", "n\(node + 1) \(observation)"))
@@ -335,14 +346,6 @@ public struct SimulatedCluster: Sendable {
         if case .replicaRemoved(let group, let replica) = observation {
             checkRemoval(of: replica, in: group, on: node)
         }
-    }
-
-    private mutating func dialSeed(at address: String, _ node: Int, _ connection: ConnectionID) {
-        let seed = plans.firstIndex { ClusterBlueprint.peerAddress(of: $0.node) == address }
-        guard let seed else { unreachable("n\(node + 1) dials \(address), which no file names") }
-        aim.seeds[node] = seed
-        network.dial(
-            from: endpoint(node, connection), to: seed, port: .peer(.bulk), at: now, into: &events)
     }
 
     private mutating func send(_ bytes: Bytes, _ node: Int, _ connection: ConnectionID) {

@@ -31,6 +31,17 @@ struct SimulatedNode: Sendable {
     /// The incarnation of the current process.
     var incarnation = Incarnation(0)
     var startedAt = WorldTime.start
+    /// When its process last started or resumed, and when one last ended or was paused.
+    var runsSince = WorldTime.start
+    var stoppedAt = WorldTime.start
+    /// The addresses that its process has from the roster.
+    var locatedPeers = SortedMap<NodeID, String>()
+    /// Why its last process was turned away.
+    var refusal: NodeRefusal?
+    /// The number under which it has last held back or left a log.
+    var verdict: UInt64?
+    /// Whether its disk is from another life of the cluster than those of the other nodes.
+    var isOfOtherLife = false
     /// Whether the node had been removed when its process started.
     var startedGone = false
     /// The node's instance while its process runs, otherwise empty.

@@ -1,0 +1,128 @@
+import AdminWire
+import Base
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import Placement
+import Settings
+
+/// The end of a run with `otherLife`: one node, the stranger, has the cluster's name and secrets
+/// but the data of another life. `checkLives` watches the links meanwhile.
+///
+/// - *LivesStayApart*: the stranger gets no record and never serves, and no node gives up its log.
+/// - *OperatorIsTold*: the problems have `other_cluster`.
+/// - *NodesJoinOrEnd*: a stranger with seeds ends, and says why. With an empty disk it joins.
+struct OtherLife: Caller {
+    /// Only the stranger's own file has this host, so a record with it has come from there.
+    private static let strangeHost = "elsewhere"
+
+    var simulation: Simulation
+    var random: SeededRandom
+
+    init(_ simulation: consuming Simulation) {
+        random = Chance(seed: simulation.seed).stream(.nemesis, member: 8)
+        self.simulation = simulation
+    }
+
+    mutating func run() throws(Violation) {
+        try rest()
+        cluster.isRestored = true
+        let order = random.shuffled(Array(cluster.nodes.indices))
+        let (stranger, members) = (order[0], Array(order.dropFirst()))
+        guard random.chance(0.8) else { return try upgrade(members, without: stranger) }
+        let keepsake = try writeKeepsake()
+        var rewind = Rewind(simulation)
+        let backup = try rewind.backUp()
+        simulation = rewind.simulation
+        // The old disks are then ahead of the restored ones.
+        _ = try writeKeepsake()
+        let isForgotten = random.chance(0.6)
+        let restored = isForgotten ? members : [stranger]
+        cluster.transcript.note(cluster.now, "\(restored.map(NodeID.init(index:))) are restored")
+        stop(restored + [stranger])
+        if random.chance(0.4) { swapAddresses(stranger, members[0]) }
+        for node in restored { cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node]) }
+        let file = cluster.plans[stranger]
+        try meet(stranger, members)
+        try expect(keepsake)
+        cluster.count(isForgotten ? .forgottenNodes : .restoredCopies)
+
+        stop([stranger])
+        (cluster.plans[stranger], cluster.nodes[stranger].status) = (file, .down)
+        cluster.nodes[stranger].isOfOtherLife = false
+        replaceDisks(of: [stranger])
+        try rest()
+        try expect(keepsake)
+    }
+
+    private mutating func swapAddresses(_ one: Int, _ other: Int) {
+        var (first, second) = (cluster.plans[one].own, cluster.plans[other].own)
+        swap(&first.peerAddress, &second.peerAddress)
+        cluster.relocate(first)
+        cluster.relocate(second)
+    }
+
+    private mutating func meet(_ stranger: Int, _ members: [Int]) throws(Violation) {
+        let (id, hasSeeds) = (NodeID(index: stranger), random.chance(0.3))
+        cluster.plans[stranger].nodes[stranger].host = Self.strangeHost
+        if hasSeeds {
+            cluster.plans[stranger] = ClusterBlueprint.joining(
+                cluster.plans[stranger], cluster.plan)
+        }
+        cluster.nodes[stranger].isOfOtherLife = true
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].verdict = nil
+            start(
+                node, after: random.within(1...300 as ClosedRange<Int64>) * Nanoseconds.millisecond)
+        }
+        pass(seconds: 12)
+        if hasSeeds, cluster.nodes[stranger].isUp {
+            // A seed that was not running yet has proved nothing at the first start.
+            cluster.end(stranger, by: .kill)
+            pass(seconds: 8)
+        }
+        let standing = Standing(of: &cluster)
+        guard cluster.currentTables()?.records[id]?.host != Self.strangeHost,
+            cluster.nodes[stranger].process.first?.isReadyForClients != true,
+            cluster.nodes.allSatisfy({ $0.verdict == nil })
+        else { throw Violation("LivesStayApart", "\(id) has an effect:" + cluster.unfinished) }
+        guard standing.has(.otherCluster) else {
+            throw Violation("OperatorIsTold", "\(id) is of another cluster: \(standing.summary)")
+        }
+        guard hasSeeds else { return }
+        guard case .otherClusterID = cluster.nodes[stranger].refusal else {
+            throw Violation("NodesJoinOrEnd", "\(id) does not end:" + cluster.unfinished)
+        }
+        cluster.count(.strangersEnded)
+    }
+
+    /// A cluster in format 3 gets its id while one node is dead. That node's disk has no life, and
+    /// must not count as that of another cluster.
+    private mutating func upgrade(_ members: [Int], without dead: Int) throws(Violation) {
+        cluster.transcript.note(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices { cluster.plans[node].formats = .first ... .third }
+        replaceDisks(of: Array(cluster.nodes.indices))
+        try settle()
+        let keepsake = try writeKeepsake()
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices { cluster.plans[node].formats = ClusterFormat.supported }
+        for node in members { start(node, after: 1) }
+        let order = Request(AdminRoutes.finishUpgrade(UpgradeOrder(without: [NodeID(index: dead)])))
+        // The order is refused until the old sessions have ended.
+        try wait(seconds: 30) { life in
+            let response = life.attempt([(order, members[0])])[0]
+            return response?.status == 200
+                ? nil : Violation("WorkCompletes", "upgrade finish: \(response?.body.text ?? "")")
+        }
+        pass(seconds: random.choice(of: [0, 3]))
+        start(dead, after: 1)
+        try rest()
+        try expect(keepsake)
+        let ids = cluster.survey().reports.map(\.node.clusterID)
+        guard ids[0]?.life != nil, ids.allSatisfy({ $0 == ids[0] }) else {
+            throw Violation("NodesJoinOrEnd", "the nodes have the ids \(ids)")
+        }
+        cluster.count(.upgradesWithoutNode)
+    }
+}

@@ -1,0 +1,136 @@
+import AdminWire
+import Base
+import ClusterNode
+import FaultTesting
+import Placement
+import Raft
+import Settings
+
+/// What must hold some time after the faults.
+///
+/// - *ChangesEnd*: each group has its assigned voters, as many as it should have, and no learner
+///   that a move has left behind.
+/// - *PlacementMends*: no single move lowers a group's crowding, and moves stop.
+/// - *GreenSurvives*: `status` exits with 0. It names no domain that may fail, and none at all if
+///   the roster allows that.
+extension SimulatedCluster {
+    /// Longer than the controller waits before it balances.
+    private static let calmTime = 7 * Nanoseconds.second
+
+    /// The first of these rules that does not hold now.
+    mutating func unrest() -> Violation? {
+        let standing = Standing(of: &self)
+        guard let tables = currentTables() else {
+            return Violation("GreenSurvives", "g0 has no leader")
+        }
+        if plan.disturbsPlacement,
+            let found = unendedChange(standing, tables) ?? unmendedPlacement(standing, tables)
+        {
+            return found
+        }
+        return wrongStatus(standing, tables).map {
+            Violation("GreenSurvives", "\($0); \(standing.summary)")
+        }
+    }
+
+    /// As the leader of the coordination group has them; nil if there is none.
+    mutating func currentTables() -> GrowthLedger? {
+        guard let leader = nodes.indices.first(where: { leads($0, GroupNumbers.coordination) })
+        else { return nil }
+        var tables = GrowthLedger(founded: growth.founded)
+        nodes[leader].process.first?.withCoordination { raft, tree in
+            tables.read(tree, at: raft.appliedIndex, into: &violations)
+        }
+        return tables
+    }
+
+    private func unendedChange(_ standing: Standing, _ tables: GrowthLedger) -> Violation? {
+        for (group, assignment) in tables.assignments {
+            let configuration = standing.configurations[group]
+            let wanted = min(tables.replicas ?? 0, standing.places.count)
+            let isRight =
+                group == GroupNumbers.coordination
+                || assignment.voters.count == wanted && configuration?.learners.isEmpty == true
+            guard !isRight || configuration?.voters.map(\.node).sorted() != assignment.voters else {
+                continue
+            }
+            return Violation(
+                "ChangesEnd",
+                "\(group) has \(configuration.map { "\($0)" } ?? "no leader"), is assigned to"
+                    + " \(assignment.voters), and replicas is \(wanted)")
+        }
+        return nil
+    }
+
+    private func unmendedPlacement(_ standing: Standing, _ tables: GrowthLedger) -> Violation? {
+        guard isRosterCurrent else { return Violation("PlacementMends", "the roster is outdated") }
+        for (group, assignment) in tables.assignments {
+            let (voters, crowding) = (assignment.voters, standing.crowding(of: assignment.voters))
+            for from in voters {
+                for to in standing.running where !voters.contains(to) {
+                    let moved = voters.map { $0 == from ? to : $0 }
+                    guard standing.crowding(of: moved) < crowding else { continue }
+                    return Violation(
+                        "PlacementMends",
+                        "\(group) would be less crowded on \(moved) than \(voters)")
+                }
+            }
+            if assignment.orderedEpoch != nil {
+                return Violation("PlacementMends", "the order for \(group) does not expire")
+            }
+        }
+        guard now < growth.votersChangedAt.advanced(by: Self.calmTime) else { return nil }
+        return Violation("PlacementMends", "voters have moved at \(growth.votersChangedAt)")
+    }
+
+    private func wrongStatus(_ standing: Standing, _ tables: GrowthLedger) -> String? {
+        for needed in standing.mustNotFail {
+            let lost = standing.domains.first { $0.domain == needed.domain }?.nodes ?? []
+            // `BadDayChecks` judges what a broken link makes necessary.
+            guard
+                standing.groups(needing: lost) != needed.groups
+                    || needed.groups.isEmpty && !plan.hasBrokenLink
+            else { continue }
+            return "\(standing.groups(needing: lost)) need \(needed.domain)"
+        }
+        // The controller waits for minutes before it replaces a node, or an operator's choice.
+        guard standing.running.count == standing.places.count, let replicas = tables.replicas,
+            tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil })
+        else { return nil }
+        for group in Set(standing.mustNotFail.flatMap(\.groups)).sorted() {
+            let count = group == GroupNumbers.coordination ? 3 : replicas
+            guard standing.allowsSafePlacement(of: min(count, standing.places.count)) else {
+                continue
+            }
+            return "the roster allows voters of \(group) that need no single domain"
+        }
+        return standing.redundancy.isComplete || plan.hasBrokenLink ? nil : "the status is 1"
+    }
+}
+
+extension Caller {
+    /// Runs the simulation until `obstacle` names nothing, and throws what it names after the time.
+    mutating func wait(
+        seconds: Int64, until obstacle: (inout Self) -> Violation?
+    ) throws(Violation) {
+        let deadline = cluster.now.advanced(by: seconds * Nanoseconds.second)
+        while let found = obstacle(&self) {
+            let before = cluster.now
+            pass(nanoseconds: 250 * Nanoseconds.millisecond)
+            guard before < cluster.now, before < deadline else {
+                throw Violation(
+                    found.checker, "after \(seconds) s: \(found.detail);" + cluster.unfinished)
+            }
+        }
+    }
+
+    /// Waits until all nodes serve, and the rules above hold.
+    mutating func rest() throws(Violation) {
+        try wait(seconds: cluster.plan.healSeconds) {
+            guard $0.cluster.isSound else {
+                return Violation("NodesJoinOrEnd", "a node is not ready")
+            }
+            return $0.cluster.unrest()
+        }
+    }
+}

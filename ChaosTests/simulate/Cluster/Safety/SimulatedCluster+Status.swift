@@ -1,0 +1,121 @@
+import AdminWire
+import Base
+import ClusterNode
+import FaultTesting
+import Peering
+import Placement
+import Raft
+import Settings
+
+/// What the checkers of this folder remember.
+struct SafetyLedger: Sendable {
+    var nextStatus = WorldTime.start
+    /// When each group was last seen with a leader.
+    var ledAt = SortedMap<ReplicaGroupID, WorldTime>()
+    /// The replicas whose logs were set aside.
+    var leftReplicas = SortedMap<ReplicaGroupID, [RaftMember]>()
+    /// Only for lookups.
+    var counts: [CheckedCase: Int] = [:]
+}
+
+/// Checks during the run.
+///
+/// - *GreenSurvives*: each group keeps a majority without any one node, host or zone that `status`
+///   does not name. With exit status 0, each group has a leader.
+/// - *OperatorIsTold*: a group without a leader for 10 s is a critical problem.
+/// - *MajorityKeepsLogs*: the logs of a majority of a group's voters are never set aside.
+/// - *LivesStayApart*: no node sends anything over a link to a node of another cluster.
+extension SimulatedCluster {
+    private static let outageMaximum = 10 * Nanoseconds.second
+
+    mutating func count(_ reached: CheckedCase) { safety.counts[reached, default: 0] += 1 }
+
+    /// Asks for the status once a second. A large cluster is asked less often, since the cost grows
+    /// with the square of its size.
+    mutating func checkStatusIfDue() {
+        guard safety.nextStatus <= now, !isRestored || plan.has(.wipeGroup) else { return }
+        safety.nextStatus = now.advanced(by: Int64(1 + nodes.count / 10) * Nanoseconds.second)
+        let standing = Standing(of: &self)
+        checkOutages(standing)
+        // `clusterctl` has the places from the roster, which learns of a move when the node starts.
+        guard isRosterCurrent else { return }
+        count(standing.redundancy.isComplete && standing.mustNotFail.isEmpty ? .green : .notGreen)
+        for (domain, lost) in standing.leftOut {
+            guard let group = standing.groups(needing: lost).first else { continue }
+            let voters = standing.configurations[group].map { "\($0)" } ?? ""
+            return violations.append(
+                Violation(
+                    "GreenSurvives", "\(group) (\(voters)) needs \(domain); \(standing.summary)"))
+        }
+    }
+
+    private mutating func checkOutages(_ standing: Standing) {
+        for group in growth.groups.map(\.id) {
+            // The nodes that answer may not know yet that a successor serves.
+            let isKnown = standing.expectedGroups.contains(group) || !plan.grows
+            guard standing.configurations[group] == nil, isKnown, growth.ends[group] == nil,
+                growth.assignments[group]?.parent == nil
+            else {
+                safety.ledAt[group] = now
+                continue
+            }
+            if standing.redundancy.isComplete {
+                violations.append(
+                    Violation("GreenSurvives", "status 0, but \(group) has no leader"))
+            }
+            // A process knows nothing of the time before its start, or in which it was paused.
+            let since = now.advanced(by: -Self.outageMaximum)
+            guard safety.ledAt[group] ?? .start <= since, !standing.running.isEmpty,
+                standing.running.allSatisfy({ nodes[$0.index].runsSince <= since }),
+                nodes.allSatisfy({ $0.status == .running || $0.stoppedAt <= since })
+            else { continue }
+            count(.outagesTold)
+            guard !standing.tellsOfOutage(of: group) else { continue }
+            violations.append(
+                Violation("OperatorIsTold", "\(group) has had no leader: \(standing.summary)"))
+        }
+    }
+
+    /// Call it when the node is about to set its log aside.
+    mutating func checkLeftLog(of node: Int) {
+        var groups: [ReplicaGroupID] = []
+        for (group, member) in replicasWithData(on: node) {
+            safety.leftReplicas[group, default: []].append(member)
+            groups.append(group)
+        }
+        for group in groups {
+            let replicas = nodes.compactMap { $0.process.first?.consensus(of: group) }
+            let newest = replicas.max { ($0.term, $0.lastIndex) < ($1.term, $1.lastIndex) }
+            let voters = newest?.configuration.voters ?? []
+            let left = voters.filter { safety.leftReplicas[group]?.contains($0) == true }
+            guard 2 * left.count > voters.count else { continue }
+            violations.append(
+                Violation("MajorityKeepsLogs", "\(left) of \(voters) have left \(group)"))
+        }
+    }
+
+    private mutating func replicasWithData(on node: Int) -> [(ReplicaGroupID, RaftMember)] {
+        var found: [(ReplicaGroupID, RaftMember)] = []
+        nodes[node].forEachReplica {
+            if $0.lastIndex > .zero { found.append(($0.group, $0.identity.member)) }
+        }
+        return found
+    }
+
+    /// Call it for each frame that a node sends over a link.
+    mutating func checkLives(sending frame: Bytes, from node: Int, to other: Int) {
+        guard nodes[node].isOfOtherLife != nodes[other].isOfOtherLife,
+            let section = sections(in: frame).first
+        else { return }
+        violations.append(
+            Violation("LivesStayApart", "n\(node + 1) sends \(section.kind) to n\(other + 1)"))
+    }
+
+    /// *NodesJoinOrEnd*: names a node that has neither found its cluster nor ended.
+    var strayNode: Violation? {
+        guard plan.joinsFromSeeds,
+            let node = nodes.first(where: { $0.mayRun && $0.process.first?.isRegistered != true })
+        else { return nil }
+        return Violation("NodesJoinOrEnd", "n\(node.index + 1) runs, and is not registered")
+    }
+}

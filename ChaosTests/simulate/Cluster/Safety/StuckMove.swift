@@ -1,0 +1,143 @@
+import AdminWire
+import Base
+import ClusterNode
+import FaultTesting
+import LogStorage
+import Placement
+import Settings
+
+/// The end of a run with `cancelMove`: a move meets an obstacle that stays, and a node may be lost
+/// for good meanwhile. The random faults cannot show this, because healing removes all obstacles.
+///
+/// - *ChangesEnd*: the move ends or goes back while the obstacle is there, and a repair does not
+///   wait for it.
+struct StuckMove: Caller {
+    private enum Obstacle: CaseIterable {
+        /// No write of a snapshot or a run completes on the target.
+        case filesHang
+        case logHangs
+        /// The files hang at first, and then the disk is low as well.
+        case diskLow
+        case targetDies
+        /// The files hang, and the operator cancels the move.
+        case cancelled
+    }
+
+    /// For the order to reach a node, the controller's next step and a change of voters.
+    private static let slackSeconds: Int64 = 4
+
+    var simulation: Simulation
+    var random: SeededRandom
+
+    init(_ simulation: consuming Simulation) {
+        random = Chance(seed: simulation.seed).stream(.nemesis, member: 6)
+        self.simulation = simulation
+    }
+
+    private var settings: ControllerSettings { cluster.plans[0].settings.controller }
+
+    mutating func run() throws(Violation) {
+        try rest()
+        if cluster.growth.replicas != 3 {
+            cluster.orderReplicas(3, at: 0)
+            pass(seconds: 1)
+            try rest()
+        }
+        let group = random.choice(of: cluster.growth.servingGroups)
+        let voters = assigned(group)
+        let others = random.shuffled(cluster.plans.map(\.node).filter { !voters.contains($0) })
+        guard others.count >= 3 else {
+            throw Violation("StepsTakeEffect", "the plan needs 6 nodes")
+        }
+        let obstacle = random.choice(of: Obstacle.allCases + [.filesHang, .filesHang])
+        // Two lost nodes could be the majority of a group.
+        let isAlone = obstacle == .logHangs || obstacle == .targetDies || random.chance(0.3)
+        let victim = isAlone ? nil : random.choice(of: [others[1], others[1], voters[0]])
+        cluster.transcript.note(cluster.now, "a move of \(group) to \(others[0]) meets \(obstacle)")
+        if let victim { try lose(victim) }
+        try order(ReplicaMove(from: random.choice(of: voters), to: others[0]), of: group, obstacle)
+        let began = cluster.now
+        if let victim, obstacle == .filesHang { try expectRepair(of: victim, beside: group) }
+        let allowed =
+            seconds(for: obstacle) - (cluster.now.nanoseconds - began.nanoseconds)
+            / Nanoseconds.second
+        try wait(seconds: allowed + Self.slackSeconds) { $0.unended(group, to: others[0]) }
+        cluster.count(assigned(group).contains(others[0]) ? .movesEnded : .movesTakenBack)
+        for node in cluster.nodes.indices { heal(node) }
+        try rest()
+    }
+
+    private func assigned(_ group: ReplicaGroupID) -> [NodeID] {
+        cluster.growth.assignments[group]?.voters ?? []
+    }
+
+    /// How long the controller may wait before it takes the move back.
+    private func seconds(for obstacle: Obstacle) -> Int64 {
+        switch obstacle {
+        case .filesHang, .logHangs: settings.moveStallTimeout.components.seconds + Self.slackSeconds
+        case .targetDies: settings.leaderGrace.components.seconds
+        case .diskLow, .cancelled: 0
+        }
+    }
+
+    /// Returns when the node's session has ended, so that its `replicaGrace` begins now.
+    private mutating func lose(_ victim: NodeID) throws(Violation) {
+        stop([victim.index])
+        try wait(seconds: 15) { move in
+            let isKnown = move.cluster.nodes.allSatisfy {
+                $0.process.first?.registeredNodes?.contains(victim) != true
+            }
+            return isKnown ? nil : Violation("ChangesEnd", "\(victim) stays registered")
+        }
+    }
+
+    private mutating func order(
+        _ move: ReplicaMove, of group: ReplicaGroupID, _ obstacle: Obstacle
+    ) throws(Violation) {
+        let target = move.to.index
+        let never = cluster.now.advanced(by: 3_600 * Nanoseconds.second)
+        cluster.nodes[target].lanes[StorageLane.bulk.number].stalledUntil = never
+        _ = try decode(try call(Request(AdminRoutes.moveReplica(group, move)))) { $0 }
+        pass(nanoseconds: random.within(1...600 as ClosedRange<Int64>) * Nanoseconds.millisecond)
+        switch obstacle {
+        case .filesHang: break
+        case .logHangs: cluster.nodes[target].lanes[StorageLane.log.number].stalledUntil = never
+        case .diskLow:
+            let segment = cluster.plans[target].settings.log.segmentBytes
+            cluster.nodes[target].capacityBytes = cluster.nodes[target].disk.usedBytes + 3 * segment
+        case .targetDies: stop([target])
+        case .cancelled: _ = try decode(try call(Request(AdminRoutes.cancelMove(group)))) { $0 }
+        }
+    }
+
+    /// Further repairs may wait for the first one, whose target may be the node that hangs.
+    private mutating func expectRepair(
+        of victim: NodeID, beside moving: ReplicaGroupID
+    ) throws(Violation) {
+        let harmed = cluster.growth.groups.filter { $0.id != moving && $0.voters.contains(victim) }
+        guard harmed.contains(where: { $0.kind != .coordination }),
+            !assigned(moving).contains(victim),
+            cluster.voters(of: moving)?.contains(victim) == false
+        else { return }
+        try wait(seconds: settings.replicaGrace.components.seconds + 2) { move in
+            harmed.contains { !move.assigned($0.id).contains(victim) }
+                ? nil : Violation("ChangesEnd", "no group replaces \(victim)")
+        }
+        cluster.count(.repairsBesideMoves)
+    }
+
+    private func unended(_ group: ReplicaGroupID, to target: NodeID) -> Violation? {
+        guard assigned(group).contains(target), cluster.voters(of: group) != assigned(group) else {
+            return nil
+        }
+        return Violation("ChangesEnd", "\(group) still moves to \(target)")
+    }
+
+    private mutating func heal(_ node: Int) {
+        cluster.nodes[node].capacityBytes = nil
+        // The end of a sync that hangs is scheduled for the far future.
+        let hangs = cluster.nodes[node].lanes.contains { $0.stalledUntil > cluster.now }
+        if hangs { cluster.end(node, by: .kill) }
+        start(node, after: 1)
+    }
+}
