@@ -11,7 +11,8 @@ import Settings
 /// each start, to notice that they belong to another cluster by now.
 ///
 /// A registered node calls the peers to which it has no link. One of them may have lost its disk,
-/// and with a file that names only itself it would otherwise found a second cluster.
+/// and with a file that names only itself it would otherwise found a second cluster. Between
+/// these calls it tries its seeds: the peer may have a new address, and no seeds of its own.
 ///
 /// A replica of the tree may be old, so no record is ever forgotten, `gone` is final, and only a
 /// current roster changes a record in other ways.
@@ -47,6 +48,8 @@ package struct RosterKeeper: Sendable {
     private static let joinInterval: Duration = .milliseconds(200)
     /// Shorter than the time for which an empty node waits before it founds a cluster.
     private static let callInterval: Duration = RollbackGuard.answerTimeout / 2
+    /// A seed that hangs delays the calls to silent peers, so the search among seeds is slower.
+    private static let searchInterval: Duration = .seconds(3)
     /// A node that starts gets this time to register before it calls its peers.
     private static let firstCallDelay: Duration = .seconds(1)
     /// A process that has just died counts as alive for 1.5 s.
@@ -73,6 +76,8 @@ package struct RosterKeeper: Sendable {
     private var isCalling: Bool
     private var called: Target?
     private var callsCount = 0
+    /// When a registered node next looks for silent peers among its seeds, and how often it has.
+    private var search: (next: Instant, count: Int)
     /// Another process of this node, and when a peer named it first.
     private var rival: (process: Incarnation, since: Instant)?
     private var isRefused = false
@@ -89,6 +94,7 @@ package struct RosterKeeper: Sendable {
         let foundsAlone = clusterID == .unknown && plan.seeds.isEmpty && plan.nodes.count == 1
         foundingGraceEnd = foundsAlone ? now + Self.foundingGrace : nil
         nextCall = isCalling ? now : now + Self.firstCallDelay
+        search = (now + Self.searchInterval, 0)
         if !saved.isEmpty { announceChange() }
     }
 
@@ -233,10 +239,26 @@ package struct RosterKeeper: Sendable {
         if standing.isRegistered, seeds.unasked.isEmpty { isStarting = false }
         let targets = registration.formats.upperBound >= .third ? targets(standing) : []
         isCalling = !targets.isEmpty
-        guard isCalling else { return rival = nil }
+        guard isCalling else {
+            (rival, search.next) = (nil, now + Self.searchInterval)
+            return
+        }
+        if let seed = seedToSearch(beside: targets, at: now) {
+            // The peers lose no turn.
+            (called, nextCall, search) = (seed, now, (now + Self.searchInterval, search.count + 1))
+            return directives.append(.call(seed))
+        }
         let target = targets[callsCount % targets.count]
         (called, callsCount) = (target, callsCount + 1)
         directives.append(.call(target))
+    }
+
+    /// The next seed, if only silent peers are called and the time for one has come.
+    private func seedToSearch(beside targets: [Target], at now: Instant) -> Target? {
+        guard search.next <= now, !isPlanted(.seedsCountOnce) else { return nil }
+        let seeds = seeds.targets
+        guard !seeds.isEmpty, !targets.contains(where: seeds.contains) else { return nil }
+        return seeds[search.count % seeds.count]
     }
 
     private func targets(_ standing: Standing) -> [Target] {
