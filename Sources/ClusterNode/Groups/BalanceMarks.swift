@@ -9,8 +9,8 @@ import ZooKeeperWire
 
 /// Tells the controller what only this node knows: that its disk is low, that it lacks history of a
 /// group that should split, and which of the groups that it leads share runs. Each fact is a znode
-/// that exists while the fact holds. From format 4 on it also tells its space, and the moves to it
-/// that have stalled.
+/// that exists while the fact holds. From format 4 on it also tells its space, and the moves that
+/// it has seen stall.
 struct BalanceMarks {
     /// What the tree lacks, or still has.
     private(set) var changes: [GroupDirective] = []
@@ -37,13 +37,10 @@ struct BalanceMarks {
         guard node.tables.format >= .fourth else { return }
         markSpace(of: node, in: tree)
         let timeout = node.plan.settings.controller.moveStallTimeout
-        for (group, epoch) in node.reconciler.arrivals.stalled(for: timeout, at: now) {
-            let (path, mark) = (
-                RookeryPaths.stalled(group), StalledMove(to: node.plan.node, epoch: epoch)
-            )
-            guard tree.table(at: path, StalledMove.init(decoding:))?.value?.epoch != epoch else {
-                continue
-            }
+        for (group, mark) in node.reconciler.arrivals.stalled(for: timeout, at: now) {
+            let path = RookeryPaths.stalled(group)
+            guard tree.table(at: path, StalledMove.init(decoding:))?.value?.epoch != mark.epoch
+            else { continue }
             changes.append(.mark(tree.writing(mark.encoded(), to: path), for: group))
         }
     }

@@ -39,7 +39,6 @@ extension NodeInstance {
         guard accepts(envelope.to, in: section.group) else { return }
         let part = ArrivedPart(envelope, of: section.group, from: node)
         guard storage.admit(part) else { return peers.drop(.diskFull) }
-        reconciler.arrivals.snapshotPartsCount += 1
         drive(part.group, part.event, at: moment)
     }
 

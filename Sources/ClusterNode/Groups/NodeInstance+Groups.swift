@@ -34,7 +34,7 @@ extension NodeInstance {
         for group in ledGroups {
             carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
         }
-        let incoming = IncomingReplica.all(on: self)
+        let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
         reconciler.arrivals.note(incoming, at: now)
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
         storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)

@@ -1,15 +1,19 @@
 import Base
+import Controller
 import HistoryStorage
 import Placement
+import Raft
 
-/// A replica that is on its way to this node.
+/// A replica that is on its way to a node.
 struct IncomingReplica: Equatable, Sendable {
     let group: ReplicaGroupID
-    /// Of the assignment that names this node.
+    let target: NodeID
+    /// Of the assignment that names the target.
     let epoch: UInt64
     /// Counts that differ whenever something has arrived.
     let progress: [UInt64]
 
+    /// Those on their way to this node.
     static func all(on node: borrowing NodeInstance) -> [IncomingReplica] {
         var found: [IncomingReplica] = []
         for (group, assignment) in node.tables.assignments
@@ -20,15 +24,42 @@ struct IncomingReplica: Equatable, Sendable {
                 node.replicas.lastIndex(of: group).rawValue, node.history.counts.fetchedBytes,
                 node.reconciler.arrivals.snapshotPartsCount,
             ]
-            found.append(IncomingReplica(group: group, epoch: assignment.epoch, progress: progress))
+            found.append(
+                IncomingReplica(
+                    group: group, target: node.plan.node, epoch: assignment.epoch,
+                    progress: progress))
+        }
+        return found
+    }
+
+    /// Those whose targets are behind in the coordination group, if this node leads it.
+    ///
+    /// A node whose log hangs stays registered, but it is fenced and cannot write into the tree
+    /// that a move has stalled. So this leader speaks for it.
+    static func toLaggingNodes(on node: borrowing NodeInstance) -> [IncomingReplica] {
+        guard node.replicas.isLeader(of: GroupNumbers.coordination),
+            let tree = node.replicas.raft(of: GroupNumbers.coordination)
+        else { return [] }
+        var found: [IncomingReplica] = []
+        for follower in tree.followers where follower.match < tree.commitIndex {
+            let target = follower.member.node
+            for (group, assignment) in node.tables.assignments
+            where assignment.voters.contains(target) {
+                guard node.tables.voters[group]?.contains(target) == false else { continue }
+                found.append(
+                    IncomingReplica(
+                        group: group, target: target, epoch: assignment.epoch,
+                        progress: [follower.match.rawValue]))
+            }
         }
         return found
     }
 }
 
-/// Since when nothing has arrived for each replica that is on its way to this node.
+/// Since when nothing has arrived for each replica on its way that this node watches.
 struct ArrivalWatch: Sendable {
-    /// The parts of snapshots that this process has taken.
+    /// The parts of snapshots that this process has taken. A leader repeats the last part while
+    /// the snapshot cannot be saved, and these repeats do not count.
     var snapshotPartsCount: UInt64 = 0
     private var known: [(replica: IncomingReplica, since: Instant)] = []
 
@@ -39,7 +70,9 @@ struct ArrivalWatch: Sendable {
         }
     }
 
-    func stalled(for timeout: Duration, at now: Instant) -> [(ReplicaGroupID, epoch: UInt64)] {
-        known.filter { now - $0.since >= timeout }.map { ($0.replica.group, $0.replica.epoch) }
+    func stalled(for timeout: Duration, at now: Instant) -> [(ReplicaGroupID, StalledMove)] {
+        known.filter { now - $0.since >= timeout }.map {
+            ($0.replica.group, StalledMove(to: $0.replica.target, epoch: $0.replica.epoch))
+        }
     }
 }
