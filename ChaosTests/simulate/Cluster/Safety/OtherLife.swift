@@ -109,10 +109,11 @@ struct OtherLife: Caller {
         for node in cluster.nodes.indices { cluster.plans[node].formats = ClusterFormat.supported }
         for node in members { start(node, after: 1) }
         let order = Request(AdminRoutes.finishUpgrade(UpgradeOrder(without: [NodeID(index: dead)])))
-        // The order is refused until the old sessions have ended.
+        // The registrations of the old processes name format 3 until their sessions have ended.
         try wait(seconds: 30) { life in
             let response = life.attempt([(order, members[0])])[0]
-            return response?.status == 200
+            let id = life.cluster.survey().reports.first?.node.clusterID
+            return response?.status == 200 && id != nil
                 ? nil : Violation("WorkCompletes", "upgrade finish: \(response?.body.text ?? "")")
         }
         pass(seconds: random.choice(of: [0, 3]))

@@ -63,7 +63,7 @@ struct Standing {
         return domains.filter { !named.contains($0.domain) }
     }
 
-    /// The groups with a leader that have no majority without these nodes.
+    /// The groups with a leader that have a voter on these nodes, and no majority without them.
     ///
     /// A node that has just started may have lost its replica, and the leader cannot know that yet.
     /// The exit status speaks for it, so only with status 0 must each voter have its replica.
@@ -74,7 +74,7 @@ struct Standing {
                     running.contains($0.node) && !lost.contains($0.node)
                         && (!redundancy.isComplete || replicas[group]?.contains($0) == true)
                 }
-                return !voters.isEmpty && 2 * able <= voters.count
+                return voters.contains { lost.contains($0.node) } && 2 * able <= voters.count
             }
         }.map(\.key)
     }

@@ -74,7 +74,8 @@ struct StuckMove: Caller {
     /// How long the controller may wait before it takes the move back.
     private func seconds(for obstacle: Obstacle) -> Int64 {
         switch obstacle {
-        case .filesHang, .logHangs: settings.moveStallTimeout.components.seconds + Self.slackSeconds
+        // The time begins again with each change of the assignment, as when the order expires.
+        case .filesHang, .logHangs: 2 * settings.moveStallTimeout.components.seconds
         case .targetDies: settings.leaderGrace.components.seconds
         case .diskLow, .cancelled: 0
         }
