@@ -189,10 +189,13 @@ public struct Diagnosis {
     }
 
     private var lost: [Problem] {
-        groups.filter(isLost).map { group in
+        // Without the coordination group, empty nodes cannot learn that they were voters.
+        let tree = groups.filter { $0.kind == .coordination && $0.leader == nil }.map(\.group)
+        return groups.filter(isLost).map { group in
             var found = problem(
                 .groupLost, "\(group.group) has no replica left", on: nil,
-                seconds: age(.groupLeaderless, in: [group.group]))
+                seconds: age(.groupLeaderless, in: [group.group]) ?? age(.groupLeaderless, in: tree)
+            )
             found.means = consequence(of: [group])
             found.command = "clusterctl group recover \(group.group)"
             return found
