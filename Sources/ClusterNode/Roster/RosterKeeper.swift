@@ -54,7 +54,7 @@ package struct RosterKeeper: Sendable {
     private static let firstCallDelay: Duration = .seconds(1)
     /// A process that has just died counts as alive for 1.5 s.
     private static let aliveDelay: Duration = .seconds(2)
-    /// For this long, a cluster that a node has founded alone gives way to one that claims the node.
+    /// For this long, a cluster that a node has founded alone gives way to one that claims it.
     private static let foundingGrace: Duration = RollbackGuard.answerTimeout + .seconds(10)
 
     private let own: NodeID

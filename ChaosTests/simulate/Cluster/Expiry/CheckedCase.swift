@@ -1,4 +1,5 @@
-/// What the correspondents and the checkers of safety have checked. The supervisor adds it up over all seeds.
+/// What the correspondents and the checkers of safety have checked. The supervisor adds it up
+/// over all seeds.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles

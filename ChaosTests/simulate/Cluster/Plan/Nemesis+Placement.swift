@@ -51,7 +51,7 @@ extension Nemesis {
     /// One node, or all of them, start again at new addresses. In a plan with `uneven`, the one
     /// node also gets another zone or host.
     mutating func changeAddresses(of node: Int, _ cluster: inout SimulatedCluster) {
-        // A founder has no seeds. Nobody could find it if it moved while its roster is outdated.
+        // The first node has no seeds. Nobody could find it if it moved with an outdated roster.
         guard !cluster.plan.joinsFromSeeds || cluster.isSound && cluster.isRosterCurrent else {
             return
         }

@@ -4,8 +4,8 @@ import ClusterNode
 import FaultTesting
 import Settings
 
-/// The end of a run with one founder: that node returns with an empty disk, and with a file that
-/// still names only itself.
+/// The end of a run whose first node begins alone: that node returns with an empty disk, and with
+/// a file that still names only itself.
 ///
 /// - *NodesJoinOrEnd*: it joins the cluster that it has founded. If it is cut off at first, it
 ///   founds a second one. It must then stand aside, and say so.
@@ -28,8 +28,8 @@ struct EmptyFounder: Caller {
         stop([0])
         pass(seconds: random.choice(of: [0, 0, 6]))
         replaceDisks(of: [0])
-        try wait(seconds: cluster.plan.healSeconds) { founder in
-            founder.cluster.nodes[0].process.first?.registeredNodes?.count ?? 0 > 1
+        try wait(seconds: cluster.plan.healSeconds) { part in
+            part.cluster.nodes[0].process.first?.registeredNodes?.count ?? 0 > 1
                 ? nil : Violation("NodesJoinOrEnd", "n1 does not find its cluster")
         }
         try rest()
@@ -42,10 +42,10 @@ struct EmptyFounder: Caller {
         replaceDisks(of: [0])
         pass(seconds: 4)
         cluster.network.changeLinks { _, _, link in link.isBlocked = false }
-        try wait(seconds: 15) { founder in
-            let standing = Standing(of: &founder.cluster)
+        try wait(seconds: 15) { part in
+            let standing = Standing(of: &part.cluster)
             return standing.has(.replicaDamaged, on: NodeID(index: 0))
-                && founder.cluster.nodes[0].process.first?.isReadyForClients == false
+                && part.cluster.nodes[0].process.first?.isReadyForClients == false
                 ? nil : Violation("NodesJoinOrEnd", "n1 does not stand aside: \(standing.summary)")
         }
         cluster.count(.foundersStoodAside)

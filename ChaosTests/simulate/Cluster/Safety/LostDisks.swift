@@ -102,7 +102,7 @@ struct LostDisks: Caller {
         throw Violation("NothingBeginsAnew", "n\(leader + 1) leads \(group):" + cluster.unfinished)
     }
 
-    /// New machines often get files that name only seeds, so nothing but the tables names the group.
+    /// New machines often get files that name only seeds, so only the tables name the group.
     private mutating func wipeAll(_ voters: [Int], of group: ReplicaGroupID) throws(Violation) {
         if random.chance(0.6) {
             for node in voters {

@@ -22,7 +22,7 @@ extension SimulatedCluster {
     mutating func inspect(_ frame: Bytes, from node: Int, over connection: ConnectionID) {
         guard let peer = peer(of: node, over: connection) else { return }
         let other = Int(peer.rawValue) - 1
-        checkLives(sending: frame, from: node, to: other)
+        checkLives(sending: frame, from: node, over: connection)
         var hasVoted = false
         do throws(DecodeFailure) {
             for section in sections(in: frame) {
