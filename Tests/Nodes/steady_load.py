@@ -15,6 +15,7 @@ import random
 import struct
 import threading
 import time
+import urllib.parse
 
 import nodes
 from monitored import attempts
@@ -149,7 +150,8 @@ class Client:
         if frame.get("op") == "goaway":
             self.leaves_at = time.monotonic() + frame["after_ms"] / 1000
             if "url" in frame:
-                self.address = self.load.cluster.host, int(frame["url"].rsplit(":", 1)[1])
+                url = urllib.parse.urlsplit(frame["url"])
+                self.address = url.hostname, url.port
         elif frame.get("op") == "gap" and frame["chat"] == self.chat:
             self.heard = max(self.heard or 0, frame["head"])
             self.load.gaps += 1

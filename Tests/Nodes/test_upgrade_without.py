@@ -1,0 +1,88 @@
+"""A cluster of format 2 has lost a node for good, and is upgraded without it.
+
+ROOKERY_OLD_CHATNODE names the `chatnode` of commit f2280241, and `clusterctl` must lie beside it.
+"""
+
+import os
+import pathlib
+import unittest
+
+import nodes
+import places
+from monitored import attempts
+
+OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE", "")
+LOST = 3
+
+
+@unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
+class UpgradeWithout(unittest.TestCase):
+    def setUp(self) -> None:
+        cluster = self.cluster = self.enterContext(places.Cluster([{}] * 4, shards=2))
+        old = pathlib.Path(OLD_CHATNODE).resolve().parent
+        cluster.programs = dict.fromkeys(range(4), old)
+        cluster.launch()
+        cluster.order("status", "--wait", 90, programs=old)
+        self.anna = cluster.register("anna")
+        self.chats = [cluster.create(self.anna) for _ in range(8)]
+        self.texts: list[str] = []
+        self.assert_chats_work("in format 2")
+        cluster.kill(LOST)
+
+    def assert_chats_work(self, text: str) -> None:
+        self.texts.append(text)
+        for chat in self.chats:
+            self.cluster.say(self.anna, chat, text)
+            self.assertEqual(self.cluster.texts(self.anna, chat), self.texts)
+
+    def assert_refused(self, *words: str, advice: str) -> None:
+        result = self.cluster.run("clusterctl", *words)
+        self.assertEqual(result.returncode, 1, result.stdout + result.stderr)
+        self.assertIn(advice, result.stderr)
+
+    def assert_old_program_stays_out(self, line: str) -> None:
+        """Starts the lost node, and tries it when it has logged `line`."""
+        cluster = self.cluster
+        known = len(cluster.log())
+        cluster.start_node(LOST)
+        # Only the request below shall go to it.
+        process = cluster.running.pop(LOST)
+        for _ in cluster.until_logged(line, cluster.log()[:known].count(line) + 1):
+            pass
+        self.assert_chats_work(f"after {line}")
+        path = f"/v1/chats/{self.chats[0]}/messages"
+        answer = cluster.ask(path, self.anna["token"], nodes.message("lost"), "client", LOST)
+        self.assertEqual(answer[0], 503, answer)
+        self.assertFalse(cluster.control("node", "list")[LOST]["alive"])
+        process.kill()
+        process.wait()
+        self.assertNotRegex(cluster.log()[known:], "connected to n4|n4 connected to")
+
+    def test_the_upgrade_is_finished_and_the_node_removed(self) -> None:
+        cluster = self.cluster
+        for node in range(3):
+            cluster.kill(node)
+            del cluster.programs[node]
+            cluster.start_node(node)
+            cluster.await_ready(node)
+        self.assert_chats_work("with the new programs")
+        self.assert_refused("node", "remove", "4", advice='"clusterctl upgrade finish" first')
+        self.assertIn("clusterctl upgrade finish", cluster.refusal(cluster.add({})))
+        for _ in attempts("that only n4 holds up the upgrade"):
+            if "finish --without 4" in cluster.run("clusterctl", "upgrade", "finish").stderr:
+                break
+        self.assert_refused("upgrade", "finish", "--without", "3,4", advice="n3 is not dead")
+
+        self.assertEqual(cluster.order("upgrade", "finish", "--without", 4)["format"], 4)
+        self.assert_chats_work("in format 4")
+        self.assert_old_program_stays_out("n4 rejected connection")
+        cluster.order("node", "remove", 4, "--wait", 90)
+        self.assertEqual(cluster.order("node", "list")[LOST]["state"], "gone")
+        self.assertTrue(cluster.order("status", "--wait", 60)["cluster_id"])
+        # Nobody calls a node that is gone.
+        self.assert_old_program_stays_out("n4 started")
+        self.assert_chats_work("without n4")
+
+
+if __name__ == "__main__":
+    unittest.main()
