@@ -7,6 +7,11 @@ public enum LeftFiles {
 
     public static func contains(_ name: FileName) -> Bool { name.text.hasPrefix(prefix) }
 
+    /// Whether the file belongs to the log that was left under `number`.
+    public static func contains(_ name: FileName, under number: UInt64) -> Bool {
+        name.text.hasPrefix(prefix(of: number))
+    }
+
     fileprivate static func prefix(of number: UInt64) -> String { "\(prefix)\(number)-" }
 
     /// Gives the files of a log other names. A start in between finds a log that has lost its

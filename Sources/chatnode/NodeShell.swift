@@ -142,7 +142,7 @@ final class NodeShell {
         lock = try Self.lockDataDirectory(settings.dataDirectory)
         let files: StoredFiles
         do throws(SystemCallFailure) {
-            files = try StoredFiles(in: settings.dataDirectory)
+            files = try StoredFiles(in: settings.dataDirectory, keptLog: plan.keptLog)
         } catch {
             throw .dataDirectory(error)
         }

@@ -7,13 +7,15 @@ public import SystemIO
 extension StoredFiles {
     /// The files in `folder`.
     ///
+    /// - Parameter keptLog: the number of a left log that the node puts back, and therefore reads.
     /// - Throws: if the folder cannot be read, or a file for another reason than its disk.
-    public init(in folder: Folder) throws(SystemCallFailure) {
+    public init(in folder: Folder, keptLog: UInt64? = nil) throws(SystemCallFailure) {
         self.init(freeBytes: try DiskSpace(of: folder).usableBytes)
         for text in try folder.names() {
             guard text != "lock", let name = FileName(text) else { continue }
+            let returns = keptLog.map { LeftFiles.contains(name, under: $0) } ?? false
             // The name of a part has its size.
-            if SegmentNames.isSetAside(name) || AttachmentPart.isPart(name) {
+            if SegmentNames.isSetAside(name) && !returns || AttachmentPart.isPart(name) {
                 contents[name] = ""
                 continue
             }

@@ -121,8 +121,10 @@ class Rollbacks(unittest.TestCase):
 
         cluster.start_node(0, "--keep-log", number)
         cluster.await_line("[storage.kept_log]")
-        present = self.left_files(0)
-        self.assertTrue(present and not set(present) & set(left), present)
+        for _ in attempts("the old files under their own names"):
+            if not any(name.startswith(f"left-{number}-") for name in self.left_files(0)):
+                break
+        self.assertTrue(self.left_files(0), "the log in between was not set aside")
         # The start in between had an empty log, and so recovered nothing.
         found = re.findall(r"n1 g100 recovered at .*", cluster.log()[known:])
         self.assertEqual(found, [found[0]] * 2)
