@@ -189,10 +189,13 @@ public struct Diagnosis {
     }
 
     private var lost: [Problem] {
-        groups.filter(isLost).map { group in
+        // Voters that have lost the tree as well cannot report the group. It has been lost at
+        // least since the last start of a node.
+        let uptime = nodes.map(\.uptimeSeconds).min().flatMap { UInt32(exactly: $0.rounded(.down)) }
+        return groups.filter(isLost).map { group in
             var found = problem(
                 .groupLost, "\(group.group) has no replica left", on: nil,
-                seconds: age(.groupLeaderless, in: [group.group]))
+                seconds: age(.groupLeaderless, in: [group.group]) ?? uptime)
             found.means = consequence(of: [group])
             found.command = "clusterctl group recover \(group.group)"
             return found
