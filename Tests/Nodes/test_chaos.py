@@ -88,6 +88,18 @@ class Chaos(unittest.TestCase):
         history.write_text("".join(json.dumps(line) + "\n" for line in lines))
         self.expect(chaos("check", self.into), 1, "\nAcceptedIsNeverLost: ")
 
+    def test_a_zone_that_the_status_does_not_need_is_killed_at_the_end(self):
+        steps = [{"at": 0, "do": "loseDomain", "on": 2, "value": 1, "seconds": 1}]
+        keys = {"nodes": 4, "zones": 3, "faultSeconds": 1, "steps": steps}
+        self.expect(self.run_plan(keys), 0, "chats without zone z1")
+        self.expect(chaos("check", self.into), 0, "chats without zone z1")
+
+        history = self.into / "history.jsonl"
+        lines = [json.loads(line) for line in history.read_text().splitlines()]
+        [line for line in lines if line.get("op") == "lose-domain"][-1]["type"] = "fail"
+        history.write_text("".join(json.dumps(line) + "\n" for line in lines))
+        self.expect(chaos("check", self.into), 1, "\nGreenSurvives: ")
+
     def test_syncs_that_do_nothing_are_found(self):
         keys = {"faultSeconds": 3, "steps": [{"at": 1, "do": "powerOffAll", "value": 100}]}
         self.expect(self.run_plan(keys, "--plant", "syncsDoNothing"), 1)
@@ -103,6 +115,10 @@ class Chaos(unittest.TestCase):
             ('steps: [{ at: 1, do: "pause", files: "wal-" }]', 'takes no "files"'),
             ('steps: [{ at: 1, do: "restore" }]', "backup"),
             ('steps: [{ at: 1, do: "upgrade" }]', "--earlier"),
+            ('nemeses: ["loseDomain"]', 'needs "zones" or "hosts"'),
+            ('steps: [{ at: 1, do: "wipeGroup" }]', "at least five nodes"),
+            ('steps: [{ at: 1, do: "setReplicas", value: 4 }]', "of 1 to 3"),
+            ('nemeses: ["cancelMove"]', "at least four nodes"),
         ]:
             with self.subTest(key):
                 result = chaos(self.plan("{\n" + key + "\n}"), "--into", self.into)

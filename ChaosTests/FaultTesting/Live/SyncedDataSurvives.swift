@@ -8,6 +8,7 @@ public enum SyncedDataSurvives {
     /// After these a node may miss data, or have a new log that looks like an old copy.
     private static let excuses: Set<NemesisKind> = [
         .wipe, .rollBack, .damage, .lyingSync, .addNode, .removeNode, .restore, .recover, .command,
+        .wipeGroup,
     ]
 
     /// - Parameter faults: all that have concerned the node so far.

@@ -12,13 +12,14 @@ public enum OperatorIsTold {
     private static let severe: Set<NemesisKind> = [
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .gracefulRestart, .pause,
         .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay,
-        .partialPartition, .diskStall, .logStall, .logHangs, .diskFull,
+        .partialPartition, .diskStall, .logStall, .logHangs, .diskFull, .loseDomain,
     ]
 
-    /// Problems that outlast their cause by a minute or more, or come from the machine or the plan.
+    /// Problems that outlast their cause by 30 s or more, or come from the machine or the plan.
     private static let lasting = [
         "disk_slow", "clients_refused", "disk_full_soon", "memory_full_soon", "hook_parked",
         "backup_old", "certificate_ends", "versions_mixed", "node_notice", "purge_waits",
+        "other_cluster", "single_point",
     ]
 
     /// The problems of a listing that a healed cluster must not have.

@@ -3,7 +3,7 @@ extension Verdict {
     static func ofOperators(_ record: RunRecord) -> [Finding] {
         [
             ReplicasAgree.finding(in: record.history), StopsAreSafe.finding(in: record.history),
-            RotationLogsNobodyOut.finding(in: record),
+            RotationLogsNobodyOut.finding(in: record), GreenSurvives.finding(in: record.history),
         ].compactMap(\.self)
     }
 }

@@ -2,6 +2,8 @@
 public struct ClusterDraft: Hashable, Sendable {
     /// A zone for each node; nodes are numbered 1, 2, 3, ...
     public var zones: [String]
+    /// For each node the last number of its address in 127.0.0.x. Nodes beyond the list have 1.
+    public var hosts: [Int] = []
     /// The number of message groups.
     public var shardsCount: Int
     /// Replicas of each group.

@@ -6,7 +6,7 @@ import SystemIO
 struct ClusterFiles {
     struct Node {
         let id: NodeID
-        let peers: SocketAddress
+        var peers: SocketAddress
         let clients: SocketAddress
         let admins: SocketAddress
         let coordination: SocketAddress
@@ -30,17 +30,19 @@ struct ClusterFiles {
         var shardsCount: Int?
         /// The nodes through which the reader joins.
         var seeds: [NodeID] = []
+        /// The subfolder with the data directory of a second process of the reader.
+        var otherState: String?
     }
 
     let folder: Folder
-    let nodes: [Node]
+    private(set) var nodes: [Node]
     /// Maps chats to message groups. A split changes it.
     var partitions: PartitionMap
     /// Maps accounts to membership groups. A split changes it.
     var accounts = PartitionMap(
         epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
-    /// Replicas of each group.
-    let replicasCount: Int
+    /// Replicas of each group. An operator may change it.
+    var replicasCount: Int
     var adminToken: String
     private let draft: ClusterDraft
     private var ports: [UInt16]
@@ -50,8 +52,6 @@ struct ClusterFiles {
     var secrets: Folder { Folder(folder.path(of: "secrets")) }
     /// The membership groups and the message groups.
     var groups: [ReplicaGroupID] { accounts.shares.map(\.group) + partitions.messageGroups }
-
-    private static let host = "127.0.0.1"
 
     /// Creates the files in `folder`, or in a temporary directory.
     init(_ draft: ClusterDraft, in folder: Folder? = nil) throws(ChaosFailure) {
@@ -65,12 +65,18 @@ struct ClusterFiles {
                 self.folder = try Folder.temporary(prefix: "rookery-chaos")
             }
             ports = try FreePorts.find(draft.zones.count * 4, in: draft.ports)
-            nodes = Self.nodes(ports.map(Self.address), in: self.folder)
+            nodes = Self.nodes(on: ports, hosts: draft.hosts, in: self.folder)
             adminToken = try Self.createSecrets(in: Folder(self.folder.path(of: "secrets")))
         } catch {
             throw ChaosFailure(error)
         }
         try configure(nodes.map(\.id))
+    }
+
+    /// The node, its host, and its zone if it has one.
+    func domains(of node: NodeID) -> [FailureDomain] {
+        FailureDomain.around(node, host: self[node].peers.host, zone: draft.zones[self[node].index])
+            .filter { !$0.name.isEmpty }
     }
 
     subscript(node: NodeID) -> Node { nodes[Int(node.rawValue) - 1] }
@@ -81,7 +87,13 @@ struct ClusterFiles {
             try FreePorts.find(count, in: draft.ports, except: ports)
         }
         ports += found
-        return found.map(Self.address)
+        return found.map { Self.address($0) }
+    }
+
+    /// The files that are written from now on have this peer port for the node.
+    mutating func setPeerPort(_ port: UInt16, of node: NodeID) {
+        let index = self[node].index
+        nodes[index].peers = nodes[index].peers.with(port: port)
     }
 
     /// Writes the configuration of a cluster with these nodes. Processes read it when they start.
@@ -91,26 +103,28 @@ struct ClusterFiles {
 
     /// - Returns: the path of the file.
     func write(_ configuration: Configuration) throws(ChaosFailure) -> String {
-        let name = (configuration.reader?.description ?? "cluster") + ".json5"
+        let name =
+            (configuration.otherState ?? configuration.reader?.description ?? "cluster") + ".json5"
         try system { () throws(SystemCallFailure) in
             try folder.replace(name, by: Bytes(text(configuration)))
         }
         return folder.path(of: name)
     }
 
-    private static func address(_ port: UInt16) -> SocketAddress {
-        guard let address = SocketAddress(host: host, port: port) else {
-            unreachable("\(host) is not an address")
+    private static func address(_ port: UInt16, host: Int = 1) -> SocketAddress {
+        guard let address = SocketAddress(host: "127.0.0.\(host)", port: port) else {
+            unreachable("127.0.0.\(host) is not an address")
         }
         return address
     }
 
-    private static func nodes(_ addresses: [SocketAddress], in folder: Folder) -> [Node] {
-        stride(from: 0, to: addresses.count, by: 4).map { (first: Int) -> Node in
+    private static func nodes(on ports: [UInt16], hosts: [Int], in folder: Folder) -> [Node] {
+        stride(from: 0, to: ports.count, by: 4).map { (first: Int) -> Node in
             let id = NodeID(UInt16(first / 4 + 1))
-            let own = Array(addresses[first...])
+            let (own, host) = (Array(ports[first...]), hosts.dropFirst(first / 4).first ?? 1)
             return Node(
-                id: id, peers: own[0], clients: own[1], admins: own[2], coordination: own[3],
+                id: id, peers: address(own[0], host: host), clients: address(own[1], host: host),
+                admins: address(own[2]), coordination: address(own[3], host: host),
                 data: Folder(folder.path(of: "\(id)")),
                 observations: folder.path(of: "\(id).stderr"))
         }
@@ -130,7 +144,7 @@ struct ClusterFiles {
     private func text(of node: Node, in configuration: Configuration) -> String {
         let zone = draft.zones[node.index]
         let keys = [
-            "id: \(node.id.digits)", "host: \"\(Self.host)\"",
+            "id: \(node.id.digits)", "host: \"\(node.peers.host)\"",
             zone.isEmpty ? nil : "zone: \"\(zone)\"",
             "peerPort: \(configuration.peerPorts[node.id] ?? node.peers.port)",
             "clientPort: \(node.clients.port)", "adminPort: \(node.admins.port)",
@@ -142,7 +156,7 @@ struct ClusterFiles {
     private func text(_ configuration: Configuration) -> String {
         let members = nodes.filter { configuration.members.contains($0.id) }
         let seeds = configuration.seeds.map {
-            "\(Self.host):\(configuration.peerPorts[$0] ?? self[$0].peers.port)"
+            "\(self[$0].peers.host):\(configuration.peerPorts[$0] ?? self[$0].peers.port)"
         }
         let shards = "shards: \(configuration.shardsCount ?? draft.shardsCount)"
         let sections = configuration.sections + [seeds.isEmpty ? shards : "seeds: \(seeds)"]
@@ -150,7 +164,7 @@ struct ClusterFiles {
             // Written by chaos.
             {
               cluster: "chaos",
-              stateDirectory: ".",
+              stateDirectory: "\(configuration.otherState ?? ".")",
               secretDirectory: "secrets",
               replicas: \(draft.replicas),
               nodes: [
@@ -158,5 +172,15 @@ struct ClusterFiles {
             \(draft.settings)\(sections.map { "  \($0),\n" }.joined())}
 
             """
+    }
+}
+
+extension SocketAddress {
+    /// Another port of the same host.
+    func with(port: UInt16) -> SocketAddress {
+        guard let address = SocketAddress(host: host, port: port) else {
+            unreachable("\(host) is not an address")
+        }
+        return address
     }
 }

@@ -31,6 +31,9 @@ final class DiskFaults: RunPart {
             .diskFull, .lasting(1_500...5_000), keys: [.on, .files, .value],
             "no file can grow; `value` 0: the disk is full, 1: a quota is used up"),
         Nemesis(
+            .smallDisk, .lasting(3_000...10_000), keys: [.on, .value],
+            "the disk has only `value` MiB left, which is too little for new replicas"),
+        Nemesis(
             .wallJump, .lasting(500...5_000), keys: [.on, .value],
             "the wall clock is `value` seconds ahead, or behind if negative"),
         Nemesis(
@@ -40,7 +43,7 @@ final class DiskFaults: RunPart {
 
     private static let bounds: [NemesisKind: ClosedRange<Int64>] = [
         .powerOffOne: 0...100, .powerOffAll: 0...100, .killMidWrite: 1...1_000_000,
-        .failSync: 1...1_000_000, .slowDisk: 1...60_000, .diskFull: 0...1,
+        .failSync: 1...1_000_000, .slowDisk: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
         .wallJump: -1_000_000_000...1_000_000_000, .clocksAhead: 1...10_000,
     ]
 
@@ -106,7 +109,7 @@ final class DiskFaults: RunPart {
         if fault.cutsPower { return fault.random.choice(of: [100, 100, 50, 10]) }
         let usual: [NemesisKind: ClosedRange<Int64>] = [
             .failSync: 1...3, .slowDisk: 2...60, .diskFull: 0...0, .wallJump: -3_600...3_600,
-            .clocksAhead: 7...56,
+            .clocksAhead: 7...56, .smallDisk: 1...16,
         ]
         return usual[fault.kind].map { fault.random.within($0) }
     }
@@ -115,7 +118,7 @@ final class DiskFaults: RunPart {
         -> DiskRule
     {
         let (value, files) = (step.value ?? 0, step.files ?? "")
-        let capacity = step.kind == .diskFull ? try disk.usedBytes() : 0
+        let capacity = [.diskFull, .smallDisk].contains(step.kind) ? try disk.usedBytes() : 0
         let rules: [NemesisKind: DiskRule] = [
             .powerOffOne: DiskRule(.hold, .sync), .powerOffAll: DiskRule(.hold, .sync),
             .killMidWrite: DiskRule(.die, [.write, .sync, .name], value: value, files: files),
@@ -126,6 +129,7 @@ final class DiskFaults: RunPart {
             .readStall: DiskRule(.hold, .read, files: files),
             .readError: DiskRule(.fail, .read, files: files),
             .diskFull: DiskRule(value == 0 ? .fill : .quota, value: capacity, files: files),
+            .smallDisk: DiskRule(.fill, value: capacity + min(value, 1_000) << 20),
             .wallJump: DiskRule(.shift, value: value),
             .clocksAhead: DiskRule(.shift, value: value * 86_400),
         ]

@@ -55,7 +55,7 @@ final class FileHarm: RunPart {
     init(_ run: PlanRun) { self.run = run }
 
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
-        guard isWhole, try isFileRepaired() else {
+        guard isWhole(), try isFileRepaired() else {
             return fault.refuse("not all groups have three intact voters")
         }
         let machine = run[fault.nodes[0]]
@@ -85,8 +85,8 @@ final class FileHarm: RunPart {
     // MARK: When data may be lost
 
     /// Whether each group has at least three voters, and all of them are in step.
-    private var isWhole: Bool {
-        guard run.watch.isReady(since: harmedAt) else { return false }
+    func isWhole(since time: WorldTime = .start) -> Bool {
+        guard run.watch.isReady(since: max(time, harmedAt)) else { return false }
         return run.groups.allSatisfy { group in
             guard let leader = run.watch.leadership(of: group) else { return false }
             let voters = leader.members.filter { $0.standing == .voter }
@@ -209,7 +209,7 @@ final class FileHarm: RunPart {
             }
             try machine.release(from: fault)
             if run.watch.isReady(since: harmedAt) { mayGoUnnoticed = false }
-            return isWhole
+            return isWhole()
         }
     }
 

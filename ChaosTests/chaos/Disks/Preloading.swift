@@ -60,7 +60,12 @@ final class Preloading: RunPart {
         try system { () throws(SystemCallFailure) in
             if try disk.names().isEmpty { try disk.forgetJournals() }
         }
-        launch.variables += [
+        launch.variables += variables(for: disk)
+    }
+
+    /// With them a process obeys the rules of `disk`, and ends when `chaos` dies.
+    func variables(for disk: NodeDisk) -> [String] {
+        [
             "LD_PRELOAD=\(library)", "ROOKERY_CHAOS_DATA=\(disk.data.path)",
             "ROOKERY_CHAOS_STORE=\(disk.store.path)",
         ]

@@ -27,7 +27,6 @@ final class Losses: RunPart {
         let simulated = [
             ("splits", plan.splits), ("accountSplits", plan.accountSplits),
             ("nodeChanges", plan.nodeChanges), ("acquaintances", plan.acquaintances),
-            ("zones", plan.zones),
         ]
         for (key, count) in simulated where count > 0 {
             found.append(plan.problem(with: key, "only the simulator has \"\(key)\": use steps"))

@@ -79,7 +79,7 @@ struct CertificateAuthority {
         [node]
         basicConstraints = CA:false
         extendedKeyUsage = serverAuth
-        subjectAltName = IP:127.0.0.1
+        subjectAltName = \((1...9).map { "IP:127.0.0.\($0)" }.joined(separator: ", "))
 
         """
 }

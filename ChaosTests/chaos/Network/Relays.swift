@@ -32,8 +32,9 @@ final class Relays: SocketOwner {
         let links = nodes.flatMap { from in
             nodes.filter { $0 != from }.map { Link(from: from, to: $0) }
         }
+        // A file names the host of a node only once, so its relays must listen there too.
         ports = zip(links, try run.files.takeAddresses(links.count)).map {
-            Port(link: $0, address: $1)
+            Port(link: $0, address: run.files[$0.to].peers.with(port: $1.port))
         }
     }
 

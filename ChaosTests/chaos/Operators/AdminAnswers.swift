@@ -23,3 +23,19 @@ private func decodeAnswer<Shape: AdminShape>(_ bytes: Bytes) throws(ChaosFailure
         throw .answered("malformed \(Shape.self): \(error)")
     }
 }
+
+extension PlanRun {
+    /// What `clusterctl problems` lists; nothing if no node answers. It takes turns.
+    func problems() throws(ChaosFailure) -> [Problem] {
+        let output = try clusterctl(["problems", "--json"]).output
+        do throws(AdminFailure) {
+            return output.isEmpty ? [] : try Problem.decodeList(output)
+        } catch {
+            throw .answered("malformed problems: \(error)")
+        }
+    }
+}
+
+extension [Problem] {
+    func has(_ code: ProblemCode) -> Bool { contains { $0.code == code.rawValue } }
+}

@@ -10,14 +10,19 @@ extension FaultPlan {
         }
     }
 
+    /// A problem at the first line that names the nemesis. `text` goes on from its name.
+    func problem(of kind: NemesisKind, _ text: String) -> PlanFailure.Problem {
+        PlanFailure.Problem(
+            line: steps.first { $0.kind == kind }?.line ?? lines[kind.rawValue],
+            "\"\(kind)\" \(text)")
+    }
+
     /// Refuses those of `kinds` that would wait for `--may-stop` in vain.
     func problemsOfRestarts(by kinds: [NemesisKind]) -> [PlanFailure.Problem] {
         guard firstNodes.count < 3 else { return [] }
-        return kinds.filter(has).map { kind in
-            PlanFailure.Problem(
-                line: steps.first { $0.kind == kind }?.line ?? lines[kind.rawValue],
-                "\"\(kind)\" restarts nodes while the others serve, so it needs three from the start"
-            )
+        return kinds.filter(has).map {
+            problem(
+                of: $0, "restarts nodes while the others serve, so it needs three from the start")
         }
     }
 

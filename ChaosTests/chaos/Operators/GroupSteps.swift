@@ -109,7 +109,7 @@ final class GroupSteps: RunPart {
     private var hasLostDataLately: Bool {
         let since = run.now.advanced(by: -Self.lossNoticeDelay)
         return run.schedule.faults.contains {
-            [.wipe, .rollBack, .damage, .harmRun, .lyingSync].contains($0.kind)
+            [.wipe, .rollBack, .damage, .harmRun, .lyingSync, .wipeGroup].contains($0.kind)
                 && ($0.ended ?? since) >= since
         }
     }

@@ -3,7 +3,8 @@ extension RunParts {
     static var operators: [any RunPart.Type] {
         [
             GroupSteps.self, LimitSteps.self, OtherShards.self, RosterSteps.self, UpgradeSteps.self,
-            GrowthSteps.self, SecretRotation.self, PlanCommands.self, ReplicaComparison.self,
+            GrowthSteps.self, PlacementSteps.self, SecretRotation.self, PlanCommands.self,
+            ReplicaComparison.self,
         ]
     }
 }

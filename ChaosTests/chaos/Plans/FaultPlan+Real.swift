@@ -12,6 +12,9 @@ extension FaultPlan {
         steps.contains { $0.kind == kind } || nemeses?.contains(kind) == true
     }
 
+    /// Whether the nodes have several addresses. Otherwise all are on 127.0.0.1.
+    var hasPlaces: Bool { zones > 0 || hosts > 0 }
+
     /// The kinds from which random faults are drawn.
     var randomKinds: [NemesisKind] {
         let known = RunParts.nemeses.map(\.kind)
@@ -72,10 +75,12 @@ extension FaultPlan {
         return plan
     }
 
-    func draft(ports: ClosedRange<Int>) -> ClusterDraft {
+    func draft(ports: ClosedRange<Int>, _ chance: Chance) -> ClusterDraft {
+        let places = places(chance)
         var draft = ClusterDraft(
-            zones: Array(repeating: "", count: nodes), shardsCount: shards, replicas: 3,
-            settings: Self.text(of: settings, indent: "  "))
+            zones: places.map { zones > 0 ? "z\($0.zone + 1)" : "" }, shardsCount: shards,
+            replicas: 3, settings: Self.text(of: settings, indent: "  "))
+        if hasPlaces { draft.hosts = places.map { $0.host + 1 } }
         draft.ports = ports
         draft.servesCoordination = coordinationClients > 0
         return draft

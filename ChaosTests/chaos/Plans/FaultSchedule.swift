@@ -84,6 +84,7 @@ final class FaultSchedule {
         for fault in active where isLasting(fault.step) && fault.endsAt <= run.now {
             try end(fault)
         }
+        guard !active.contains(where: \.isExclusive) else { return }
         try beginDueSteps(where: isLasting)
         guard !kinds.isEmpty, run.now >= nextRandom, hasRecovered else { return }
         let step = PlanStep(drawKind(), atMilliseconds: 0)

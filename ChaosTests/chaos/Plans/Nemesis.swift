@@ -51,6 +51,8 @@ final class Fault {
     var random: SeededRandom
     /// Whether it is a stretch of an operator's step, such as the restart of one node.
     var isInner = false
+    /// Whether no other fault may begin until this one has ended.
+    var isExclusive = false
 
     init(_ record: FaultLog.Fault, random: SeededRandom) {
         self.record = record

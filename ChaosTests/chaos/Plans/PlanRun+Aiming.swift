@@ -24,6 +24,11 @@ extension PlanRun {
         return !fault.others.isEmpty || fault.refuse("there is no other \(target)")
     }
 
+    /// Those of the domain's nodes that should run.
+    func nodes(in domain: FailureDomain) -> [NodeID] {
+        machines.filter { $0.isWanted && files.domains(of: $0.id).contains(domain) }.map(\.id)
+    }
+
     private func draw(
         _ victim: Nemesis.Victim, among present: [NodeID], _ random: inout SeededRandom
     ) -> PlanStep.Target? {

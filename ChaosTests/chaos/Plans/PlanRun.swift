@@ -37,7 +37,7 @@ final class PlanRun: TurnTaker {
         self.options = options
         chance = Chance(seed: options.seed)
         turns = try Turns()
-        files = try ClusterFiles(plan.draft(ports: options.ports), in: folder)
+        files = try ClusterFiles(plan.draft(ports: options.ports, chance), in: folder)
         members = files.nodes.dropLast(plan.lateNodes).map(\.id)
         operatorsPrograms =
             plan.has(.upgrade) ? options.earlierPrograms ?? options.programs : options.programs
@@ -118,8 +118,11 @@ final class PlanRun: TurnTaker {
     // MARK: Files, requests and programs
 
     /// Writes the configuration of a node, or that of `clusterctl`, and returns its path.
-    func writeConfiguration(for reader: NodeID?) throws(ChaosFailure) -> String {
+    func writeConfiguration(for reader: NodeID?, otherState: String? = nil) throws(ChaosFailure)
+        -> String
+    {
         var configuration = ClusterFiles.Configuration(reader: reader, members: members)
+        configuration.otherState = otherState
         for part in parts { part.configure(&configuration) }
         return try files.write(configuration)
     }

@@ -37,7 +37,7 @@ final class Probes: RunPart {
         random = SeededRandom(seed: run.options.seed)
     }
 
-    private var logIn: HTTPCall {
+    var logIn: HTTPCall {
         .openSession(SessionRequest(name: Self.account.name, password: Self.account.password))
     }
 
@@ -59,10 +59,11 @@ final class Probes: RunPart {
         }
     }
 
-    private func createChats(at address: SocketAddress, _ token: Bytes) throws(ChaosFailure)
+    /// Creates a chat in each message group. It takes turns.
+    func createChats(at address: SocketAddress, _ token: Bytes) throws(ChaosFailure)
         -> SortedMap<ReplicaGroupID, ChatID>
     {
-        let map = PartitionMap.balanced(shardsCount: run.plan.shards)
+        let map = run.files.partitions
         let call = HTTPCall.createChat(
             .group(GroupRequest(title: "probes", members: [])), token: token)
         var chats = SortedMap<ReplicaGroupID, ChatID>()
@@ -95,10 +96,7 @@ final class Probes: RunPart {
     private func begin(_ index: Int) {
         guard token != nil || !lanes.contains(where: { $0.open?.isLogIn == true }) else { return }
         let lane = lanes[index]
-        let id = ClientMessageID(time: wallTime, random: (random.next(), random.next()))
-        let body = MessageDraft(clientID: id, text: "probe").encoded()
-        let request =
-            token.map { HTTPCall(.postMessage(lane.chat), body: body, token: $0) } ?? logIn
+        let request = token.map { post(to: lane.chat, $0) } ?? logIn
         var call = Call(
             Probe.op, key: "\(lane.group)", token == nil ? "log-in" : "send",
             by: "probe-\(lane.node)-\(lane.group)", at: run.now)
@@ -107,6 +105,13 @@ final class Probes: RunPart {
             NodeRequest(request, to: run.files[lane.node].clients),
             within: .seconds(run.plan.pauseSecondsMaximum + 1), run.turns.sockets)
         lanes[index].open = (run.history.begin(call), exchange, token == nil)
+    }
+
+    /// A new message, whose id has the cluster's time.
+    func post(to chat: ChatID, _ token: Bytes) -> HTTPCall {
+        let id = ClientMessageID(time: wallTime, random: (random.next(), random.next()))
+        let body = MessageDraft(clientID: id, text: "probe").encoded()
+        return HTTPCall(.postMessage(chat), body: body, token: token)
     }
 
     private var wallTime: WallTime {
