@@ -1,16 +1,34 @@
-"""The short form of `lose_domains.py`: the zone with the most nodes is lost at each size."""
+"""Several nodes are lost at once."""
 
+import shutil
 import unittest
 
 import lose_domains
+import places
 
 
 class Domains(unittest.TestCase):
     def test_every_chat_is_served_without_the_largest_zone(self) -> None:
+        """The short form of `lose_domains.py`."""
         sweep = lose_domains.Sweep(lambda _: [("zone", "a")], clients_count=2)
         sweep.run()
         stages = ["grown", "shrunk", "restored"]
         self.assertEqual(sweep.kills, {(stage, "zone"): 1 for stage in stages})
+
+    def test_a_lost_group_is_named_although_its_voters_have_lost_the_tree_too(self) -> None:
+        cluster = self.enterContext(places.Cluster([{}] * 5, shards=1))
+        cluster.start()
+        anna = cluster.register("anna")
+        cluster.post(anna, cluster.create(anna))
+        rows = cluster.order("node", "list")
+        voters = [row["node"] - 1 for row in rows if 100 in row["replicas"]]
+        cluster.kill(*voters)
+        for node in voters:
+            shutil.rmtree(cluster.data(node))
+        cluster.launch()
+        problem = cluster.await_problem("group_lost")
+        self.assertEqual(problem["what"], "g100 has no replica left")
+        self.assertEqual(problem["severity"], "critical")
 
 
 if __name__ == "__main__":
