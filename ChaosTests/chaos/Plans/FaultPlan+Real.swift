@@ -55,7 +55,8 @@ extension FaultPlan {
         if replicaGraceSeconds > 0 {
             values["controller.replicaGraceMilliseconds"] = replicaGraceSeconds * 1_000
         }
-        if amendPercent > 0 { values["history.purgeDelaySeconds"] = 10 }
+        // A restore ends with a search for edited texts, which an earlier purge would have removed.
+        if amendPercent > 0, !has(.restore), !goesBack { values["history.purgeDelaySeconds"] = 10 }
         var random = chance.stream(.settings)
         if random.chance(smallLimitsProbability) {
             values["history.sealBytes"] = random.choice(of: [4 << 10, 32 << 10])
