@@ -83,8 +83,14 @@ final class RosterSteps: RunPart {
             guard try replace(node, in: group, acting) else { return false }
         }
         guard try acting.stopForGood(node),
-            try acting.make(node, .outsider, of: GroupNumbers.coordination)
+            try acting.make(node, .outsider, of: GroupNumbers.coordination),
+            let upgrade = try acting.insist(["upgrade", "--json"])?.shape(UpgradeStatus.self)
         else { return false }
+        // From format 3 on, a node that no file names would still be in the roster.
+        if upgrade.format >= .third {
+            let words = ["node", "remove", node.digits, "--wait", "40"]
+            guard try acting.insist(words) != nil else { return false }
+        }
         try writeFile(for: run.members.filter { $0 != node })
         return try acting.restart(acting.present)
     }
