@@ -19,8 +19,8 @@ final class PlacementSteps: RunPart {
     private static let syncDelayMilliseconds: Int64 = 400
 
     private unowned let run: PlanRun
-    /// The targets of each group's cancelled moves. The controller avoids them for ten minutes, also
-    /// for a missing voter, so the other nodes must be enough for all replicas.
+    /// The targets of each group's cancelled moves. The controller avoids them for ten minutes,
+    /// also for a missing voter, so the other nodes must be enough for all replicas.
     private var avoided: [ReplicaGroupID: Set<NodeID>] = [:]
 
     init(_ run: PlanRun) { self.run = run }
