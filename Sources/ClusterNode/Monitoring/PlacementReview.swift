@@ -8,6 +8,8 @@ import Settings
 ///
 /// It judges only where the voters are. Other problems say that a voter is away or behind.
 struct PlacementReview {
+    private static let upgradeAdvice = "the controller mends that after `clusterctl upgrade finish`"
+
     /// For the groups that this node leads: at most one of each code for a group. The leader of the
     /// coordination group also speaks for the clients.
     private(set) var symptoms: [Symptom] = []
@@ -57,9 +59,14 @@ struct PlacementReview {
             symptoms.append(symptom)
         }
         if let kind = exposed.first(where: { !best.survivesAny($0) }) {
-            let replicas =
-                group == GroupNumbers.coordination ? 3 : tables.settings?.replicas ?? wanted
-            let advice = Self.advice(kind, Self.domainsCount(kind, of: able), replicas: replicas)
+            let (isTree, count) = (
+                group == GroupNumbers.coordination, Self.domainsCount(kind, of: able)
+            )
+            let replicas = isTree ? 3 : tables.settings?.replicas ?? wanted
+            // Only format 4 chooses the number of voters of the coordination group by their places.
+            let advice =
+                isTree && count >= 3
+                ? Self.upgradeAdvice : Self.advice(kind, count, replicas: replicas)
             symptoms.append(
                 Symptom(.singlePoint, group: group, detail: "\(verdict(kind)): \(advice)"))
         }
@@ -92,9 +99,7 @@ struct PlacementReview {
     private static func obstacle(
         in group: ReplicaGroupID, _ takers: [NodeID], on node: borrowing NodeInstance
     ) -> String {
-        guard node.tables.format >= .fourth else {
-            return "the controller mends that after `clusterctl upgrade finish`"
-        }
+        guard node.tables.format >= .fourth else { return upgradeAdvice }
         let assignment = node.tables.assignments[group]
         if assignment?.voters != node.tables.voters[group] { return "the voters are changing" }
         if assignment?.orderedEpoch != nil {

@@ -1,6 +1,7 @@
 import Base
 import Placement
 import Raft
+import Settings
 
 /// The peers that keep a rolled-back log, and the groups that no longer need it.
 ///
@@ -32,8 +33,7 @@ struct RolledBackPeers: Sendable {
     ) -> [ReplicaGroupID] {
         guard let peer = peers[node] else { return [] }
         return peer.groups.filter { group in
-            let isRetired = tables.publishedPartitions != nil && tables.plan(of: group) == nil
-            let judge = isRetired ? GroupNumbers.coordination : group
+            let judge = tables.hasRetired(group) ? GroupNumbers.coordination : group
             guard replicas.isCaughtUpLeader(of: judge), let raft = replicas.raft(of: judge) else {
                 return false
             }
@@ -45,5 +45,14 @@ struct RolledBackPeers: Sendable {
                 $0.isEmpty || 2 * $0.count(where: sound.contains) > $0.count
             }
         }
+    }
+}
+
+extension ClusterTables {
+    /// A recovered tree may also lack a group that it has never heard of. But successors have
+    /// higher numbers than their parent, so that group is newer than all of its kind.
+    fileprivate func hasRetired(_ group: ReplicaGroupID) -> Bool {
+        publishedPartitions != nil && plan(of: group) == nil
+            && groups.contains { $0.kind == GroupPlan.Kind(of: group) && $0.id > group }
     }
 }
