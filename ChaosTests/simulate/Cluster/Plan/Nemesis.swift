@@ -22,6 +22,10 @@ struct Nemesis: Sendable {
     /// Short enough that some messages are refused.
     static let textLimits = [500, 2_000, 20_000, 100_000]
 
+    private static let memberChanges: [GroupChange.Action] = [
+        .addLearner, .promote, .promote, .demote, .remove,
+    ]
+
     let kinds: [NemesisKind]
     private let meanInterval: Int64
     let endsAt: WorldTime
@@ -81,27 +85,19 @@ struct Nemesis: Sendable {
         case .killMidWrite: cluster.nodes[node].killAfterDirectives = random.below(6)
         case .killVoter:
             cluster.triggeredFaults.append(.voter(random.chance(0.5) ? .kill : .powerLoss))
-        case .killInRecovery:
-            cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
-            cluster.nodes[node].killAfterDirectives = random.below(8)
+        case .killInRecovery: killInRecovery(node, &cluster)
         case .crashTwice: cluster.triggeredFaults.append(.snapshotRecord)
         case .secondProcess: startSecondProcess(&cluster)
         case .backUp: cluster.nodes[node].backup = cluster.nodes[node].disk
         case .gracefulRestart: cluster.notify(node, .shutdownRequested)
         case .stayAway: stayAway([node], &cluster)
         case .loseQuorum, .logInWithoutQuorum: loseQuorum(&cluster)
-        case .pause:
-            cluster.pause(node)
-            endLater(.paused(node: node), milliseconds: 300...4_000, &cluster)
+        case .pause: pause(node, &cluster)
         case .damage: damage(node, &cluster)
         case .harmRun: cluster.harmRun(on: node, random: &random)
         case .wipe: if cluster.canLoseDisk(node) { cluster.wipe(node) }
-        case .rollBack:
-            cluster.takeImage(node)
-            endLater(.image(node: node), milliseconds: 500...10_000, &cluster)
-        case .changeMembers:
-            requestChange(
-                random.choice(of: [.addLearner, .promote, .promote, .demote, .remove]), &cluster)
+        case .rollBack: rollBackLater(node, &cluster)
+        case .changeMembers: requestChange(random.choice(of: Self.memberChanges), &cluster)
         case .transferLeader: requestChange(.transfer, &cluster)
         case .partition: partition(&cluster)
         case .isolate: isolate(node, &cluster)
@@ -217,6 +213,21 @@ struct Nemesis: Sendable {
     }
 
     // MARK: Processes
+
+    private mutating func killInRecovery(_ node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
+        cluster.nodes[node].killAfterDirectives = random.below(8)
+    }
+
+    private mutating func pause(_ node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.pause(node)
+        endLater(.paused(node: node), milliseconds: 300...4_000, &cluster)
+    }
+
+    private mutating func rollBackLater(_ node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.takeImage(node)
+        endLater(.image(node: node), milliseconds: 500...10_000, &cluster)
+    }
 
     private mutating func killSeveral(_ cluster: inout SimulatedCluster) {
         let count = random.within(2...max(2, cluster.nodes.count))
