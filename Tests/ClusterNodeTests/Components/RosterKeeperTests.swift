@@ -129,8 +129,9 @@ struct RosterKeeperTests {
         var node = Caller(seeds: ["a:1"], id: life, isMember: true)
         node.standing.isRegistered = true
         node.standing.links[NodeID(2)] = .fourth
-        let whileRegistered = node.call(times: 3)
-        #expect(whileRegistered == [.seed("a:1", 0), third, third])
+        let whileRegistered = node.call(times: 5)
+        // Every 3 s it also looks for the silent peer among its seeds.
+        #expect(whileRegistered == [.seed("a:1", 0), third, .seed("a:1", 0), third, third])
         node.standing.links[NodeID(3)] = .fourth
         let whileLinked = node.call(times: 3)
         #expect(whileLinked == [])
