@@ -102,10 +102,9 @@ struct OrderRefusalTests {
         #expect(try give(Self.move, &cluster) == "change_running")
         #expect(try give(AdminRoutes.cancelMove(Self.group), &cluster) == "change_running")
         cluster.pass(.seconds(3))
-        #expect(try problems("change_stuck", &cluster).isEmpty)
-        cluster.pass(.seconds(17))
+        // Partitions wait, so the problem is listed although it is young.
         #expect(try problems("change_stuck", &cluster).map(\.isPending) == [true])
-        cluster.pass(.seconds(45))
+        cluster.pass(.seconds(62))
         let stuck = try #require(try problems("change_stuck", &cluster).first)
         #expect(!stuck.isPending && stuck.severity == "critical")
         #expect(stuck.what.hasPrefix("the split of g100 is stuck"))
