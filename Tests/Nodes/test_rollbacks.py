@@ -39,7 +39,7 @@ class Rollbacks(unittest.TestCase):
     def await_number(self, node: int) -> str:
         """The number with which the waiting node would keep its log."""
         what = self.cluster.await_problem("replica_damaged", node)["what"]
-        self.assertIn("recover the groups from n3", what)
+        self.assertIn("recover g0 and then the others from n3", what)
         (number,) = re.findall(r"start this node with --keep-log (\d+)", what)
         return number
 
