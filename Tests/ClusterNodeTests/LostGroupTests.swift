@@ -42,6 +42,8 @@ struct LostGroupTests {
             (self.group, cluster) = (group, try Cluster(plans: plans))
             let isLed = cluster.waitForLeaders()
             try #require(isLed)
+            // Until the leader has written down the voters, a wiped one creates the group anew.
+            cluster.pass(.seconds(3))
             anna = try cluster.register("anna")
             chat = try cluster.createGroup(anna, [try cluster.register("bert")], at: 0)
             for (place, text) in texts.enumerated() {

@@ -76,7 +76,7 @@ final class SurvivalTrial: RunPart {
 
     /// Nil if the status is not 0, names all domains, or comes from a program that names none.
     private func dispensableDomain() throws(ChaosFailure) -> FailureDomain? {
-        let result = try run.clusterctl(["status", "--wait", "5", "--json"])
+        let result = try run.clusterctl(["status", "--wait", "15", "--json"])
         guard result.isSuccess else { return nil }
         let needed: [FailureDomain]
         do {

@@ -22,7 +22,7 @@ struct GroupUpload {
     private let source: Source?
     private let node: NodeConfiguration
     private let endpoints: AdminEndpoints
-    private let rebuild = UInt64.random(in: 1...UInt64.max)
+    private let rebuild = SystemRandom.seed()
     /// By the names under which the node asks. It gets no other file of this machine.
     private var files: [String: FileName] = [:]
 

@@ -120,11 +120,17 @@ struct StuckMove: Caller {
             !assigned(moving).contains(victim),
             cluster.voters(of: moving)?.contains(victim) == false
         else { return }
+        // A new controller has never seen the victim, and waits for `firstSightGrace`.
+        let first = controller
         try wait(seconds: settings.replicaGrace.components.seconds + 2) { move in
-            harmed.contains { !move.assigned($0.id).contains(victim) }
+            move.controller != first || harmed.contains { !move.assigned($0.id).contains(victim) }
                 ? nil : Violation("ChangesEnd", "no group replaces \(victim)")
         }
-        cluster.count(.repairsBesideMoves)
+        if controller == first { cluster.count(.repairsBesideMoves) }
+    }
+
+    private var controller: Int? {
+        cluster.nodes.indices.first { cluster.leads($0, GroupNumbers.coordination) }
     }
 
     private func unended(_ group: ReplicaGroupID, to target: NodeID) -> Violation? {
