@@ -35,6 +35,14 @@ def place(number: int, zone: str) -> JSON:
     return {"host": f"127.0.0.{number}", "zone": zone}
 
 
+def await_recorded_voters(cluster: nodes.Cluster, *groups: int) -> None:
+    """Until its first leader has recorded them, a wiped group counts as new, not as lost."""
+    for _ in attempts(f"the recorded voters of {groups}"):
+        paths = [f"/rookery/groups/{group}/voters" for group in groups]
+        if all(cluster.run("clusterctl", "znode", "stat", path).returncode == 0 for path in paths):
+            return
+
+
 class Cluster(growing.Cluster):
     """Each of `places` has further keys of a node. Methods count nodes from 0."""
 

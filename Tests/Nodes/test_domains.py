@@ -20,6 +20,7 @@ class Domains(unittest.TestCase):
         cluster.start()
         anna = cluster.register("anna")
         cluster.post(anna, cluster.create(anna))
+        places.await_recorded_voters(cluster, 100)
         rows = cluster.order("node", "list")
         voters = [row["node"] - 1 for row in rows if 100 in row["replicas"]]
         cluster.kill(*voters)

@@ -6,6 +6,7 @@ import shutil
 import unittest
 from typing import Any
 
+import places
 import uploads
 from monitored import attempts
 from test_backup import PASSWORD, Cluster, flip_byte, runs
@@ -24,6 +25,7 @@ class LostGroups(unittest.TestCase):
         for chat in self.chats * 2:
             self.cluster.post(self.anna, chat, 3000)
         self.folder = self.cluster.folder / "backup"
+        places.await_recorded_voters(self.cluster, 1, 100)
 
     def files(self) -> uploads.Files:
         return uploads.Files(self.cluster, self.anna["token"], min(self.cluster.running))
@@ -55,7 +57,9 @@ class LostGroups(unittest.TestCase):
         shutil.rmtree(self.cluster.folder / "state" / f"n{node + 1}")
         self.cluster.start_node(node)
         for _ in attempts(f"n{node + 1} as a voter"):
-            if self.replicas(node).get(0, {}).get("role") in ("follower", "leader"):
+            replica = self.replicas(node).get(0, {})
+            # A joint configuration still counts the wiped replica, so it survives no further loss.
+            if replica.get("role") in ("follower", "leader") and not replica["joint"]:
                 break
         for _ in attempts(f"the registration of n{node + 1}"):
             if not json.loads(self.cluster.ask("/admin/v1/roster", node=node)[1])["fenced"]:
