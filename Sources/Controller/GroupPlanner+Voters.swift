@@ -57,11 +57,20 @@ extension GroupPlanner {
 
     /// Replaces a lost voter. In a group that moves, the voter that was to go stays instead.
     func repair(of group: ReplicaGroupID) -> ControllerChange? {
-        guard let lost = assigned(group).first(where: isLost) else { return nil }
+        guard !mayBeUncreated(group), let lost = assigned(group).first(where: isLost) else {
+            return nil
+        }
         let source = inForce(group).first { !assigned(group).contains($0) && watch.isPresent($0) }
         return (source ?? newcomer(to: group, replacing: lost)).flatMap {
             change((group, lost, $0))
         }
+    }
+
+    /// Whether a group of a new cluster has had no leader yet. A lost voter may have created it
+    /// just before it went away. Other voters would create it again, with another first entry.
+    private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
+        picture.format ?? .first >= .fourth && picture.facts.votersInForce[group] == nil
+            && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
 
     func addition(to group: ReplicaGroupID) -> ControllerChange? {

@@ -4,9 +4,12 @@ import Testing
 import Base
 import ZooKeeperWire
 
+/// No leader reports its voters in these tests. Format 4 replaces no voter without that.
+private let formats = ClusterFormat.first ... .third
+
 @Suite struct GroupChangeTests {
     private func settled(_ nodes: ClosedRange<UInt16>, groups: [UInt32]) -> World {
-        var world = World(nodes: nodes, groups: groups)
+        var world = World(nodes: nodes, groups: groups, formats: formats)
         for id in nodes { world.start(id) }
         world.run(for: .seconds(60))
         return world
@@ -76,7 +79,8 @@ import ZooKeeperWire
     /// A join, a drain, a crash for good and a node that comes back, with a controller that stops
     /// at one of its changes.
     private func story(crash: (after: Int, World.Crash)?) -> World {
-        var world = World(nodes: 1...5, groups: [0, 1, 100, 101, 102], crash: crash)
+        var world = World(
+            nodes: 1...5, groups: [0, 1, 100, 101, 102], crash: crash, formats: formats)
         for id in 1...5 as ClosedRange<UInt16> { world.start(id) }
         world.run(for: .seconds(2))
         world.start(6)
@@ -122,7 +126,7 @@ import ZooKeeperWire
     @Test("any run of starts, stops, drains and crashes comes to rest, fairly", arguments: 1...40)
     func random(seed: UInt64) {
         var random = SeededRandom(seed: seed)
-        var world = World(nodes: 1...4, groups: [0, 1, 100, 101, 102, 103])
+        var world = World(nodes: 1...4, groups: [0, 1, 100, 101, 102, 103], formats: formats)
         for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
         var up = Set(1...4 as ClosedRange<UInt16>)
         for _ in 0..<60 {

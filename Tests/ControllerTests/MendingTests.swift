@@ -130,6 +130,17 @@ struct WayBackTests {
         #expect(world.voters(100) == [1, 3, 4])
     }
 
+    @Test("a lost voter stays until its group has had a leader")
+    func uncreatedGroup() {
+        var world = World(nodes: 1...3, groups: [0, 1, 100])
+        for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
+        world.stop(1)
+        world.run(for: .seconds(900))
+        #expect(world.voters(100) == [1, 2, 3])
+        world.follow(seconds: 10)
+        #expect(world.voters(100) == [2, 3, 4])
+    }
+
     @Test("only repairs make a repair wait")
     func repairFirst() throws {
         var world = World.still(movingMaximum: 1)

@@ -40,7 +40,8 @@ struct World: CustomTestStringConvertible {
 
     init(
         nodes: ClosedRange<UInt16> = 1...3, groups: [UInt32] = [0, 1, 100, 101],
-        settings: ControllerSettings = ControllerSettings(), crash: (after: Int, Crash)? = nil
+        settings: ControllerSettings = ControllerSettings(), crash: (after: Int, Crash)? = nil,
+        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
     ) {
         let ids = nodes.map { NodeID($0) }
         var registrations = SortedMap<NodeID, NodeRegistration>()
@@ -59,7 +60,7 @@ struct World: CustomTestStringConvertible {
             ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
             partitions: PartitionMap.balanced(shardsCount: groups.count { $0 >= 100 }),
             groups: assignments,
-            nodes: registrations, replicas: 3)
+            nodes: registrations, formats: formats, replicas: 3)
         self.settings = settings
         self.crash = crash
         controller = ControllerInstance(foundation: foundation, settings: settings)

@@ -54,10 +54,13 @@ struct StuckMove: Caller {
         let isAlone = obstacle == .logHangs || obstacle == .targetDies || random.chance(0.3)
         let victim = isAlone ? nil : random.choice(of: [others[1], others[1], voters[0]])
         cluster.transcript.note(cluster.now, "a move of \(group) to \(others[0]) meets \(obstacle)")
+        let first = controller
         if let victim { try lose(victim) }
         try order(ReplicaMove(from: random.choice(of: voters), to: others[0]), of: group, obstacle)
         let began = cluster.now
-        if let victim, obstacle == .filesHang { try expectRepair(of: victim, beside: group) }
+        if let victim, obstacle == .filesHang {
+            try expectRepair(of: victim, beside: group, by: first)
+        }
         let allowed =
             seconds(for: obstacle) - (cluster.now.nanoseconds - began.nanoseconds)
             / Nanoseconds.second
@@ -113,15 +116,14 @@ struct StuckMove: Caller {
 
     /// Further repairs may wait for the first one, whose target may be the node that hangs.
     private mutating func expectRepair(
-        of victim: NodeID, beside moving: ReplicaGroupID
+        of victim: NodeID, beside moving: ReplicaGroupID, by first: Int?
     ) throws(Violation) {
         let harmed = cluster.growth.groups.filter { $0.id != moving && $0.voters.contains(victim) }
         guard harmed.contains(where: { $0.kind != .coordination }),
             !assigned(moving).contains(victim),
             cluster.voters(of: moving)?.contains(victim) == false
         else { return }
-        // A new controller has never seen the victim, and waits for `firstSightGrace`.
-        let first = controller
+        // A later controller has never seen the victim, and waits for `firstSightGrace`.
         try wait(seconds: settings.replicaGrace.components.seconds + 2) { move in
             move.controller != first || harmed.contains { !move.assigned($0.id).contains(victim) }
                 ? nil : Violation("ChangesEnd", "no group replaces \(victim)")
