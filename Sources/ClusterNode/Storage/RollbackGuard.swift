@@ -235,6 +235,9 @@ package struct RollbackGuard: Sendable {
             if phase == .waiting { highestLog = max(highestLog, remembered.mark.log) }
         }
         if phase == .waiting { release(report.released) }
+        // The first report to a new process may have been lost, and the next regular one could
+        // come after its `answerTimeout`.
+        if takesPart, !report.hasActed, heard[node]?.incarnation != peer { nextReport = now }
         noteProcess(peer, of: node, by: report)
         if let known = heard[node], known.incarnation != peer, report.hasActed,
             known.mark > report.began
