@@ -43,6 +43,10 @@ struct Standing {
                 (terms[group], configurations[group]) = (replica.term, replica.configuration)
             }
         }
+        // The leader of a retired parent may be the last to remove its replica.
+        for group in configurations.keys where cluster.growth.isRetired(group) {
+            configurations[group] = nil
+        }
     }
 
     /// Each node and host, and each zone if the nodes name zones.
