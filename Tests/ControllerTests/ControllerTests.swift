@@ -63,6 +63,7 @@ import ZooKeeperWire
         var world = World()
         for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
         world.run(for: .seconds(60))
+        world.tree.reportVoters(of: 101)
         world.set(path, "x")
         world.stop(3)
         world.run(for: .seconds(600))
