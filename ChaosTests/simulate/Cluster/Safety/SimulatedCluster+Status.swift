@@ -53,8 +53,11 @@ extension SimulatedCluster {
         for group in growth.groups.map(\.id) {
             // The nodes that answer may not know yet that a successor serves.
             let isKnown = standing.expectedGroups.contains(group) || !plan.grows
-            guard standing.configurations[group] == nil, isKnown, growth.ends[group] == nil,
-                growth.assignments[group]?.parent == nil
+            // Other groups are created only when the coordination group has had a leader.
+            let mayExist =
+                group == GroupNumbers.coordination || safety.ledAt[GroupNumbers.coordination] != nil
+            guard standing.configurations[group] == nil, isKnown, mayExist,
+                growth.ends[group] == nil, growth.assignments[group]?.parent == nil
             else {
                 safety.ledAt[group] = now
                 continue
