@@ -20,7 +20,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.rebuildGroup
     private let group: ReplicaGroupID
     private let request: RebuildRequest
-    /// Of the recovery that is on its way into the tree.
+    /// The era of the recovery that is being written into the tree.
     private var era = Era.first
     var result: AwaitedResult?
     private(set) var change: AuditedChange.Request?

@@ -8,12 +8,12 @@ import Raft
 struct IncomingReplica: Equatable, Sendable {
     let group: ReplicaGroupID
     let target: NodeID
-    /// Of the assignment that names the target.
+    /// The epoch of the assignment that names the target.
     let epoch: UInt64
     /// Counts that differ whenever something has arrived.
     let progress: [UInt64]
 
-    /// Those on their way to this node.
+    /// The replicas that are on their way to this node.
     static func all(on node: borrowing NodeInstance) -> [IncomingReplica] {
         var found: [IncomingReplica] = []
         for (group, assignment) in node.tables.assignments
@@ -32,7 +32,7 @@ struct IncomingReplica: Equatable, Sendable {
         return found
     }
 
-    /// Those whose targets are behind in the coordination group, if this node leads it.
+    /// The replicas whose targets are behind in the coordination group, if this node leads it.
     ///
     /// A node whose log hangs stays registered, but it is fenced and cannot write into the tree
     /// that a move has stalled. So this leader speaks for it.

@@ -48,7 +48,7 @@ struct NodeReadings: Sendable {
     /// The groups that should serve; nil before format 3, when the configuration file says it.
     let planned: [PlannedGroup]?
     let changes: [RunningChange]
-    /// Of groups that are large or badly placed, and of nodes of other clusters.
+    /// Symptoms of groups that are large or badly placed, and of nodes of other clusters.
     let findings: [Symptom]
 
     init(of node: borrowing NodeInstance, at moment: Moment) {

@@ -15,7 +15,7 @@ struct SeedList: Sendable {
         case refusal(NodeRefusal)
     }
 
-    /// Of each address, in a row.
+    /// The limit on consecutive hang-ups, for each address.
     private static let hangUpsMaximum = 10
 
     /// One reply for each address. Until the shell has looked a name up, it counts as one address.
