@@ -36,12 +36,15 @@ enum CallRules {
     ]
 
     private static let words: [String] = rules.map(\.word)
+    /// A line without any of these words breaks no rule, also none of `special`.
+    private static let suspects = Set(words + ["random", "catch", "print"])
 
     static func findings(in file: SourceFile, modules: [Project.Module]) -> [Finding] {
         let module = file.isTest ? nil : modules.first { $0.name == file.module }
         var findings: [Finding] = []
         for (index, line) in file.code.enumerated() {
             let present = Set(words(of: line))
+            guard !present.isDisjoint(with: suspects) else { continue }
             for (rule, word) in zip(rules, words)
             where present.contains(word) && applies(rule, to: file) && has(rule.call, in: line) {
                 findings.append(
@@ -78,8 +81,9 @@ enum CallRules {
             rules.append("an empty catch is banned: say what a failure means")
         }
         let prints = has("print(", in: line) && !line.contains("func print(")
-        let declares = file.code.contains { $0.contains("func print(") }
-        if prints, !declares, let module, !module.isProgram {
+        if prints, let module, !module.isProgram,
+            !file.code.contains(where: { $0.contains("func print(") })
+        {
             rules.append("print( in a module is banned: return an observation; the shell prints")
         }
         return rules

@@ -7,8 +7,8 @@ enum CodeText {
     }
 
     private struct Blanker {
-        private let bytes: [UInt8]
-        private var result: [UInt8] = []
+        /// Those before `offset` are blanked already.
+        private var bytes: [UInt8]
         private var offset = 0
 
         init(_ bytes: [UInt8]) { self.bytes = bytes }
@@ -22,18 +22,22 @@ enum CodeText {
                 } else if let hashes = textOpening() {
                     blankText(hashes: hashes)
                 } else {
-                    result.append(bytes[offset])
                     offset += 1
                 }
             }
-            return String(decoding: result, as: UTF8.self)
+            return String(decoding: bytes, as: UTF8.self)
         }
 
-        private func starts(_ text: String) -> Bool { bytes[offset...].starts(with: text.utf8) }
+        /// Tests run without the optimizer, where a slice for each byte of the project takes long.
+        private func starts(_ text: String) -> Bool {
+            offset < bytes.count && bytes[offset] == text.utf8.first
+                && bytes[offset...].starts(with: text.utf8)
+        }
 
         private mutating func blank(_ count: Int = 1) {
-            for _ in 0..<count where offset < bytes.count {
-                result.append(bytes[offset] == 0x0A ? 0x0A : 0x20)
+            let end = min(offset + count, bytes.count)
+            while offset < end {
+                if bytes[offset] != 0x0A { bytes[offset] = 0x20 }
                 offset += 1
             }
         }

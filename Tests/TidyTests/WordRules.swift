@@ -4,6 +4,7 @@ import Foundation
 enum WordRules {
     private static let promises = ["TODO", "FIXME", "XXX", "HACK"]
     private static let excuses = ["placeholder", "dummy", "lorem ipsum"]
+    private static let homes = ["home", "root", "Users", "work"].map { "/\($0)/" }
     private static let vagueEndings = ["Manager", "Helper", "Helpers", "Util", "Utils", "Handler"]
 
     static func findings(in file: SourceFile) -> [Finding] {
@@ -18,7 +19,8 @@ enum WordRules {
             var rules = promises.filter { words.contains($0) }.map {
                 "\($0): do it, or open an issue"
             }
-            rules += excuses.filter { line.lowercased().contains($0) }.map {
+            let lowercased = line.lowercased()
+            rules += excuses.filter { lowercased.contains($0) }.map {
                 "\"\($0)\": say what it is, or finish it"
             }
             if hasForeignPath(line) { rules.append("a path of one machine: make it relative") }
@@ -28,7 +30,7 @@ enum WordRules {
 
     /// Whether a path below somebody's home stands in `line`.
     private static func hasForeignPath(_ line: String) -> Bool {
-        ["home", "root", "Users", "work"].map { "/\($0)/" }.contains { folder in
+        homes.contains { folder in
             guard let range = line.range(of: folder) else { return false }
             guard range.lowerBound > line.startIndex else { return true }
             let before = line[line.index(before: range.lowerBound)]
