@@ -15,6 +15,15 @@ enum Layer: Int {
     var isOrdered: Bool { self == .base || self == .components }
 }
 
+/// How a release build compiles a module. Less optimization shortens a newcomer's first build.
+enum Optimization {
+    case speed
+    /// No message passes through the module.
+    case size
+    /// The module runs once, when a program starts.
+    case none
+}
+
 enum Kind {
     /// Decides; no clock, no randomness, no system calls.
     case pure
@@ -31,8 +40,7 @@ struct Module {
     let uses: [String]
     /// The client library needs it. Such a module is built without the `fast` flags.
     var servesClients = false
-    /// No message passes through it, so it is optimized for size, which compiles sooner.
-    var isCold = false
+    var optimization = Optimization.speed
     var hasTests = true
     /// Its pages, scripts and style sheets are compiled in, see Sources/EmbedFiles.
     var embedsFiles = false
@@ -72,7 +80,7 @@ let modules: [Module] = [
         servesClients: true),
     Module(
         name: "AdminWire", layer: .mechanisms, kind: .pure,
-        uses: ["ChatTypes", "Base", "Settings"], isCold: true),
+        uses: ["ChatTypes", "Base", "Settings"], optimization: .size),
     Module(name: "PushWire", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
     Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
     Module(
@@ -85,21 +93,22 @@ let modules: [Module] = [
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
         servesClients: true),
     Module(
-        name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
+        name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], optimization: .size,
         embedsFiles: true),
     Module(
-        name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], isCold: true,
+        name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], optimization: .size,
         embedsFiles: true),
     // Senders: mechanisms put together to reach the servers, or read the files, of others.
     Module(
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
     Module(
-        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"], isCold: true),
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"],
+        optimization: .size),
     // Descriptions: a protocol as data, for the tools of others or for the parts of a node.
     Module(
         name: "ChatSchema", layer: .descriptions, kind: .pure,
-        uses: ["ChatWire", "ChatTypes", "Base"], isCold: true, hasTests: false),
+        uses: ["ChatWire", "ChatTypes", "Base"], optimization: .none, hasTests: false),
     Module(
         name: "ClusterRequests", layer: .descriptions, kind: .pure,
         uses: ["MessageWire", "MembershipWire", "ChatWire", "ChatTypes", "Base"], hasTests: false),
@@ -139,13 +148,13 @@ let modules: [Module] = [
         uses: ["Coordination", "ZooKeeperWire", "Credentials", "Base", "Settings"]),
     Module(
         name: "Controller", layer: .services, kind: .pure,
-        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], isCold: true),
+        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], optimization: .size),
     Module(
         name: "ClientCore", layer: .services, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],
         servesClients: true, testUses: ["ChatTypes"]),
     Module(
         name: "Configuration", layer: .services, kind: .io,
-        uses: ["PushSender", "Placement", "SystemIO", "Base", "Settings"], isCold: true),
+        uses: ["PushSender", "Placement", "SystemIO", "Base", "Settings"], optimization: .none),
     // Components: parts of a node that read its replicas.
     Module(
         name: "NodeReplicas", layer: .components, kind: .pure,
@@ -157,8 +166,8 @@ let modules: [Module] = [
         name: "CrossGroup", layer: .components, kind: .pure,
         uses: [
             "NodeReplicas", "Replication", "Messages", "Membership", "Coordination",
-            "ClusterRequests", "MessageWire", "MembershipWire", "AdminWire", "Placement", "Raft",
-            "ChatTypes", "Settings", "Base",
+            "ClusterRequests", "MessageWire", "MembershipWire", "Placement", "Raft", "ChatTypes",
+            "Settings", "Base",
         ]),
     Module(
         name: "EntryDelivery", layer: .components, kind: .pure,
@@ -182,7 +191,7 @@ let modules: [Module] = [
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
             "Controller", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
-        ], testUses: ["CrossGroup", "MessageWire", "MembershipWire"]),
+        ], testUses: ["CrossGroup", "MessageWire", "MembershipWire", "ChatTypes"]),
     Module(
         name: "ChatClient", layer: .node, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
@@ -200,7 +209,7 @@ let modules: [Module] = [
     Module(
         name: "terminalchat", layer: .programs, kind: .io, uses: ["ChatClient"], hasTests: false),
     Module(
-        name: "chatdemo", layer: .programs, kind: .io, uses: ["ChatClient"], isCold: true,
+        name: "chatdemo", layer: .programs, kind: .io, uses: ["ChatClient"], optimization: .size,
         hasTests: false),
     Module(
         name: "chatnode", layer: .programs, kind: .io,
@@ -217,9 +226,8 @@ let modules: [Module] = [
         uses: [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
-            "Settings",
-            "Credentials", "ChatExports",
-        ], isCold: true),
+            "Settings", "Placement", "Credentials", "ChatExports",
+        ], optimization: .size),
     Module(
         name: "chatbench", layer: .programs, kind: .io,
         uses: [
@@ -239,7 +247,7 @@ let modules: [Module] = [
         uses: [
             "FaultTesting", "Configuration", "ClientCore", "AdminWire", "ChatWire",
             "HTTPWire", "ZooKeeperWire", "Placement", "SystemIO", "ChatTypes", "Base", "Settings",
-        ], isCold: true),
+        ], optimization: .size),
 ]
 
 func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
@@ -309,14 +317,20 @@ let fast: [SwiftSetting] = [
 
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
-/// Most tests take longer to optimize than to run. The modules under test stay optimized.
+/// Also for tests, since most take longer to optimize than to run.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 func target(_ module: Module) -> Target {
     let uses = module.uses.map { Target.Dependency.byName(name: $0) }
     // The `fast` flags would put the commit into its module's interface, and programs would be
     // recompiled after each commit.
-    let flags = module.servesClients || module.embedsCommit ? [] : module.isCold ? small : fast
+    let flags: [SwiftSetting] =
+        switch module.optimization {
+        case _ where module.servesClients || module.embedsCommit: []
+        case .speed: fast
+        case .size: small
+        case .none: unoptimized
+        }
     let settings = common + flags
     if module.name == "CSystem" {
         return .target(name: module.name, linkerSettings: [.linkedLibrary("crypt")])

@@ -64,6 +64,7 @@ struct FaultTable {
             guard let finding = supervisor.firstFinding else { return nil }
             var control = search
             control.planted = nil
+            control.skipsInvariants = !search.checksInvariants
             control.seeds = finding.seed...finding.seed
             var other = Supervisor(control)
             if try other.run() { return finding }

@@ -54,6 +54,7 @@ struct Options {
     var isOnce = false
     var keepsGoing = false
     var planted: PlantedFault?
+    var skipsInvariants = false
     /// The faults for `--planted-faults`; all faults if empty.
     var only: [PlantedFault] = []
     var hasSeeds = false
@@ -61,6 +62,9 @@ struct Options {
     var into: String?
     /// Whether this process runs seeds for a supervisor.
     var isWorker = false
+
+    /// Whether runs call `checkInvariants` of state machines, history stores and tables.
+    var checksInvariants: Bool { !skipsInvariants && planted?.needsInvariants != false }
 
     static let usage = """
         simulate: runs a whole cluster, one replicated log, or one node's log or runs, with a
@@ -76,6 +80,8 @@ struct Options {
           --into FOLDER      write history.jsonl and plan.json5 of one seed of a plan there
           --once             run each seed once; by default twice, and both runs must be equal
           --keep-going       continue after a failure
+          --no-invariants    skip checkInvariants of state machines, history stores and tables, to
+                             see what the other checkers make of a seed
           --regressions      run every seed of ChaosTests/Regressions; each has failed before
           --plant FAULT      break a rule on purpose and print the seed that finds it
           --planted-faults   do so for every planted fault and print a table; --seeds limits the
@@ -114,6 +120,7 @@ struct Options {
             case "--into": into = try Self.value(rest.popFirst(), argument)
             case "--once": isOnce = true
             case "--keep-going": keepsGoing = true
+            case "--no-invariants": skipsInvariants = true
             case "--regressions": mode = .regressions
             case "--plant":
                 let fault = try Self.fault(rest.popFirst(), argument)

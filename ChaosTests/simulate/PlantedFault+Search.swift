@@ -13,6 +13,12 @@ extension PlantedFault {
         case plan(String)
     }
 
+    /// Whether the fault tests `checkInvariants`. The search for any other fault runs without
+    /// that, because such a fault tests a checker, and an invariant could fail first.
+    var needsInvariants: Bool {
+        [.subtreeSizeIgnoresWrites, .settledChatStaysPending, .leaverStaysListed].contains(self)
+    }
+
     /// Where the simulator looks for the fault, and the rule that the fault breaks.
     var search: (level: Level, rule: String) {
         switch self {
@@ -313,6 +319,11 @@ extension PlantedFault {
                 "a log stays until its groups have a majority without it"
             )
         case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
+        case .subtreeSizeIgnoresWrites:
+            (.plan("coordination"), "the size of a subtree is that of its znodes")
+        case .settledChatStaysPending:
+            (.plan("everything"), "the outbox lists only chats with pending changes")
+        case .leaverStaysListed: (.plan("everything"), "a user lists only chats as a member")
         case .onlyReplicasReport:
             (.plan("wiped_group"), "a voter without a replica reports that its group has no leader")
         }

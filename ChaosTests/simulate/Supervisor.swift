@@ -151,6 +151,7 @@ struct Supervisor {
             var hint = "REPRODUCE  scripts/simulate \(kind) --seed 0x"
             hint += String(finding.seed, radix: 16, uppercase: true)
             if let planted = options.planted { hint += " --plant \(planted)" }
+            if options.skipsInvariants { hint += " --no-invariants" }
             print(hint)
         }
         if !reached.isEmpty {

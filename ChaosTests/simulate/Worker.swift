@@ -74,9 +74,11 @@ struct Worker {
             return SeedReport(run.run())
         case .history:
             var run = HistoryRun(seed: seed, detail: detail)
+            run.checksInvariants = options.checksInvariants
             return SeedReport(run.run())
         case .cluster:
             var simulation = Simulation(plan: plan, seed: seed, detail: detail)
+            simulation.checksInvariants = options.checksInvariants
             return SeedReport(simulation.run())
         }
     }

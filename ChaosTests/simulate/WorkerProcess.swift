@@ -21,6 +21,7 @@ struct WorkerProcess {
             "/proc/self/exe", "--worker", "--seeds", "\(first)..\(options.seeds.upperBound)",
             "--stride", "\(stride)",
         ]
+        if options.skipsInvariants { arguments.append("--no-invariants") }
         if options.isOnce { arguments.append("--once") }
         if options.isVerbose { arguments.append("--verbose") }
         if options.keepsGoing { arguments.append("--keep-going") }

@@ -9,14 +9,14 @@ public struct BackupRequest: AdminShape {
         case captureMessages
         /// Captures the membership groups that this node leads. That of `g1` ends the hold.
         case captureAccounts
-        /// A part of a captured state. The node forgets it after the first part that is not full.
+        /// A piece of a captured state. The node forgets it after the first piece that is not full.
         case state(ReplicaGroupID, offset: Int)
         /// The runs that a captured state needs.
         case runs(ReplicaGroupID)
         /// All runs that the node's replica of the group reads now, also damaged ones and those of
         /// ancestors. Nodes of format 2 take it for `runs`.
         case allRuns(ReplicaGroupID)
-        /// A part of a run or of an attachment, by the name of its file.
+        /// A piece of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)
         /// Says that all is captured and the backup goes on. It ends the hold.
         case keep
@@ -27,8 +27,8 @@ public struct BackupRequest: AdminShape {
 
     /// A node ends the hold by itself after this time. Calls that wait give up after 10 s.
     public static let holdMaximum: Duration = .seconds(5)
-    /// Of a full part.
-    public static let partBytes = 1 << 20
+    /// Of a full piece.
+    public static let pieceBytes = 1 << 20
     /// The status of an empty answer that means: ask again.
     public static let laterStatus = 202
     /// The status of a refusal that means: another backup has begun on this node.
@@ -95,7 +95,7 @@ public struct BackupRequest: AdminShape {
     }
 }
 
-/// The response to a step of a backup that returns no part.
+/// The response to a step of a backup that returns no piece.
 public struct BackupStatus: AdminShape {
     public struct Capture: AdminShape {
         public var group: ReplicaGroupID

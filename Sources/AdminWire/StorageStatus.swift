@@ -103,8 +103,6 @@ public struct StorageStatus: AdminShape {
 
     /// The number of events that a node keeps.
     public static let eventsMaximum = 64
-    /// Expired messages wait no longer, so that their purge begins within a day.
-    public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
     public var node: NodeID
     /// Of the disk with the data directory.

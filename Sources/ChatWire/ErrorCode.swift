@@ -51,6 +51,7 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     case overloaded
     /// The outcome is unknown. Repeat the request with the same client id.
     case timeout
+    /// A fault in the server. The outcome is unknown, as after a `timeout`.
     case `internal`
 
     /// The HTTP status.

@@ -41,6 +41,8 @@ public enum Observation: Hashable, Sendable {
     case snapshotRefused(ReplicaGroupID, from: NodeID, DecodeFailure)
     /// A peer's section that does not decode; it was dropped.
     case nonsense(from: NodeID, what: String)
+    /// An answer of the group's leader does not decode, so the request has failed.
+    case answerUndecodable(ReplicaGroupID, DecodeFailure)
     /// This node's wall clock is more than 5 s off the median of all nodes' clocks.
     case clockOff(milliseconds: Int64)
     /// A chat's message group rejects a change of its members. The change is tried again.
@@ -124,6 +126,12 @@ extension Observation: Loggable {
                 "node.failed_decoding",
                 "cannot decode \(LogLine.foreign(path)), its last good version stays in force:"
                     + " \(failure)", .znode(LogLine.foreign(path)), .reason("\(failure)"))
+        case .answerUndecodable(let group, let failure):
+            .error(
+                "node.failed_decoding_answer",
+                "cannot decode an answer of the leader, which may run another version: \(failure)",
+                .reason("\(failure)")
+            ).of(group).oncePerMinute
         case .outboxStuck(let chat, let version, let what):
             Self.stuckLine(chat, version, LogLine.foreign(what))
         case .nonsense(let node, let what):

@@ -8,7 +8,7 @@ extension ReplicaEvent {
             .snapshotPossible, .arrivalDropped, .leadershipAllowed, .snapshotDamaged, .lookedUp,
             .sealWritten, .runsArrived, .runsOutdated, .succeeded:
             true
-        case .received, .receivedPart, .receivedPartResult, .partAllowed, .timeAdvanced,
+        case .received, .receivedPiece, .receivedPieceResult, .pieceAllowed, .timeAdvanced,
             .turnEnded, .peerUnreachable, .peerRefused, .bulkLinkLost, .snapshotWanted,
             .recoveryOrdered, .groupRecovered, .rulesWanted, .bootstrapAllowed, .stopBegan,
             .endWanted, .retired:

@@ -10,8 +10,8 @@ enum RequestPurpose: Sendable {
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
     case hook(RequestID)
-    /// A part of one of the `MergedQueries`.
-    case part(of: RequestID)
+    /// A subrequest of one of the `MergedQueries`.
+    case subrequest(of: RequestID)
     /// A step of one of the `AccountRequests`.
     case step(AccountStepID)
     /// A batch or a removal of the `NoteDispatcher`.
@@ -20,7 +20,7 @@ enum RequestPurpose: Sendable {
     case blocks(ReplicaGroupID)
     /// Where the chats of a chat list are.
     case list(RequestID)
-    /// A part of a chat list.
+    /// A subrequest of a chat list.
     case heads(RequestID, ReplicaGroupID)
     /// Collected marks. They go to the successors if the group has ended.
     case marks([Mark], ReplicaGroupID)

@@ -129,6 +129,8 @@ public enum GatewayFailure: Hashable, Sendable {
     case noQuorum
     /// The outcome is unknown.
     case timeout
+    /// The leader's answer cannot be decoded, so the outcome is unknown, too.
+    case undecodable
     /// Too many requests are in progress. Nothing was changed.
     case overloaded
     /// The disk of the group's leader is full. Nothing was changed.

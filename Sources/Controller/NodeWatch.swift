@@ -144,16 +144,17 @@ struct NodeWatch: Sendable {
     /// The nodes as the ring's planner should see them.
     func ringNodes(owners: [NodeID], at now: Instant) -> [RingNode] {
         records.compactMap { id, record in
-            var part = part(record, isOwner: owners.contains(id), at: now)
+            var state = state(record, isOwner: owners.contains(id), at: now)
             // Nobody waits for a node that an operator has drained.
-            if roster[id]?.state ?? .active != .active { part = isPresent(id) ? .draining : nil }
-            guard let part else { return nil }
-            return registration(of: id)?.ringNode(id, part: part) ?? RingNode(id: id, part: part)
+            if roster[id]?.state ?? .active != .active { state = isPresent(id) ? .draining : nil }
+            guard let state else { return nil }
+            return registration(of: id)?.ringNode(id, state: state)
+                ?? RingNode(id: id, state: state)
         }
     }
 
     /// Nil for nodes that are gone.
-    private func part(_ record: Record, isOwner: Bool, at now: Instant) -> RingNode.Part? {
+    private func state(_ record: Record, isOwner: Bool, at now: Instant) -> RingNode.State? {
         guard record.presentSince != nil else {
             return isOwner && now - record.absentSince < ringGrace(record) ? .away : nil
         }

@@ -165,9 +165,9 @@ public struct DeliveryStreams: Sendable {
         if let end { publishers.update(group) { $0.end(at: end.index) } }
         let applied = end?.index ?? replicas.applied(of: group)
         let batches = replicas.withMachine(of: group) { machine in
-            publishers.update(group) { $0.stream(turn, applied: applied, from: machine) }
+            publishers.update(group) { $0.stream(turn, applied: applied, from: machine) } ?? []
         }
-        for (node, batch) in (batches ?? nil) ?? [] {
+        for (node, batch) in batches ?? [] {
             switch batch {
             case .here(let batch): receive(batch, of: group, from: node, at: turn.now)
             case .elsewhere(let body): send(body, of: group, to: node)

@@ -146,6 +146,10 @@ extension ErrorReport {
         case .timeout:
             self.init(
                 .timeout, "no answer in time, the outcome is unknown", afterMilliseconds: 500)
+        case .undecodable:
+            self.init(
+                .internal, "the answer of another node cannot be decoded, the outcome is unknown",
+                afterMilliseconds: 1_000)
         case .overloaded:
             self.init(.overloaded, "the server is overloaded", afterMilliseconds: 1_000)
         case .diskFull:
@@ -165,6 +169,9 @@ extension ErrorReport {
     static var unexpectedAnswer: ErrorReport {
         ErrorReport(.internal, "internal error", afterMilliseconds: 1_000)
     }
+
+    /// Whether the request may have taken effect in spite of this error.
+    var isOutcomeUnknown: Bool { code == .timeout || code == .internal }
 
     static func unknownOperation(_ name: String) -> ErrorReport {
         ErrorReport(.unknownOperation, "unknown operation: \(name)")

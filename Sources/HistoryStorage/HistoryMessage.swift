@@ -6,8 +6,8 @@ public struct HistoryMessage: Hashable, Sendable {
         /// Which run covers this seal?
         case wantRun(seal: UInt64)
         case run(Run)
-        case wantPart(RunName, offset: Int, count: Int)
-        case part(RunName, offset: Int, Bytes)
+        case wantPiece(RunName, offset: Int, count: Int)
+        case piece(RunName, offset: Int, Bytes)
         case wantChunks(SealedPlace)
         /// A list of `EntryChunk`.
         case chunks(Bytes)
@@ -17,7 +17,7 @@ public struct HistoryMessage: Hashable, Sendable {
         case gone
     }
 
-    public static let partBytesMaximum = 1 << 20
+    public static let pieceBytesMaximum = 1 << 20
 
     /// Of the replica that asks.
     public let job: HistoryJob
@@ -40,12 +40,12 @@ extension HistoryMessage: ByteCodable {
             writer.write(UInt8(1))
             writer.write(run.name)
             writer.writeVarint(count: run.bytes)
-        case .wantPart(let name, let offset, let count):
+        case .wantPiece(let name, let offset, let count):
             writer.write(UInt8(2))
             writer.write(name)
             writer.writeVarint(count: offset)
             writer.writeVarint(count: count)
-        case .part(let name, let offset, let bytes):
+        case .piece(let name, let offset, let bytes):
             writer.write(UInt8(3))
             writer.write(name)
             writer.writeVarint(count: offset)
@@ -71,11 +71,11 @@ extension HistoryMessage: ByteCodable {
             case 0: .wantRun(seal: try reader.read())
             case 1: .run(Run(try reader.read(), bytes: try reader.readSize()))
             case 2:
-                .wantPart(
+                .wantPiece(
                     try reader.read(), offset: try reader.readSize(),
-                    count: try reader.readSize(upTo: Self.partBytesMaximum))
+                    count: try reader.readSize(upTo: Self.pieceBytesMaximum))
             case 3:
-                .part(try reader.read(), offset: try reader.readSize(), try reader.readCounted())
+                .piece(try reader.read(), offset: try reader.readSize(), try reader.readCounted())
             case 4:
                 .wantChunks(
                     SealedPlace(

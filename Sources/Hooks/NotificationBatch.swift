@@ -12,11 +12,11 @@ struct NotificationBatch: Sendable {
     struct Member: Sendable {
         let chat: ChatID
         let user: UserID
-        /// Messages up to here have had their turn. For a silent event, how far she has read.
+        /// Messages up to here were handled. For a silent event, how far the member has read.
         let after: SequenceNumber
-        /// False if no message since then mentions her.
+        /// False if no message since then mentions the member.
         var mayBeMentioned = true
-        /// Whether she gets a new total in place of a message.
+        /// Whether the member gets a new total in place of a message.
         var isSilent = false
     }
 

@@ -5,7 +5,7 @@ import MessageWire
 import Settings
 
 /// Turns the messages of one group into notifications for one hook or push service: one for each
-/// device of each member who is not present, with the newest message that may ring for her.
+/// device of each member who is not present, with the newest message that may notify the member.
 struct NotificationReader: HookReader {
     private struct Asking: Sendable {
         var batch: NotificationBatch

@@ -162,7 +162,7 @@ struct NotifyingChats: Sendable {
         return members
     }
 
-    /// Returns whether the event should be sent. Its member is still in her batch.
+    /// Returns whether the event should be sent. Its member is still in a batch.
     mutating func open(_ event: HookEvent, for receiver: HookEvent.Receiver, at now: Instant)
         -> Bool
     {

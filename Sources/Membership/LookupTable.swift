@@ -1,50 +1,52 @@
 internal import Base
 internal import MembershipWire
 
-/// Finds the places of users or chats by a key that they contain. It is split into parts, so that
+/// Finds the places of users or chats by a key that they contain. It is split into buckets, so that
 /// growing moves few entries at a time.
 ///
 /// Each process seeds its hashes differently, so clients cannot choose keys that collide.
 struct LookupTable<Key: Hashable>: Sendable {
-    private var parts = [HashIndex](repeating: HashIndex(), count: 256)
+    private var buckets = [HashIndex](repeating: HashIndex(), count: 256)
 
     /// - Parameter keyAt: the key of the element at a place.
     func place(of key: Key, keyAt: (Int) -> Key?) -> Int? {
-        let (part, hash) = Self.hash(key)
-        return parts[part].find(hash) { keyAt(Int($0)) == key }.map { Int($0) }
+        let (bucket, hash) = Self.hash(key)
+        return buckets[bucket].find(hash) { keyAt(Int($0)) == key }.map { Int($0) }
     }
 
     /// Returns false and changes nothing if the key exists.
     mutating func insert(_ place: Int, for key: Key, keyAt: (Int) -> Key?) -> Bool {
-        let (part, hash) = Self.hash(key)
-        guard parts[part].find(hash, where: { keyAt(Int($0)) == key }) == nil else { return false }
-        parts[part].insert(UInt32(place), hash: hash)
+        let (bucket, hash) = Self.hash(key)
+        guard buckets[bucket].find(hash, where: { keyAt(Int($0)) == key }) == nil else {
+            return false
+        }
+        buckets[bucket].insert(UInt32(place), hash: hash)
         return true
     }
 
     /// For elements with several keys, which `add` and `remove` keep up to date.
     func place(of key: Key, where hasKey: (Int) -> Bool) -> Int? {
-        let (part, hash) = Self.hash(key)
-        return parts[part].find(hash) { hasKey(Int($0)) }.map { Int($0) }
+        let (bucket, hash) = Self.hash(key)
+        return buckets[bucket].find(hash) { hasKey(Int($0)) }.map { Int($0) }
     }
 
     mutating func add(_ place: Int, for key: Key) {
-        let (part, hash) = Self.hash(key)
-        parts[part].insert(UInt32(place), hash: hash)
+        let (bucket, hash) = Self.hash(key)
+        buckets[bucket].insert(UInt32(place), hash: hash)
     }
 
     /// - Precondition: the place was added for this key.
     mutating func remove(_ place: Int, for key: Key) {
-        let (part, hash) = Self.hash(key)
-        parts[part].remove(UInt32(place), hash: hash)
+        let (bucket, hash) = Self.hash(key)
+        buckets[bucket].remove(UInt32(place), hash: hash)
     }
 
     /// Makes room for about this many keys, so that nothing moves while they are added.
     mutating func reserve(_ count: Int) {
-        for part in parts.indices { parts[part].reserve(count / parts.count) }
+        for bucket in buckets.indices { buckets[bucket].reserve(count / buckets.count) }
     }
 
-    private static func hash(_ key: Key) -> (part: Int, hash: UInt32) {
+    private static func hash(_ key: Key) -> (bucket: Int, hash: UInt32) {
         var hasher = Hasher()
         hasher.combine(key)
         let hash = hasher.finalize()

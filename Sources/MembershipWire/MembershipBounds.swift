@@ -46,7 +46,7 @@ public enum MembershipBounds {
     /// Keys of one user, while they are kept. One more is refused with `limit_reached`.
     public static let idempotencyKeysMaximum = 1_024
     public static let idempotencyKeyMilliseconds: Int64 = 24 * 3_600_000
-    /// Friends of one user, and her own open requests.
+    /// The friends of one user, together with that user's own open requests.
     public static let friendsMaximum = 1_000
     public static let blockedMaximum = 1_000
     /// Values of one user's own data.

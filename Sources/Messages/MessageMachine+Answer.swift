@@ -1,6 +1,6 @@
 public import Base
 internal import ChatTypes
-internal import MessageWire
+public import MessageWire
 internal import Settings
 
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
@@ -38,10 +38,15 @@ extension MessageMachine {
     }
 
     /// Refuses a query that needs a run.
-    public func answer(_ query: Bytes) -> Bytes {
-        switch response(to: Self.decode(query)) {
-        case .now(let answer): answer.encoded()
-        case .reading(let reading): reading.answerFromMemory?.encoded() ?? reading.refusal
+    public func answer(_ query: Bytes) -> Bytes { answer(to: Self.decode(query)).encoded() }
+
+    /// The same without encoding, for callers on this node.
+    public func answer(_ query: MessageQuery) -> MessageAnswer { answer(to: .success(query)) }
+
+    private func answer(to query: Result<MessageQuery, DecodeFailure>) -> MessageAnswer {
+        switch response(to: query) {
+        case .now(let answer): answer
+        case .reading(let reading): reading.answerFromMemory ?? .refused(.unreadable)
         }
     }
 

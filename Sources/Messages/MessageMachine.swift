@@ -9,12 +9,20 @@ internal import Settings
 public struct MessageMachine: ReplicatedMachine {
     public typealias Effect = AppliedChange
 
-    private struct Totals: Sendable {
+    struct Totals: Equatable, Sendable {
         var chats = 0
         var entries = 0
         /// Since the last seal.
         var openMessages = 0
         var openBytes = 0
+
+        mutating func add(_ chat: borrowing ChatState, isOpen: Bool) {
+            chats += 1
+            entries &+= Int(chat.head.rawValue)
+            guard isOpen else { return }
+            openMessages += Int(chat.entries.ord - chat.entries.base.ord)
+            openBytes += chat.entries.memoryBytes
+        }
     }
 
     /// A command that begins with it is a seal, and has the seal's stamp.
@@ -37,7 +45,7 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var hooks = HookPositions()
     /// Of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
-    private var totals = Totals()
+    private(set) var totals = Totals()
     /// At least the newest time in the ids of all messages, and of the sealed ones. They only save
     /// lookups, so they are no replicated state.
     private var newestID = WallTime.zero
@@ -70,11 +78,9 @@ public struct MessageMachine: ReplicatedMachine {
 
     /// Collects what follows from a restored chat.
     private mutating func note(_ chat: ChatState) {
-        totals.chats += 1
+        // A sealed chat is restored without entries, so it adds nothing to the open totals.
+        totals.add(chat, isOpen: true)
         newestEntryTime = max(newestEntryTime, chat.entries.end.time)
-        totals.entries &+= Int(chat.head.rawValue)
-        totals.openMessages += Int(chat.entries.ord - chat.entries.base.ord)
-        totals.openBytes += chat.entries.memoryBytes
         newestID = chat.members.reduce(max(newestID, chat.newestFormerID)) { max($0, $1.newestID) }
         for user in chat.formerMembers { departures.add(chat.chat, of: user, at: chat.changedAt) }
     }
@@ -401,7 +407,8 @@ public struct MessageMachine: ReplicatedMachine {
         if isPlanted(.joinNotListed), change.version > 1 { return }
         for user in change.action.users {
             let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
-            userChats.set(change.chat, of: user, isMember: isMember)
+            let isListed = isMember || isPlanted(.leaverStaysListed)
+            userChats.set(change.chat, of: user, isMember: isListed)
             if isMember {
                 chats.lists.noteJoin(of: user, in: change.chat)
                 departures.remove(change.chat, of: user)

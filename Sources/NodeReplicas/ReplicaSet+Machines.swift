@@ -2,6 +2,7 @@ public import Base
 public import ChatTypes
 public import Coordination
 public import Membership
+public import MessageWire
 public import Messages
 public import Replication
 
@@ -15,6 +16,11 @@ extension ReplicaSet {
         case .messages(let index): messages.read(at: index) { $0.machine.answer(query) }
         case nil: nil
         }
+    }
+
+    /// The same for a message group, without encoding.
+    public func answer(_ query: MessageQuery, of group: ReplicaGroupID) -> MessageAnswer? {
+        withMachine(of: group) { $0.answer(query) }
     }
 
     /// Shows `body` the state machine of a message group without copying it.

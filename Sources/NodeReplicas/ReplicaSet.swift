@@ -348,20 +348,21 @@ public struct ReplicaSet: Sendable {
 
     // MARK: Snapshots that leave
 
-    /// A replica wants to send a part of a snapshot. `nextPart` says when it may.
-    public mutating func queuePart(bytes: Int, to member: RaftMember, of group: ReplicaGroupID) {
+    /// A replica wants to send a piece of a snapshot. `nextPiece` says when it may.
+    public mutating func queuePiece(bytes: Int, to member: RaftMember, of group: ReplicaGroupID) {
         snapshotLimiter.wait(
             SnapshotRateLimiter.Ticket(group: group, member: member, bytes: bytes))
     }
 
-    /// The next part that the limit lets through now.
-    public mutating func nextPart(at now: Instant) -> (group: ReplicaGroupID, member: RaftMember)? {
+    /// The next piece that the limit lets through now.
+    public mutating func nextPiece(at now: Instant) -> (group: ReplicaGroupID, member: RaftMember)?
+    {
         snapshotLimiter.next(at: now).map { ($0.group, $0.member) }
     }
 
-    public mutating func discardParts(to node: NodeID) { snapshotLimiter.forget(node) }
+    public mutating func discardPieces(to node: NodeID) { snapshotLimiter.forget(node) }
 
-    public var nextPartDeadline: Instant? { snapshotLimiter.nextDeadline }
+    public var nextPieceDeadline: Instant? { snapshotLimiter.nextDeadline }
 }
 
 extension ReplicaInstance<MembershipMachine> {

@@ -46,9 +46,9 @@ public struct NodeRegistration: Hashable, Sendable {
     public func has(_ role: NodeRole) -> Bool { roles.contains(role) }
 
     /// As the planner of the ring sees it; a node that serves no clients owns nothing.
-    public func ringNode(_ id: NodeID, part: RingNode.Part) -> RingNode {
+    public func ringNode(_ id: NodeID, state: RingNode.State) -> RingNode {
         RingNode(
-            id: id, host: host, zone: zone, weight: has(.gateway) ? weight : 0, part: part)
+            id: id, host: host, zone: zone, weight: has(.gateway) ? weight : 0, state: state)
     }
 }
 

@@ -3,7 +3,7 @@ public import Base
 /// A node as input for `RingPlan`. Nodes that are not in the input have left: their arcs move at
 /// once.
 public struct RingNode: Hashable, Sendable {
-    public enum Part: Hashable, Sendable {
+    public enum State: Hashable, Sendable {
         /// Owns its share of arcs.
         case active
         /// Gives up all its arcs, at the bounded rate of voluntary moves.
@@ -22,19 +22,19 @@ public struct RingNode: Hashable, Sendable {
     public let zone: String
     /// The node's share of arcs relative to other nodes. With 0 it owns nothing.
     public let weight: UInt16
-    public let part: Part
+    public let state: State
 
     /// The default weight.
     public static let weightOrdinary: UInt16 = 100
 
     public init(
         id: NodeID, host: String = "", zone: String = "", weight: UInt16 = weightOrdinary,
-        part: Part = .active
+        state: State = .active
     ) {
         self.id = id
         self.host = host
         self.zone = zone
         self.weight = weight
-        self.part = part
+        self.state = state
     }
 }

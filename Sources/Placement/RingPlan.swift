@@ -73,7 +73,7 @@ private struct RingMoves {
         var draining: Set<NodeID> = []
         for node in nodes {
             zones[node.id] = node.zone
-            if node.part == .draining { draining.insert(node.id) }
+            if node.state == .draining { draining.insert(node.id) }
             let lack = (targets[node.id] ?? 0) - (shares[node.id] ?? 0)
             if lack > 0 { lacking[node.id] = lack }
         }

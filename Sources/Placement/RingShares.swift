@@ -18,13 +18,13 @@ struct RingShares {
     init?(nodes: [RingNode], held: SortedMap<NodeID, Int>) {
         let able = nodes.filter { $0.weight > 0 }
         // If all nodes drain, none can take over, so everything stays.
-        let parts: [RingNode.Part] = [.active, .unsteady, .draining]
-        guard let part = parts.first(where: { part in able.contains { $0.part == part } })
+        let states: [RingNode.State] = [.active, .unsteady, .draining]
+        guard let state = states.first(where: { state in able.contains { $0.state == state } })
         else { return nil }
-        let owners = able.filter { $0.part == part }
+        let owners = able.filter { $0.state == state }
         for node in nodes { targets[node.id] = 0 }
         var waiting = able.filter {
-            $0.part == .away || ($0.part == .unsteady && part != .unsteady)
+            $0.state == .away || ($0.state == .unsteady && state != .unsteady)
         }
         var arcsLeft = Int(Limits.arcsCount)
         while true {
@@ -35,7 +35,7 @@ struct RingShares {
                 return
             }
             // These nodes receive no more arcs, so the others share what they would have gained.
-            areProvisional = areProvisional || short.contains { $0.part == .away }
+            areProvisional = areProvisional || short.contains { $0.state == .away }
             for node in short {
                 targets[node.id] = held[node.id] ?? 0
                 arcsLeft -= held[node.id] ?? 0

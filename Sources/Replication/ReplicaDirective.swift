@@ -10,12 +10,12 @@ public enum ReplicaDirective: Sendable {
     case awaitDurability(AwaitedRecords)
     /// A `ReplicaEnvelope` with a Raft message; may be lost.
     case send(Bytes, to: RaftMember)
-    /// A piece of a snapshot of so many bytes could leave; answer with `partAllowed` when it may.
-    case wantPart(bytes: Int, to: RaftMember)
+    /// A piece of a snapshot of so many bytes could leave; answer with `pieceAllowed` when it may.
+    case wantPiece(bytes: Int, to: RaftMember)
     /// A piece of a snapshot; in order, or the link breaks.
-    case sendPart(SnapshotPart, to: RaftMember)
+    case sendPiece(SnapshotPiece, to: RaftMember)
     /// What the receiver says of pieces.
-    case sendPartResult(SnapshotPartResult, to: RaftMember)
+    case sendPieceResult(SnapshotPieceResult, to: RaftMember)
     case reply(Requester, RequestResult)
     /// A worker answers a query. Its bytes are the reply.
     case read(any HistoryReading, for: Requester)

@@ -6,10 +6,10 @@ public import Base
 public enum ReplicaEvent: Sendable {
     /// `to` is the replica that it was sent to, `.none` for any replica on this node.
     case received(RaftMessage, from: RaftMember, to: ReplicaID)
-    case receivedPart(SnapshotPart, from: RaftMember, to: ReplicaID)
-    case receivedPartResult(SnapshotPartResult, from: RaftMember, to: ReplicaID)
+    case receivedPiece(SnapshotPiece, from: RaftMember, to: ReplicaID)
+    case receivedPieceResult(SnapshotPieceResult, from: RaftMember, to: ReplicaID)
     /// The piece that was wanted for the member may leave.
-    case partAllowed(to: RaftMember)
+    case pieceAllowed(to: RaftMember)
     case timeAdvanced
     case turnEnded(clock: GroupClock)
     case recordsPersisted(AwaitedRecords)
@@ -62,11 +62,11 @@ extension ReplicaInstance {
         switch event {
         case .received(let message, let member, let replica):
             receive(message, from: member, to: replica, at: now, into: &directives)
-        case .receivedPart(let part, let member, let replica):
+        case .receivedPiece(let piece, let member, let replica):
             guard replica == raft.identity.replica else { return }
-            receive(part, from: member, at: now, into: &directives)
-        case .partAllowed(let member): sendPart(to: member, at: now, into: &directives)
-        case .receivedPartResult(let result, let member, let replica):
+            receive(piece, from: member, at: now, into: &directives)
+        case .pieceAllowed(let member): sendPiece(to: member, at: now, into: &directives)
+        case .receivedPieceResult(let result, let member, let replica):
             guard replica == raft.identity.replica else { return }
             receive(result, from: member, at: now, into: &directives)
         case .timeAdvanced: timeDidAdvance(to: now, into: &directives)

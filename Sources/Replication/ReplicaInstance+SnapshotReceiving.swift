@@ -6,69 +6,70 @@ import Settings
 /// A snapshot that comes in pieces and takes the state's place.
 extension ReplicaInstance {
     mutating func receive(
-        _ part: SnapshotPart, from sender: RaftMember, at now: Instant,
+        _ piece: SnapshotPiece, from sender: RaftMember, at now: Instant,
         into directives: inout [ReplicaDirective]
     ) {
-        guard part.position.index > raft.commitIndex else {
-            return answer(part, .done, next: 0, to: sender, into: &directives)
+        guard piece.position.index > raft.commitIndex else {
+            return answer(piece, .done, next: 0, to: sender, into: &directives)
         }
         if snapshots.arrival?.isWhole == true {
-            return receiveWhileInstalling(part, from: sender, into: &directives)
+            return receiveWhileInstalling(piece, from: sender, into: &directives)
         }
         // The sender is told when it is installed.
-        if snapshots.stalled?.arrival.isOf(part) == true {
+        if snapshots.stalled?.arrival.isOf(piece) == true {
             snapshots.stalled?.arrival.from = sender
             return
         }
-        guard part.isIntact else {
-            return answer(part, .goOn, next: has(part), to: sender, into: &directives)
+        guard piece.isIntact else {
+            return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
         }
-        if part.offset == 0, snapshots.arrival?.isOf(part) != true {
+        if piece.offset == 0, snapshots.arrival?.isOf(piece) != true {
             snapshots.arrival = SnapshotState<Machine>.Arrival(
-                from: sender, position: part.position, totalBytes: part.totalBytes,
-                checksum: part.checksum, lastPart: now)
+                from: sender, position: piece.position, totalBytes: piece.totalBytes,
+                checksum: piece.checksum, lastPiece: now)
         }
-        guard part.offset == has(part), var arrival = snapshots.arrival, arrival.isOf(part) else {
+        guard piece.offset == has(piece), var arrival = snapshots.arrival, arrival.isOf(piece)
+        else {
             // What is here already need not come again, and what is missing must come first.
-            return answer(part, .goOn, next: has(part), to: sender, into: &directives)
+            return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
         }
         snapshots.arrival = nil
         arrival.from = sender
-        arrival.lastPart = now
-        arrival.received.writeRaw(part.bytes)
-        arrival.sum = CRC32C.checksum(of: part.bytes, after: arrival.sum)
+        arrival.lastPiece = now
+        arrival.received.writeRaw(piece.bytes)
+        arrival.sum = CRC32C.checksum(of: piece.bytes, after: arrival.sum)
         if UInt64(arrival.received.count) == arrival.totalBytes {
             finishArrival(&arrival, into: &directives)
         } else {
             snapshots.arrival = arrival
-            answer(part, .goOn, next: has(part), to: sender, into: &directives)
+            answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
         }
     }
 
     /// How many bytes of the piece's snapshot are here.
-    private func has(_ part: SnapshotPart) -> UInt64 {
-        guard let arrival = snapshots.arrival, arrival.isOf(part) else { return 0 }
+    private func has(_ piece: SnapshotPiece) -> UInt64 {
+        guard let arrival = snapshots.arrival, arrival.isOf(piece) else { return 0 }
         return UInt64(arrival.received.count)
     }
 
     /// A complete snapshot is being saved. A sender of the same one is told when it is installed;
     /// a sender of another one must wait.
     private mutating func receiveWhileInstalling(
-        _ part: SnapshotPart, from sender: RaftMember, into directives: inout [ReplicaDirective]
+        _ piece: SnapshotPiece, from sender: RaftMember, into directives: inout [ReplicaDirective]
     ) {
-        guard snapshots.arrival?.isOf(part) == true else {
-            return answer(part, .refused, next: 0, to: sender, into: &directives)
+        guard snapshots.arrival?.isOf(piece) == true else {
+            return answer(piece, .refused, next: 0, to: sender, into: &directives)
         }
         snapshots.arrival?.from = sender
     }
 
     private func answer(
-        _ part: SnapshotPart, _ outcome: SnapshotPartResult.Outcome, next: UInt64,
+        _ piece: SnapshotPiece, _ outcome: SnapshotPieceResult.Outcome, next: UInt64,
         to sender: RaftMember, into directives: inout [ReplicaDirective]
     ) {
         directives.append(
-            .sendPartResult(
-                SnapshotPartResult(position: part.position, nextOffset: next, outcome: outcome),
+            .sendPieceResult(
+                SnapshotPieceResult(position: piece.position, nextOffset: next, outcome: outcome),
                 to: sender))
     }
 
@@ -93,8 +94,8 @@ extension ReplicaInstance {
     ) {
         directives.append(.observeSnapshotFailure(from: arrival.from, failure))
         directives.append(
-            .sendPartResult(
-                SnapshotPartResult(position: arrival.position, nextOffset: 0, outcome: .refused),
+            .sendPieceResult(
+                SnapshotPieceResult(position: arrival.position, nextOffset: 0, outcome: .refused),
                 to: arrival.from))
     }
 
@@ -159,8 +160,8 @@ extension ReplicaInstance {
     ) {
         if Machine.keepsHistory { directives.append(.awaitRuns(through: nil)) }
         directives.append(
-            .sendPartResult(
-                SnapshotPartResult(position: arrival.position, nextOffset: 0, outcome: .refused),
+            .sendPieceResult(
+                SnapshotPieceResult(position: arrival.position, nextOffset: 0, outcome: .refused),
                 to: arrival.from))
     }
 
@@ -204,8 +205,8 @@ extension ReplicaInstance {
             }
         }
         directives.append(
-            .sendPartResult(
-                SnapshotPartResult(position: position, nextOffset: 0, outcome: .done),
+            .sendPieceResult(
+                SnapshotPieceResult(position: position, nextOffset: 0, outcome: .done),
                 to: arrival.from))
     }
 }

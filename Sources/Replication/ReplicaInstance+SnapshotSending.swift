@@ -61,10 +61,10 @@ extension ReplicaInstance {
     ) {
         snapshots.transfers[member] = SnapshotState<Machine>.Transfer(
             position: position, phase: .queued(offset: 0))
-        wantPart(to: member, from: 0, at: now, into: &directives)
+        wantPiece(to: member, from: 0, at: now, into: &directives)
     }
 
-    private mutating func wantPart(
+    private mutating func wantPiece(
         to member: RaftMember, from offset: Int, at now: Instant,
         into directives: inout [ReplicaDirective]
     ) {
@@ -72,10 +72,10 @@ extension ReplicaInstance {
         snapshots.offer?.lastUse = now
         snapshots.transfers.update(member) { $0.phase = .queued(offset: offset) }
         let bytes = min(settings.snapshotPartBytes, total - offset)
-        directives.append(.wantPart(bytes: bytes, to: member))
+        directives.append(.wantPiece(bytes: bytes, to: member))
     }
 
-    mutating func sendPart(
+    mutating func sendPiece(
         to member: RaftMember, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         guard let transfer = snapshots.transfers[member], let offer = snapshots.offer,
@@ -86,8 +86,8 @@ extension ReplicaInstance {
         let deadline = now + settings.snapshotAnswerTimeout
         snapshots.transfers.update(member) { $0.phase = .sent(offset: offset, deadline: deadline) }
         directives.append(
-            .sendPart(
-                SnapshotPart(
+            .sendPiece(
+                SnapshotPiece(
                     position: transfer.position, offset: UInt64(offset),
                     totalBytes: UInt64(stream.bytes.count), checksum: stream.checksum,
                     bytes: stream.bytes.slice(offset..<end)),
@@ -95,7 +95,7 @@ extension ReplicaInstance {
     }
 
     mutating func receive(
-        _ result: SnapshotPartResult, from member: RaftMember, at now: Instant,
+        _ result: SnapshotPieceResult, from member: RaftMember, at now: Instant,
         into directives: inout [ReplicaDirective]
     ) {
         guard let transfer = snapshots.transfers[member], transfer.position == result.position,
@@ -110,7 +110,7 @@ extension ReplicaInstance {
                 endTransfer(to: member, succeeded: false, at: now)
             } else {
                 snapshots.transfers.update(member) { $0.repeats = repeats }
-                wantPart(to: member, from: next, at: now, into: &directives)
+                wantPiece(to: member, from: next, at: now, into: &directives)
             }
         case .goOn: break
         case .done, .refused:
@@ -145,7 +145,7 @@ extension ReplicaInstance {
             snapshots.offer = nil
         }
         if let arrival = snapshots.arrival, !arrival.isWhole,
-            now - arrival.lastPart >= settings.snapshotResumeTimeout
+            now - arrival.lastPiece >= settings.snapshotResumeTimeout
         {
             snapshots.arrival = nil
         }

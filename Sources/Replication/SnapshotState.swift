@@ -62,7 +62,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var received = ByteWriter()
         /// Over `received`.
         var sum: UInt32 = 0
-        var lastPart: Instant
+        var lastPiece: Instant
         /// All pieces are here, and a worker restores the state.
         var isWhole = false
         var restored: Restored?
@@ -70,9 +70,9 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var isRecorded = false
 
         /// Whether the piece belongs to this snapshot, from any sender.
-        func isOf(_ part: SnapshotPart) -> Bool {
-            position == part.position && totalBytes == part.totalBytes
-                && checksum == part.checksum
+        func isOf(_ piece: SnapshotPiece) -> Bool {
+            position == piece.position && totalBytes == piece.totalBytes
+                && checksum == piece.checksum
         }
     }
 

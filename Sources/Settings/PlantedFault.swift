@@ -423,6 +423,15 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A node calls its seeds only until it has a roster.
     case seedsCountOnce
 
+    // MARK: Faults that test `checkInvariants`
+
+    /// The size of a subtree does not follow changes of its znodes' data.
+    case subtreeSizeIgnoresWrites
+    /// A chat stays in the outbox's list after its last change was delivered.
+    case settledChatStaysPending
+    /// A message group keeps a chat in the list of a user who has left it.
+    case leaverStaysListed
+
     // MARK: Reports to operators
 
     /// Only a node with a replica reports that a group has no leader.

@@ -13,16 +13,16 @@ public struct ReplicaSettings: Sendable {
     public var keptBytesMaximum = 16 << 20
     /// A leader proposes a seal when the entries in memory take this much.
     public var sealBytes = 8 << 20
-    /// Bytes of one part when a snapshot is sent to a follower.
+    /// Bytes of one piece when a snapshot is sent to a follower.
     public var snapshotPartBytes = 256 << 10
     /// Bytes of snapshots that a node sends in a second, over all its groups; 0 means no limit.
     /// Lower: more bandwidth for messages, followers lag longer.
     public var snapshotBytesPerSecondMaximum = 64 << 20
-    /// How long the leader waits for the answer to a part of a snapshot before it stops the
+    /// How long the leader waits for the answer to a piece of a snapshot before it stops the
     /// transfer. In this time the follower must be able to restore and save a whole snapshot.
     public var snapshotAnswerTimeout: Duration = .seconds(30)
-    /// How long a sent snapshot, and the received parts of an interrupted one, are kept so that the
-    /// transfer can resume.
+    /// How long a sent snapshot, and the received pieces of an interrupted one, are kept so that
+    /// the transfer can resume.
     public var snapshotResumeTimeout: Duration = .seconds(60)
 
     public init() {

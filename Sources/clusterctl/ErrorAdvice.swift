@@ -67,7 +67,11 @@ enum ErrorAdvice {
                 "No result came in time. The request may have been carried out.",
                 "Repeat it with the same client id."
             )
-        case .internal: ("The node met something unexpected.", "Report it with the node's log.")
+        case .internal:
+            (
+                "The node met something unexpected. The request may have been carried out.",
+                "Repeat it with the same client id, and report it with the node's log."
+            )
         }
     }
 

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ChatTypes
+import TestSupport
 import Testing
 
 private func node() -> NodeStatus {
@@ -80,7 +81,9 @@ private func user() -> UserStatus {
 }
 
 @Suite struct ShapeTests {
-    @Test("every shape reads back what it wrote, and takes any damage without a trap")
+    @Test(
+        "every shape reads back what it wrote, and takes any damage without a trap", .needsOptimizer
+    )
     func roundTrips() throws {
         try expectRoundTrip(node())
         try expectRoundTrip(group(NodeID(1)))

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Settings
+import TestSupport
 import Testing
 
 @Suite struct DiagnosisTests {
@@ -144,7 +145,7 @@ import Testing
         #expect(problems.first?.isPending == (seconds < 86_400))
     }
 
-    @Test("commits count only if they are known and of the same version")
+    @Test("commits count only if they are known and of the same version", .needsOptimizer)
     func otherCommits() throws {
         let survey = survey(of: [
             ("0.5", "aa", 900_000), ("0.5", "aa", 900_000), ("0.5", nil, 900_000),
@@ -154,7 +155,7 @@ import Testing
         try expectRoundTrip(survey)
     }
 
-    @Test("reads back an overview")
+    @Test("reads back an overview", .needsOptimizer)
     func roundTrip() throws {
         let ring = RingStatus(node: NodeID(1), isFenced: false, epoch: RingEpoch(1), nodes: [])
         try expectRoundTrip(Overview(survey: survey(silent: 1), ring: ring))

@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import TestSupport
 import Testing
 
 @Suite("Frames of clients")
@@ -206,7 +207,7 @@ struct ClientFrameTests {
     }
 
     @Test(
-        "100,000 scalars are taken and 100,001 are too long, whatever their bytes",
+        "100,000 scalars are taken and 100,001 are too long, whatever their bytes", .needsOptimizer,
         arguments: ["a", "é", "😀", "\\n", "\\ud83d\\ude00"])
     func countsScalars(scalar: String) throws {
         func frame(_ count: Int) -> Bytes {
@@ -222,7 +223,9 @@ struct ClientFrameTests {
         }
     }
 
-    @Test("damaged frames give a frame or a failure, and frames are read back as written")
+    @Test(
+        "damaged frames give a frame or a failure, and frames are read back as written",
+        .needsOptimizer)
     func survivesFuzzing() {
         var random = SeededRandom(seed: 4_002)
         var taken = 0

@@ -2,6 +2,7 @@ import Base
 import ChatWire
 import ClientCore
 import HTTPWire
+import TestSupport
 import Testing
 
 @Suite("A client's connection")
@@ -301,7 +302,7 @@ struct ConnectionTests {
         #expect(server.takeReports().last == .stopped(.stopped))
     }
 
-    @Test("random bytes from a server do no harm")
+    @Test("random bytes from a server do no harm", .needsOptimizer)
     func survivesFuzzing() {
         var random = SeededRandom(seed: 77)
         var server = ScriptedServer { $0.following = .fromNow }

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import ChatWire
 import ClientCore
+import TestSupport
 import Testing
 
 /// A correct cluster behind connections that break. It stores each client id once, and pushes the
@@ -94,6 +95,7 @@ private struct ModelCluster {
 struct ModelClusterTests {
     @Test(
         "every message is stored once, and every entry is reported once and in order",
+        .needsOptimizer,
         arguments: 1...30)
     func survives(seed: UInt64) {
         var cluster = ModelCluster(seed: seed)

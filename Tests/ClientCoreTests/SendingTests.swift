@@ -1,6 +1,7 @@
 import Base
 import ChatWire
 import ClientCore
+import TestSupport
 import Testing
 
 @Suite("Sending messages")
@@ -165,7 +166,7 @@ struct SendingTests {
         #expect(try #require(send("d", on: &server)).time == WallTime(milliseconds: 3_000_000))
     }
 
-    @Test("ten thousand messages through a window are acknowledged once each")
+    @Test("ten thousand messages through a window are acknowledged once each", .needsOptimizer)
     func survivesManySends() {
         var server = ScriptedServer {
             $0.following = .pushes

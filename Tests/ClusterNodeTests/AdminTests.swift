@@ -5,12 +5,13 @@ import ClusterNode
 import HTTPWire
 import Placement
 import Settings
+import TestSupport
 import Testing
 import Base
 
 @Suite("The admin port")
 struct AdminTests {
-    @Test("answers only the health check without the token")
+    @Test("answers only the health check without the token", .needsOptimizer)
     func needsToken() throws {
         var cluster = try Cluster()
         let isLed = cluster.waitForLeaders()
@@ -159,7 +160,8 @@ struct AdminTests {
         #expect(try cluster.ask(AdminRoutes.issueToken(unknown), at: 1).status == 404)
     }
 
-    @Test("answers pipelined requests in order, with the fields that HTTP asks for")
+    @Test(
+        "answers pipelined requests in order, with the fields that HTTP asks for", .needsOptimizer)
     func pipelined() throws {
         var cluster = try Cluster()
         _ = try cluster.register("anna")
@@ -197,7 +199,7 @@ struct AdminTests {
         }
     }
 
-    @Test("closes silent connections")
+    @Test("closes silent connections", .needsOptimizer)
     func silence() throws {
         var cluster = try Cluster(1, shards: 1)
         let (slow, idle) = (cluster.connect(0, .admin), cluster.connect(0, .admin))

@@ -159,7 +159,9 @@ struct AppTests {
         #expect(list.reports.map(\.user) == [people[0].user])
     }
 
-    @Test("a hook gets each report, also after its own failures and those of the leader")
+    @Test(
+        "a hook gets each report, also after its own failures and those of the leader",
+        .needsOptimizer)
     func hook() throws {
         let address = try #require(HookAddress("http://app"))
         var cluster = try Cluster { settings in
@@ -183,7 +185,9 @@ struct AppTests {
         #expect(cluster.hook.accepted.last?["event"] == "report-3")
     }
 
-    @Test("the audit log has changes by operators, keys and moderators, but no messages")
+    @Test(
+        "the audit log has changes by operators, keys and moderators, but no messages",
+        .needsOptimizer)
     func audit() throws {
         var cluster = try Cluster()
         let people = try ["anna", "ben", "cleo"].map { try cluster.register($0) }

@@ -1,6 +1,7 @@
 import ChatWire
 import ClusterNode
 import Placement
+import TestSupport
 import Testing
 import Base
 
@@ -39,7 +40,7 @@ struct ClockTests {
         #expect(errors.lowerBound >= 900)
     }
 
-    @Test("does not change the log time of a group that it does not lead")
+    @Test("does not change the log time of a group that it does not lead", .needsOptimizer)
     func followerClock() throws {
         for offset in [Self.hour, -Self.hour] {
             let errors = try error(offset, ofLeader: false)
@@ -65,7 +66,7 @@ struct ClockTests {
         #expect(receipt.time >= first.time)
     }
 
-    @Test("tells clients the time on which the nodes agree")
+    @Test("tells clients the time on which the nodes agree", .needsOptimizer)
     func tellsAgreedTime() throws {
         for offset in [Self.hour, -Self.hour] {
             var cluster = try Cluster()

@@ -59,7 +59,7 @@ struct JoinTests {
         #expect(servesAgain)
     }
 
-    @Test("a node with a wiped disk finds a leader that its file does not name")
+    @Test("a node with a wiped disk finds a leader that its file does not name", .needsOptimizer)
     func wipedNodeFindsJoinedLeader() throws {
         var cluster: Cluster = try running()
         try join(&cluster)

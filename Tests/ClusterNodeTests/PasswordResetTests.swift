@@ -3,6 +3,7 @@ import Base
 import ChatWire
 import HTTPWire
 import Hooks
+import TestSupport
 import Testing
 
 @Suite("Codes for forgotten passwords")
@@ -41,7 +42,7 @@ struct PasswordResetTests {
         #expect(try [use(code), use(code)] == [200, 401])
     }
 
-    @Test("last 15 minutes", arguments: [(14, 200), (16, 401)])
+    @Test("last 15 minutes", .needsOptimizer, arguments: [(14, 200), (16, 401)])
     mutating func lifetime(minutes: Int, status: Int) throws {
         let code = try newCode()
         for node in 0..<3 { scene.cluster.nodes[node].wallOffset = Int64(minutes) * 60_000 }

@@ -1,3 +1,4 @@
+import ChatWire
 import ClusterNode
 import Peering
 import Placement
@@ -36,6 +37,32 @@ struct PeerTests {
         let anna = try cluster.register("anna", at: 1)
         #expect(anna.user.rawValue > 0)
         #expect(cluster.nodes.allSatisfy { $0.halt == nil })
+    }
+
+    @Test("an answer that cannot be decoded is logged, and is no timeout")
+    func undecodableAnswer() throws {
+        var cluster = try Cluster()
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+        let (anna, ben) = (try cluster.register("anna"), try cluster.register("ben"))
+        let chat = try cluster.createDirect(anna, ben, at: 0)
+        let group = cluster.group(of: chat)
+        let node = try cluster.follower(of: group)
+        let draft = cluster.draft(1, "hello")
+
+        cluster.foreignAnswer = Bytes([0xFE, 0xFE])
+        let response = try cluster.call(.postMessage(chat), draft, by: anna, at: node)
+        #expect(try ErrorReport(decoding: response.body).code == .internal)
+        let isLogged = cluster.nodes[node].observations.contains {
+            if case .answerUndecodable(group, _) = $0 { true } else { false }
+        }
+        #expect(isLogged)
+
+        // The leader has stored the message, so the client's repeat must not add it again.
+        cluster.foreignAnswer = nil
+        let receipt: SendReceipt = try cluster.get(.postMessage(chat), draft, by: anna, at: node)
+        #expect(receipt.isDuplicate)
+        #expect(try cluster.texts(of: chat, by: ben, at: node) == ["hello"])
     }
 
     @Test(

@@ -20,7 +20,8 @@ import ZooKeeperWire
     }
 
     @Test(
-        "small changes found it as well, and crashes between them do not matter", arguments: 0..<6)
+        "small changes found it as well, and crashes between them do not matter", .needsOptimizer,
+        arguments: 0..<6)
     func crashes(step: Int) {
         var settings = ControllerSettings()
         settings.creationsPerChangeMaximum = 1

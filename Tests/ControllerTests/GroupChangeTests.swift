@@ -125,7 +125,7 @@ private let formats = ClusterFormat.first ... .third
     }
 
     @Test(
-        "any run of starts, stops, drains and crashes comes to rest, fairly",
+        "any run of starts, stops, drains and crashes comes to rest, fairly", .needsOptimizer,
         arguments: Workload.seeds(1...40))
     func random(seed: UInt64) {
         var random = SeededRandom(seed: seed)

@@ -2,6 +2,7 @@ import Base
 import Controller
 import Placement
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -51,7 +52,7 @@ import ZooKeeperWire
 
     enum Obstacle: CaseIterable { case absentNode, lowDisk, noRoom, sharedRuns, order, drain }
 
-    @Test("balance waits", arguments: Obstacle.allCases)
+    @Test("balance waits", .needsOptimizer, arguments: Obstacle.allCases)
     func waiting(for obstacle: Obstacle) throws {
         var world = World.running(1...3, shards: 2)
         world.join(4)

@@ -2,6 +2,7 @@ import Base
 import Controller
 import Placement
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -165,7 +166,7 @@ struct WayBackTests {
     }
 
     @Test(
-        "a receiver needs a group's size and a quarter, beside what is on its way",
+        "a receiver needs a group's size and a quarter, beside what is on its way", .needsOptimizer,
         arguments: [(120, 0), (130, 1), (240, 1), (260, 2)])
     func room(mebibytes: Int, taken: Int) throws {
         var world = World.still(movingMaximum: 9)
@@ -213,6 +214,7 @@ struct MendingTests {
 
     @Test(
         "the coordination group gets the voters that outlive any zone, and then rests",
+        .needsOptimizer,
         arguments: [("aaabc", 3), ("aabbc", 5), ("aaabbc", 5)])
     func coordination(zones: String, count: Int) {
         var world = World.zoned(zones, in: .third)

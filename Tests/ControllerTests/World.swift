@@ -190,7 +190,7 @@ struct World: CustomTestStringConvertible {
     /// Arcs fairly shared by `nodes`, and nothing left to do.
     func isSettled(over nodes: [UInt16]) -> Bool {
         guard let ring = tree.ring else { return false }
-        let ringNodes = nodes.map { Self.registration($0).ringNode(NodeID($0), part: .active) }
+        let ringNodes = nodes.map { Self.registration($0).ringNode(NodeID($0), state: .active) }
         return RingPlan(from: ring, nodes: ringNodes) == nil
     }
 

@@ -1,6 +1,7 @@
 import Coordination
 import CoordinationService
 import Settings
+import TestSupport
 import Testing
 import Base
 import ZooKeeperWire
@@ -60,7 +61,8 @@ struct AdmissionTests {
         #expect(answer?.stat?.version == 1)
     }
 
-    @Test("invalid bytes on other connections disturb no client", arguments: 0..<40)
+    @Test(
+        "invalid bytes on other connections disturb no client", .needsOptimizer, arguments: 0..<40)
     func fuzz(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
         var ensemble = Ensemble()

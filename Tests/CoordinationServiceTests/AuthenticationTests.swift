@@ -1,6 +1,7 @@
 import Coordination
 import CoordinationService
 import Settings
+import TestSupport
 import Testing
 import Base
 import ZooKeeperWire
@@ -172,7 +173,7 @@ struct AuthenticationTests {
         #expect(try ensemble.call(.sasl(token: token), from: other)?.error == .authFailed)
     }
 
-    @Test("SASL refuses damaged tokens", arguments: 0..<20)
+    @Test("SASL refuses damaged tokens", .needsOptimizer, arguments: 0..<20)
     func strangeTokens(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
         var ensemble = Ensemble(settings: Self.withUsers)

@@ -2,6 +2,7 @@ import Base
 import Coordination
 import CoordinationService
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -105,7 +106,7 @@ struct SizeTests {
         #expect(!ensemble.clients[client].isClosed)
     }
 
-    @Test("events that no client may leave unread close its connection")
+    @Test("events that no client may leave unread close its connection", .needsOptimizer)
     func events() throws {
         var ensemble = Ensemble(settings: Self.small)
         let owner = ensemble.connect()

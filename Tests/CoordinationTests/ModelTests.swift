@@ -1,6 +1,7 @@
 import Coordination
 import Base
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -116,13 +117,14 @@ struct ModelRun {
 @Suite("Random commands")
 struct ModelTests {
     @Test(
-        "the machine, its twin and the reference have the same results",
+        "the machine, its twin and the reference have the same results", .needsOptimizer,
         arguments: Array<UInt64>(1...30)
     )
     func agree(seed: UInt64) throws {
         var run = ModelRun(seed: seed)
         let found = try run.disagreement(steps: 1_000)
         #expect(found == nil)
+        for tree in [run.tree, run.twin] { tree.machine.checkInvariants() }
         // Not all commands were refused.
         #expect(run.tree.machine.counts.nodes > 6)
     }

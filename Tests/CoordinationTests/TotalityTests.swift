@@ -56,7 +56,7 @@ struct TotalityTests {
     }
 
     @Test(
-        "a damaged snapshot is refused, or restored to a working machine",
+        "a damaged snapshot is refused, or restored to a working machine", .needsOptimizer,
         arguments: Array<UInt64>(1...20))
     func snapshots(seed: UInt64) throws {
         var commands = RandomCommands(seed: seed)

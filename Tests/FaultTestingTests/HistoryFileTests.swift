@@ -238,7 +238,7 @@ struct HistoryFileTests {
         }
     }
 
-    @Test("stops neither the reader nor a checker, whichever number is extreme")
+    @Test("stops neither the reader nor a checker, whichever number is extreme", .needsOptimizer)
     func extremes() {
         let bytes = Array(sample.utf8)
         var (judged, refused) = (0, 0)

@@ -135,8 +135,8 @@ struct RunTests {
     @Test func `are asked for in messages that decode or are refused`() throws {
         let name = RunName(group: TestStore.group, first: 1, last: TestStore.seal(8))
         let contents: [HistoryMessage.Content] = [
-            .wantRun(seal: 3), .run(Run(name, bytes: 900)), .wantPart(name, offset: 7, count: 100),
-            .part(name, offset: 7, "bytes"), .chunks("bytes"), .nothing,
+            .wantRun(seal: 3), .run(Run(name, bytes: 900)), .wantPiece(name, offset: 7, count: 100),
+            .piece(name, offset: 7, "bytes"), .chunks("bytes"), .nothing,
             .wantChunks(SealedPlace(chat: ChatID(1), seq: SequenceNumber(2), seal: 3)),
         ]
         for message in contents.map({ HistoryMessage(job: HistoryJob(5), $0) }) {
@@ -148,7 +148,7 @@ struct RunTests {
                 }
             }
         }
-        let greedy = HistoryMessage(job: HistoryJob(5), .wantPart(name, offset: 0, count: 2 << 20))
+        let greedy = HistoryMessage(job: HistoryJob(5), .wantPiece(name, offset: 0, count: 2 << 20))
         #expect(throws: DecodeFailure.self) { try HistoryMessage(decoding: greedy.encoded()) }
     }
 }

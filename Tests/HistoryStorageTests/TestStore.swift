@@ -173,7 +173,7 @@ struct TestStore: ListedRunFiles {
         guard !peer.isEmpty else { return store.unanswered(question.job, at: now) }
         let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
         let index = attempt % peer.count
-        if index == silentPeer, case .wantPart(let name, _, _) = question.content {
+        if index == silentPeer, case .wantPiece(let name, _, _) = question.content {
             ignoredRuns.insert(name)
             return
         }

@@ -1,5 +1,6 @@
 import LogStorage
 import Settings
+import TestSupport
 import Testing
 import Base
 
@@ -83,7 +84,7 @@ struct RefusalTests {
 
 @Suite("Bytes from outside never stop the program")
 struct FuzzTests {
-    @Test func randomBytesAreDamage() throws {
+    @Test(.needsOptimizer) func randomBytesAreDamage() throws {
         var random = SeededRandom(seed: 3)
         for _ in 0..<2_000 {
             let file = (0..<random.below(5_000)).map { _ in UInt8(truncatingIfNeeded: random.next())

@@ -213,7 +213,9 @@ struct SalvageTests {
         return true
     }
 
-    @Test(arguments: Workload.seeds(0..<8)) func anyDamageToAnyHistory(block: UInt64) throws {
+    @Test(.needsOptimizer, arguments: Workload.seeds(0..<8)) func anyDamageToAnyHistory(
+        block: UInt64
+    ) throws {
         var reported = 0
         for seed in block * 6..<(block + 1) * 6 {
             let written = try WrittenLog(seed: seed)

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 extension Registry {
@@ -214,7 +215,9 @@ struct AppTests {
         #expect(registry.machine.snapshot.encode()[0] > 0x80)
     }
 
-    @Test("any bytes lead to a reply, and to a state that is restored", arguments: 1...UInt64(8))
+    @Test(
+        "any bytes lead to a reply, and to a state that is restored", .needsOptimizer,
+        arguments: 1...UInt64(8))
     func totality(seed: UInt64) throws {
         var values = RandomValues(seed: seed)
         var registry = try TotalityTests.extended()

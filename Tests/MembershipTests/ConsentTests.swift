@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 @Suite("Requests and choices")
@@ -106,7 +107,7 @@ struct ConsentTests {
         #expect(try registry.apply(waiting) == .recorded)
     }
 
-    @Test("requests have their own bounds, and leave the recipient's room alone")
+    @Test("requests have their own bounds, and leave the recipient's room alone", .needsOptimizer)
     func bounds() throws {
         var registry = try Registry.upgraded(users: 13)
         for _ in 1..<10_000 { _ = try registry.group(by: 1, []) }

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 /// Random histories on two machines, one of which is restored from a snapshot now and then. A model
@@ -92,6 +93,7 @@ struct RandomHistoryTests {
         }
 
         func check() throws {
+            for machine in [registry.machine, twin.machine] { machine.checkInvariants() }
             #expect(registry.machine.digest == twin.machine.digest)
             #expect(registry.machine.snapshot.encode() == twin.machine.snapshot.encode())
             guard case .counts(let users, let chats, let outbox) = try registry.ask(.counts) else {
@@ -131,7 +133,9 @@ struct RandomHistoryTests {
         }
     }
 
-    @Test("keep all invariants, also across snapshots", arguments: Array<UInt64>(1...25))
+    @Test(
+        "keep all invariants, also across snapshots", .needsOptimizer,
+        arguments: Array<UInt64>(1...25))
     func rules(seed: UInt64) throws {
         var run = Run(seed: seed)
         for user in 0..<6 {

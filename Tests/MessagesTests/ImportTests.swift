@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import MessageWire
+import TestSupport
 import Testing
 
 @Suite("An import")
@@ -69,7 +70,9 @@ struct ImportTests {
         #expect(try group.head(of: 3) == nil)
     }
 
-    @Test("adds nothing twice, wherever it begins again", arguments: Array<UInt64>(1...10))
+    @Test(
+        "adds nothing twice, wherever it begins again", .needsOptimizer,
+        arguments: Array<UInt64>(1...10))
     func repeats(seed: UInt64) throws {
         var (group, random, next) = (try group(), SeededRandom(seed: seed), Int64(0))
         for _ in 0..<30 {

@@ -170,7 +170,9 @@ struct ModelTests {
         var run = Run(seed: seed)
         for step in 1...700 {
             try run.step()
-            if step % 70 == 0 { try run.check() }
+            guard step % 70 == 0 else { continue }
+            try run.check()
+            for group in [run.group, run.twin] { group.machine.checkInvariants() }
         }
         // The histories must be long enough to test something.
         let entries = run.model.chats.values.map(\.entries.count).reduce(0, +)

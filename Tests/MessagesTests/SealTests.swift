@@ -131,7 +131,7 @@ struct SealTests {
         }
     }
 
-    @Test("change no reply, effect or answer", arguments: Workload.seeds(1...20))
+    @Test("change no reply, effect or answer", .needsOptimizer, arguments: Workload.seeds(1...20))
     func shadow(seed: UInt64) throws {
         var shadow = Shadow(seed: seed)
         for step in 1...600 {
@@ -229,7 +229,8 @@ struct SealTests {
     }
 
     @Test(
-        "leave snapshots and chunks that are restored or refused", arguments: Array<UInt64>(1...8))
+        "leave snapshots and chunks that are restored or refused", .needsOptimizer,
+        arguments: Array<UInt64>(1...8))
     func damage(seed: UInt64) throws {
         var values = RandomValues(seed: seed)
         var whole = try TotalityTests.full()

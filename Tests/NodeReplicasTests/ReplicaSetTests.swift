@@ -39,7 +39,7 @@ struct ReplicaSetTests {
                     case .awaitDurability(let awaited):
                         replicas.handle(.recordsPersisted(awaited), in: group, at: now)
                     case .reply(_, let result): results.append(result)
-                    case .record, .send, .wantPart, .sendPart, .sendPartResult, .encode, .save,
+                    case .record, .send, .wantPiece, .sendPiece, .sendPieceResult, .encode, .save,
                         .restore, .release, .read, .lookUp, .seal, .keepRuns, .awaitRuns,
                         .observe, .observeSnapshotFailure, .observeUnknownRules,
                         .observeCorrectedTime, .ended, .makeSuccessor:

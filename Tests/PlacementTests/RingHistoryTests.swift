@@ -45,6 +45,7 @@ import Base
 
     @Test(
         "when weights and nodes change, shares differ from the weights by less than one arc",
+        .needsOptimizer,
         arguments: 1...30)
     func weights(seed: UInt64) {
         var random = SeededRandom(seed: seed)
@@ -123,7 +124,7 @@ import Base
             RingPlan(from: ring, nodes: nodes([1, 2, 3, 4]), voluntaryArcsMaximum: 820)
         ).next
         var present = nodes([1, 2, 3, 4, 5])
-        present[3] = RingNode(id: NodeID(4), part: .unsteady)
+        present[3] = RingNode(id: NodeID(4), state: .unsteady)
         let next = try #require(RingPlan(from: half, nodes: present)).next
         #expect(next.shares[NodeID(4)] == 820)
         #expect(next.shares[NodeID(5)] == (16_384 - 820) / 4)

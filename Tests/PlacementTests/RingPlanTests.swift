@@ -14,21 +14,21 @@ private func ringNodes(
     numbers.filter { $0 != gone }.map {
         RingNode(
             id: NodeID($0), zone: "z\($0 % 3)",
-            part: $0 == draining ? .draining : $0 == away ? .away : .active)
+            state: $0 == draining ? .draining : $0 == away ? .away : .active)
     }
 }
 
 /// Returns the smallest number of moves after which every node owns the floor or the ceiling of its
 /// weighted share.
 private func fewestMoves(from ring: Ring, nodes: [RingNode]) -> Int {
-    let weights = nodes.reduce(0) { $0 + ($1.part == .active ? Int($1.weight) : 0) }
+    let weights = nodes.reduce(0) { $0 + ($1.state == .active ? Int($1.weight) : 0) }
     var (out, inward) = (0, 0)
     let shares = ring.shares
     let known = nodes.map(\.id)
     for (id, count) in shares where !known.contains(id) { out += count }
     for node in nodes {
         let held = shares[node.id] ?? 0
-        let weight = node.part == .active ? Int(node.weight) : 0
+        let weight = node.state == .active ? Int(node.weight) : 0
         let floor = 16_384 * weight / weights
         let ceiling = (16_384 * weight + weights - 1) / weights
         out += max(0, held - ceiling)
@@ -111,7 +111,7 @@ private func isBalanced(_ ring: Ring, over nodes: [RingNode]) -> Bool {
         let nodes = [1, 2, 3, 4].map { (number: UInt16) in
             RingNode(
                 id: NodeID(number), zone: number % 2 == 0 ? "even" : "odd",
-                part: number == 3 ? .draining : .active)
+                state: number == 3 ? .draining : .active)
         }
         // Node 1 has no arcs yet and is in node 3's zone, so it takes over node 3's arcs.
         let before = Ring.balanced(over: [2, 3, 4].map { NodeID($0) }, epoch: RingEpoch(1))
@@ -137,7 +137,7 @@ private func isBalanced(_ ring: Ring, over nodes: [RingNode]) -> Bool {
         #expect(RingPlan(from: ring(1...1), nodes: ringNodes(1...1, draining: 1)) == nil)
         #expect(RingPlan(from: ring(1...2), nodes: []) == nil)
         let allDrain = (1...3 as ClosedRange<UInt16>).map {
-            RingNode(id: NodeID($0), part: .draining)
+            RingNode(id: NodeID($0), state: .draining)
         }
         #expect(RingPlan(from: ring(1...3), nodes: allDrain) == nil)
     }
@@ -154,9 +154,9 @@ private func isBalanced(_ ring: Ring, over nodes: [RingNode]) -> Bool {
                 return RingNode(
                     id: NodeID(number), zone: "z\(random.below(3))",
                     weight: random.chance(0.5) ? 100 : UInt16(random.below(1_000)),
-                    part: random.chance(0.1) ? .draining : .active)
+                    state: random.chance(0.1) ? .draining : .active)
             }
-            guard nodes.contains(where: { $0.part == .active && $0.weight > 0 }) else { continue }
+            guard nodes.contains(where: { $0.state == .active && $0.weight > 0 }) else { continue }
             let fewest = fewestMoves(from: now, nodes: nodes)
             let whole = RingPlan(from: now, nodes: nodes)
             #expect(whole.map { now.arcsMoved(to: $0.next) } ?? 0 == fewest)

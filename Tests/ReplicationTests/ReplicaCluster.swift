@@ -11,8 +11,8 @@ struct ReplicaCluster {
 
     enum Envelope {
         case message(RaftMessage)
-        case part(SnapshotPart)
-        case result(SnapshotPartResult)
+        case piece(SnapshotPiece)
+        case result(SnapshotPieceResult)
 
         var isMessage: Bool {
             if case .message = self { true } else { false }
@@ -49,11 +49,11 @@ struct ReplicaCluster {
     let limits: Limits
     var members: [Member] = []
     var mail: [(from: Int, to: Int, envelope: Envelope)] = []
-    /// Parts that wait for leave to be sent; they get it when everything settles.
+    /// Pieces that wait for leave to be sent; they get it when everything settles.
     var wanted: [(from: Int, to: RaftMember)] = []
     var holdsLeave = false
-    /// Parts of snapshots and their results stay in `mail`.
-    var holdsParts = false
+    /// Pieces of snapshots and their results stay in `mail`.
+    var holdsPieces = false
     var now = Instant(nanoseconds: 0)
     private var lastRequest: UInt64 = 0
     private var lives: UInt64 = 0
@@ -160,10 +160,10 @@ struct ReplicaCluster {
             } catch {
                 unreachable("a message that does not decode: \(error)")
             }
-        case .sendPart(let part, let member): post(.part(part), from: index, to: member)
-        case .sendPartResult(let result, let member):
+        case .sendPiece(let piece, let member): post(.piece(piece), from: index, to: member)
+        case .sendPieceResult(let result, let member):
             post(.result(result), from: index, to: member)
-        case .wantPart(_, let member): wanted.append((index, member))
+        case .wantPiece(_, let member): wanted.append((index, member))
         case .encode(let purpose, let snapshot):
             members[index].works.append(.encode(purpose, snapshot))
         case .restore(let position, let restoration):
@@ -198,7 +198,7 @@ struct ReplicaCluster {
         mail = []
         var isDelivered = false
         for (from, to, envelope) in envelopes {
-            if holdsParts, !envelope.isMessage {
+            if holdsPieces, !envelope.isMessage {
                 mail.append((from, to, envelope))
             } else if !members[from].isCutOff, !members[to].isCutOff {
                 hand(envelope, from: from, to: to)
@@ -213,22 +213,22 @@ struct ReplicaCluster {
         let replica = Self.member(to).replica
         switch envelope {
         case .message(let message): tell(to, .received(message, from: sender, to: replica))
-        case .part(let part): tell(to, .receivedPart(part, from: sender, to: replica))
-        case .result(let result): tell(to, .receivedPartResult(result, from: sender, to: replica))
+        case .piece(let piece): tell(to, .receivedPiece(piece, from: sender, to: replica))
+        case .result(let result): tell(to, .receivedPieceResult(result, from: sender, to: replica))
         }
     }
 
-    /// Lets the parts go that wait for leave; false if there are none.
+    /// Lets the pieces go that wait for leave; false if there are none.
     @discardableResult
-    mutating func allowParts() -> Bool {
-        let parts = take(&wanted)
-        for (from, member) in parts { tell(from, .partAllowed(to: member)) }
-        return !parts.isEmpty
+    mutating func allowPieces() -> Bool {
+        let pieces = take(&wanted)
+        for (from, member) in pieces { tell(from, .pieceAllowed(to: member)) }
+        return !pieces.isEmpty
     }
 
     private mutating func work() -> Bool {
         var isDone = false
-        if !holdsLeave, allowParts() { isDone = true }
+        if !holdsLeave, allowPieces() { isDone = true }
         for index in members.indices {
             if !members[index].holdsDisk { while persistNext(index) { isDone = true } }
             for work in take(&members[index].works) {
@@ -337,9 +337,9 @@ extension ReplicaDirective {
         case .awaitDurability(.kept): "awaitKept"
         case .awaitDurability(.arrived): "awaitArrived"
         case .send(_, let node): "send(\(node.node))"
-        case .wantPart(_, let node): "wantPart(\(node.node))"
-        case .sendPart(_, let node): "part(\(node.node))"
-        case .sendPartResult(let result, let node): "\(result.outcome)(\(node.node))"
+        case .wantPiece(_, let node): "wantPiece(\(node.node))"
+        case .sendPiece(_, let node): "piece(\(node.node))"
+        case .sendPieceResult(let result, let node): "\(result.outcome)(\(node.node))"
         case .reply(_, let reply): "\(reply)"
         case .encode(.keep, _): "encodeKept"
         case .encode(.transfer, _): "encodeTransfer"

@@ -20,47 +20,47 @@ struct SentSnapshotTests {
         cluster.elect(0)
         cluster.members[2].isCutOff = true
         cluster.carryOut(texts, at: 0)
-        cluster.holdsParts = true
+        cluster.holdsPieces = true
         cluster.members[2].isCutOff = false
         cluster.pass(.milliseconds(200))
         _ = cluster.takeSaid(2)
         return cluster
     }
 
-    /// Lets the held envelopes through, round by round; answers the parts.
-    private func exchange(_ cluster: inout ReplicaCluster) -> [SnapshotPart] {
-        var parts: [SnapshotPart] = []
+    /// Lets the held envelopes through, round by round; answers the pieces.
+    private func exchange(_ cluster: inout ReplicaCluster) -> [SnapshotPiece] {
+        var pieces: [SnapshotPiece] = []
         while true {
             let held = cluster.takeHeld()
-            guard !held.isEmpty else { return parts }
+            guard !held.isEmpty else { return pieces }
             for (from, to, envelope) in held {
-                if case .part(let part) = envelope { parts.append(part) }
+                if case .piece(let piece) = envelope { pieces.append(piece) }
                 cluster.hand(envelope, from: from, to: to)
             }
             cluster.settle()
         }
     }
 
-    private func heldPart(_ cluster: ReplicaCluster) throws -> SnapshotPart {
+    private func heldPiece(_ cluster: ReplicaCluster) throws -> SnapshotPiece {
         for (_, _, envelope) in cluster.mail {
-            if case .part(let part) = envelope { return part }
+            if case .piece(let piece) = envelope { return piece }
         }
-        throw Missing.part
+        throw Missing.piece
     }
 
-    private enum Missing: Error { case part }
+    private enum Missing: Error { case piece }
 
-    @Test func comesInPartsAndTheLogGoesOnBehindIt() throws {
+    @Test func comesInPiecesAndTheLogGoesOnBehindIt() throws {
         var cluster = try absence()
-        let parts = exchange(&cluster)
-        #expect(parts.count > 3)
+        let pieces = exchange(&cluster)
+        #expect(pieces.count > 3)
         var offset: UInt64 = 0
-        for part in parts {
-            #expect(part.offset == offset)
-            #expect(part.bytes.count <= 64)
-            offset += UInt64(part.bytes.count)
+        for piece in pieces {
+            #expect(piece.offset == offset)
+            #expect(piece.bytes.count <= 64)
+            offset += UInt64(piece.bytes.count)
         }
-        #expect(offset == parts[0].totalBytes)
+        #expect(offset == pieces[0].totalBytes)
         #expect(cluster.texts(2) == texts)
         cluster.carryOut(["more"], at: 0)
         cluster.pass(.milliseconds(100))
@@ -79,10 +79,10 @@ struct SentSnapshotTests {
         var cluster = try absence(keptBytesMaximum: 0)
         let more = (1...commandsCount).map { "meanwhile \($0)" }
         for text in more { cluster.carryOut([text], at: 0) }
-        var parts = exchange(&cluster)
+        var pieces = exchange(&cluster)
         cluster.pass(.milliseconds(200))
-        parts += exchange(&cluster)
-        #expect(parts.count { $0.offset == 0 } == snapshotsCount)
+        pieces += exchange(&cluster)
+        #expect(pieces.count { $0.offset == 0 } == snapshotsCount)
         #expect(cluster.texts(2) == texts + more)
     }
 
@@ -127,55 +127,55 @@ struct SentSnapshotTests {
         #expect(cluster.takeSaid(2).map(\.word).contains("entries(1)"))
     }
 
-    @Test func asksForWhatIsMissingWhenAPartIsOutOfOrder() throws {
+    @Test func asksForWhatIsMissingWhenAPieceIsOutOfOrder() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         _ = cluster.takeHeld()
         var later = first
         later.offset = 64
-        for (part, next) in [(later, UInt64(0)), (first, 64), (first, 64)] {
-            cluster.hand(.part(part), from: 0, to: 2)
+        for (piece, next) in [(later, UInt64(0)), (first, 64), (first, 64)] {
+            cluster.hand(.piece(piece), from: 0, to: 2)
             #expect(results(&cluster) == [result(first, next)])
         }
         // Another snapshot's middle spoils nothing, and neither does a gap.
         var other = later
         other.position = SnapshotPosition(index: LogIndex(8), term: Term(1))
-        cluster.hand(.part(other), from: 0, to: 2)
+        cluster.hand(.piece(other), from: 0, to: 2)
         #expect(results(&cluster) == [result(other, 0)])
         later.offset = 65
-        cluster.hand(.part(later), from: 0, to: 2)
+        cluster.hand(.piece(later), from: 0, to: 2)
         #expect(results(&cluster) == [result(first, 64)])
         // Whoever sends it: it is the same snapshot.
         later.offset = 64
-        cluster.hand(.part(later), from: 1, to: 2)
+        cluster.hand(.piece(later), from: 1, to: 2)
         #expect(results(&cluster) == [result(first, 128)])
     }
 
-    private func result(_ part: SnapshotPart, _ next: UInt64) -> SnapshotPartResult {
-        SnapshotPartResult(position: part.position, nextOffset: next, outcome: .goOn)
+    private func result(_ piece: SnapshotPiece, _ next: UInt64) -> SnapshotPieceResult {
+        SnapshotPieceResult(position: piece.position, nextOffset: next, outcome: .goOn)
     }
 
-    private func results(_ cluster: inout ReplicaCluster) -> [SnapshotPartResult] {
+    private func results(_ cluster: inout ReplicaCluster) -> [SnapshotPieceResult] {
         _ = cluster.takeHeld()
         return cluster.takeSaid(2).compactMap { directive in
-            if case .sendPartResult(let result, _) = directive { result } else { nil }
+            if case .sendPieceResult(let result, _) = directive { result } else { nil }
         }
     }
 
     @Test func goesOnBehindWhatAnAnswerThatWasLostHadTaken() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         // The answer to the first is lost; the first comes again, then all the others.
         let held = cluster.takeHeld()
-        cluster.hand(.part(first), from: 0, to: 2)
+        cluster.hand(.piece(first), from: 0, to: 2)
         #expect(cluster.takeHeld().count == 1)
         cluster.mail = held
-        let parts = exchange(&cluster)
-        #expect(parts.map(\.offset).prefix(3) == [0, 64, 128])
+        let pieces = exchange(&cluster)
+        #expect(pieces.map(\.offset).prefix(3) == [0, 64, 128])
         #expect(cluster.texts(2) == texts)
     }
 
-    @Test func asksAgainForAPartThatWasSpoiltOnTheWay() throws {
+    @Test func asksAgainForAPieceThatWasSpoiltOnTheWay() throws {
         var cluster = try absence()
         var spoilt = 0
         var offsets: [UInt64] = []
@@ -183,18 +183,18 @@ struct SentSnapshotTests {
             let held = cluster.takeHeld()
             guard !held.isEmpty else { break }
             for (from, to, envelope) in held {
-                guard case .part(var part) = envelope else {
+                guard case .piece(var piece) = envelope else {
                     cluster.hand(envelope, from: from, to: to)
                     continue
                 }
-                offsets.append(part.offset)
+                offsets.append(piece.offset)
                 if offsets.count % 2 == 1 {
-                    var array = part.bytes.array
+                    var array = piece.bytes.array
                     array[spoilt % array.count] ^= 0x10
-                    part.bytes = Bytes(array)
+                    piece.bytes = Bytes(array)
                     spoilt += 1
                 }
-                cluster.hand(.part(part), from: from, to: to)
+                cluster.hand(.piece(piece), from: from, to: to)
             }
             cluster.settle()
         }
@@ -203,20 +203,20 @@ struct SentSnapshotTests {
         #expect(cluster.texts(2) == texts)
     }
 
-    @Test func isGivenUpForNowWhenEveryPartIsSpoilt() throws {
+    @Test func isGivenUpForNowWhenEveryPieceIsSpoilt() throws {
         var cluster = try absence()
         var sent = 0
         while true {
             let held = cluster.takeHeld()
             guard !held.isEmpty, sent < 100 else { break }
             for (from, to, envelope) in held {
-                guard case .part(var part) = envelope else {
+                guard case .piece(var piece) = envelope else {
                     cluster.hand(envelope, from: from, to: to)
                     continue
                 }
                 sent += 1
-                part.bytes = Bytes([UInt8](repeating: 0, count: part.bytes.count))
-                cluster.hand(.part(part), from: from, to: to)
+                piece.bytes = Bytes([UInt8](repeating: 0, count: piece.bytes.count))
+                cluster.hand(.piece(piece), from: from, to: to)
             }
             cluster.settle()
         }
@@ -228,19 +228,19 @@ struct SentSnapshotTests {
 
     @Test func thatAddsUpToAnotherChecksumIsRefusedAndStartsAgain() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         _ = cluster.takeHeld()
         let body = Bytes([UInt8](repeating: 7, count: Int(first.totalBytes)))
-        let part = SnapshotPart(
+        let piece = SnapshotPiece(
             position: first.position, offset: 0, totalBytes: first.totalBytes,
             checksum: first.checksum, bytes: body)
-        cluster.hand(.part(part), from: 0, to: 2)
+        cluster.hand(.piece(piece), from: 0, to: 2)
         #expect(cluster.takeSaid(2).map(\.word) == ["snapshotFailure", "refused(n1)"])
-        cluster.hand(.part(first), from: 0, to: 2)
+        cluster.hand(.piece(first), from: 0, to: 2)
         #expect(results(&cluster) == [result(first, 64)])
     }
 
-    @Test func waitsForLeaveBeforeEachPart() throws {
+    @Test func waitsForLeaveBeforeEachPiece() throws {
         var cluster = try absence()
         cluster.holdsLeave = true
         let held = cluster.takeHeld()
@@ -248,12 +248,12 @@ struct SentSnapshotTests {
         let answer = cluster.takeHeld()
         _ = cluster.takeSaid(0)
         cluster.hand(answer[0].envelope, from: 2, to: 0)
-        #expect(cluster.takeSaid(0).map(\.word) == ["wantPart(n3)"])
-        cluster.allowParts()
-        #expect(cluster.takeSaid(0).map(\.word) == ["part(n3)"])
+        #expect(cluster.takeSaid(0).map(\.word) == ["wantPiece(n3)"])
+        cluster.allowPieces()
+        #expect(cluster.takeSaid(0).map(\.word) == ["piece(n3)"])
         // Leave that comes too late, or twice, sends nothing.
-        cluster.tell(0, .partAllowed(to: ReplicaCluster.member(2)))
-        cluster.tell(0, .partAllowed(to: ReplicaCluster.member(1)))
+        cluster.tell(0, .pieceAllowed(to: ReplicaCluster.member(2)))
+        cluster.tell(0, .pieceAllowed(to: ReplicaCluster.member(1)))
         #expect(cluster.takeSaid(0).isEmpty)
     }
 
@@ -264,7 +264,7 @@ struct SentSnapshotTests {
         #expect(cluster.texts(1) == texts + ["more"])
         cluster.pass(.seconds(31))
         // Raft has asked for it again, and it comes from the start.
-        #expect(try heldPart(cluster).offset == 0)
+        #expect(try heldPiece(cluster).offset == 0)
         _ = exchange(&cluster)
         cluster.pass(.milliseconds(200))
         #expect(cluster.texts(2) == texts + ["more"])
@@ -272,68 +272,68 @@ struct SentSnapshotTests {
 
     @Test func isSentAgainAfterARefusal() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         let held = cluster.takeHeld()
-        let refusal = SnapshotPartResult(
+        let refusal = SnapshotPieceResult(
             position: first.position, nextOffset: 0, outcome: .refused)
         cluster.hand(.result(refusal), from: 2, to: 0)
         #expect(held.count == 1)
         #expect(cluster.takeHeld().isEmpty)
         cluster.pass(.milliseconds(200))
-        #expect(try heldPart(cluster) == first)
+        #expect(try heldPiece(cluster) == first)
         _ = exchange(&cluster)
         #expect(cluster.texts(2) == texts)
     }
 
     @Test func goesOnFromTheNewLeaderWhenTheOldOneIsGone() throws {
         var cluster = try absence()
-        cluster.hand(.part(try heldPart(cluster)), from: 0, to: 2)
+        cluster.hand(.piece(try heldPiece(cluster)), from: 0, to: 2)
         _ = cluster.takeHeld()
         cluster.members[0].isCutOff = true
         cluster.elect(1)
         #expect(cluster.members[1].replica.isLeader)
         cluster.pass(.milliseconds(200))
-        let parts = exchange(&cluster)
-        #expect(parts.first?.offset == 0)
+        let pieces = exchange(&cluster)
+        #expect(pieces.first?.offset == 0)
         #expect(cluster.texts(2) == texts)
     }
 
     @Test func thatIsNoStateIsRefusedAndObserved() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         _ = cluster.takeHeld()
         var random = SeededRandom(seed: 11)
         for count in [0, 3, 8, 40, 200] {
             let body = Bytes((0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) })
-            let part = SnapshotPart(
+            let piece = SnapshotPiece(
                 position: first.position, offset: 0, totalBytes: UInt64(count),
                 checksum: CRC32C.checksum(of: body), bytes: body)
-            cluster.hand(.part(part), from: 0, to: 2)
+            cluster.hand(.piece(piece), from: 0, to: 2)
             cluster.settleOnce()
             #expect(
                 cluster.takeSaid(2).map(\.word) == ["restore", "snapshotFailure", "refused(n1)"],
                 "\(count) bytes")
         }
         #expect(cluster.texts(2).isEmpty)
-        cluster.hand(.part(first), from: 0, to: 2)
+        cluster.hand(.piece(first), from: 0, to: 2)
         #expect(cluster.takeSaid(2).map(\.word) == ["goOn(n1)"])
     }
 
     @Test func thatIsNotNeededIsDoneAtOnce() throws {
         var cluster = try absence()
-        var part = try heldPart(cluster)
-        part.position = SnapshotPosition(index: LogIndex(3), term: Term(1))
-        cluster.hand(.part(part), from: 0, to: 1)
+        var piece = try heldPiece(cluster)
+        piece.position = SnapshotPosition(index: LogIndex(3), term: Term(1))
+        cluster.hand(.piece(piece), from: 0, to: 1)
         #expect(cluster.takeSaid(1).last?.word == "done(n1)")
     }
 
-    /// Cuts the receiver's life short after so many parts, or in the later steps.
-    @Test(arguments: ["some parts", "all parts", "the file", "the record"])
+    /// Cuts the receiver's life short after so many pieces, or in the later steps.
+    @Test(arguments: ["some pieces", "all pieces", "the file", "the record"])
     func startsAnewWhenTheReceiverRestartsAfter(_ step: String) throws {
         var cluster = try absence()
         cluster.members[2].holdsSaves = true
         cluster.members[2].holdsDisk = true
-        if step == "some parts" {
+        if step == "some pieces" {
             cluster.hand(try #require(cluster.takeHeld().first).envelope, from: 0, to: 2)
         } else {
             _ = exchange(&cluster)
@@ -349,7 +349,7 @@ struct SentSnapshotTests {
         #expect(cluster.texts(2) == (step == "the record" ? texts : []))
         cluster.tell(0, .bulkLinkLost(NodeID(3)))
         cluster.tell(0, .peerUnreachable(NodeID(3)))
-        cluster.holdsParts = false
+        cluster.holdsPieces = false
         cluster.pass(.milliseconds(400))
         #expect(cluster.texts(2) == texts)
         cluster.carryOut(["more"], at: 0)
@@ -363,7 +363,7 @@ struct SentSnapshotTests {
             cluster.hand(try #require(cluster.takeHeld().first).envelope, from: 0, to: 2)
             cluster.mail.map(\.envelope).forEach { cluster.hand($0, from: 2, to: 0) }
             cluster.mail.removeFirst()
-            cluster.allowParts()
+            cluster.allowPieces()
         }
         _ = cluster.takeHeld()
         cluster.tell(0, .bulkLinkLost(NodeID(3)))
@@ -372,8 +372,8 @@ struct SentSnapshotTests {
         cluster.pass(.milliseconds(200))
         // The same state is offered, and not encoded again.
         #expect(!cluster.takeSaid(0).map(\.word).contains("encodeTransfer"))
-        let parts = exchange(&cluster)
-        #expect(parts.map(\.offset).prefix(2) == [0, 256])
+        let pieces = exchange(&cluster)
+        #expect(pieces.map(\.offset).prefix(2) == [0, 256])
         #expect(cluster.texts(2) == texts)
     }
 
@@ -389,8 +389,8 @@ struct SentSnapshotTests {
         _ = cluster.takeSaid(0)
         cluster.members[2].isCutOff = false
         cluster.pass(.seconds(1))
-        let parts = exchange(&cluster)
-        #expect(parts.map(\.offset).prefix(2) == [0, 64])
+        let pieces = exchange(&cluster)
+        #expect(pieces.map(\.offset).prefix(2) == [0, 64])
         cluster.pass(.milliseconds(200))
         #expect(cluster.texts(2) == texts)
     }
@@ -417,7 +417,7 @@ struct SentSnapshotTests {
 
     @Test func isForgottenByALeaderThatNoLongerLeads() throws {
         var cluster = try absence()
-        let first = try heldPart(cluster)
+        let first = try heldPiece(cluster)
         _ = cluster.takeHeld()
         cluster.members[0].isCutOff = true
         cluster.elect(1)
@@ -425,7 +425,7 @@ struct SentSnapshotTests {
         cluster.pass(.milliseconds(100))
         #expect(!cluster.members[0].replica.isLeader)
         _ = cluster.takeSaid(0)
-        let result = SnapshotPartResult(position: first.position, nextOffset: 64, outcome: .goOn)
+        let result = SnapshotPieceResult(position: first.position, nextOffset: 64, outcome: .goOn)
         cluster.hand(.result(result), from: 2, to: 0)
         #expect(cluster.takeSaid(0).isEmpty)
     }

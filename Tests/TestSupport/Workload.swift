@@ -13,7 +13,7 @@ public enum Workload {
 }
 
 extension Trait where Self == ConditionTrait {
-    /// A quick run skips the test. This is for tests that compute for more than about two seconds
+    /// A quick run skips the test. This is for tests that compute for more than about a second
     /// without the optimiser, and have no seeds to leave out.
     public static var needsOptimizer: Self {
         // `scripts/test` counts the skipped tests by this comment.

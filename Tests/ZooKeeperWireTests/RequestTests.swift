@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 import Base
 import ZooKeeperWire
@@ -310,7 +311,9 @@ struct RequestTests {
         }
     }
 
-    @Test("any bytes after a header lead to a request or a failure", arguments: 0..<8)
+    @Test(
+        "any bytes after a header lead to a request or a failure", .needsOptimizer, arguments: 0..<8
+    )
     func anyBytes(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         for _ in 0..<400 {

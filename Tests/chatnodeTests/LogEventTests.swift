@@ -97,6 +97,7 @@ struct LogEventTests {
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
+            .answerUndecodable(ReplicaGroupID(100), failure),
             .tableUndecodable("/rookery/ring", failure), .formatFollowed(.newest),
             .formatUnknown(ClusterFormat(9), supported: ClusterFormat.supported),
             .rulesUnknown(group, at: LogIndex(7), failure),
@@ -209,6 +210,7 @@ struct LogEventTests {
                 "gateway.failed_reset_code",
                 "history.dropped_index", "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
+                "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_keys", "node.failed_lookup",
                 "node.failed_peer_tls",
                 "node.failed_reading_usage", "node.failed_seed_lookup",
@@ -339,6 +341,7 @@ struct LogEventTests {
         node.failed_accept warn reason
         node.failed_certificates error reason
         node.failed_decoding error znode reason
+        node.failed_decoding_answer error group reason
         node.failed_hashing error reason
         node.failed_issuer_keys warn reason
         node.failed_lookup warn peer reason

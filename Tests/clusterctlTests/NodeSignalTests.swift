@@ -2,13 +2,14 @@ import Base
 import clusterctl
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
 @Suite(
     "A signal to a node",
     .enabled(if: LiveCluster.program != nil, "needs chatnode beside the tests"))
 struct NodeSignalTests {
-    @Test("SIGHUP makes it read its configuration again, and ends nothing")
+    @Test("SIGHUP makes it read its configuration again, and ends nothing", .needsOptimizer)
     func reload() throws {
         let cluster = try LiveCluster(nodes: 1)
         try cluster.waitUntilReady()

@@ -1,4 +1,5 @@
 import Base
+import ClusterNode
 import FaultTesting
 import Settings
 
@@ -22,6 +23,8 @@ public struct Simulation: Sendable {
     var phase = Phase.faults
     /// Keeps the run from reading and checking while a `Caller` is at work.
     var isHeld = false
+    /// Whether each node's `checkInvariants` runs once a second, and at the end.
+    var checksInvariants = true
     /// Only for lookups.
     var checked: [CheckedCase: Int] = [:]
     /// What the checkers have seen. A restore may follow, after which clients go on.
@@ -188,6 +191,7 @@ public struct Simulation: Sendable {
 
     private mutating func sweep() {
         sweeps += 1
+        if sweeps % 4 == 0 { checkInvariants() }
         if sweeps % 4 == 0, !cluster.isRestored {
             cluster.sweep()
             BadDayChecks.sweep(&cluster, workload)
@@ -292,8 +296,14 @@ public struct Simulation: Sendable {
                     + cluster.unfinished))
     }
 
+    private func checkInvariants() {
+        guard checksInvariants else { return }
+        for node in cluster.nodes { node.process.first?.checkInvariants() }
+    }
+
     private mutating func checkHistory() {
         var violations: [Violation] = []
+        checkInvariants()
         cluster.sweep()
         cluster.checkCoordinationEnd()
         cluster.checkLimits()

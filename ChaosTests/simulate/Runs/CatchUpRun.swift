@@ -80,7 +80,7 @@ struct CatchUpRun {
     }
 
     private mutating func ask(_ question: HistoryMessage) {
-        if case .wantPart(let name, let offset, let count) = question.content {
+        if case .wantPiece(let name, let offset, let count) = question.content {
             guard host.lastAttempt % 2 != silentParity else {
                 if !silentRuns.contains(name) { silentRuns.append(name) }
                 return

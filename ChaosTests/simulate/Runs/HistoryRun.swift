@@ -35,6 +35,8 @@ public struct HistoryRun: Sendable {
     private var random: SeededRandom
     private var transcript: Transcript
     private var stepsCount = 0
+    /// Whether the store's `checkInvariants` runs at each point of a crash.
+    var checksInvariants = true
 
     public init(seed: UInt64, detail: Transcript.Detail = .hashOnly) {
         random = Chance(seed: seed).stream(.disk)
@@ -79,6 +81,7 @@ public struct HistoryRun: Sendable {
         while violations.isEmpty, step() {
             guard let point = host.lane.first, point != lastPoint else { continue }
             lastPoint = point
+            if checksInvariants { host.store.checkInvariants() }
             for outcome in [nil] + PowerLossOutcome.allCases where violations.isEmpty {
                 transcript.note(
                     time, "crash (\(outcome.map { "\($0)" } ?? "killed")) before \(point)")

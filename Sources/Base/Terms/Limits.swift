@@ -23,4 +23,6 @@ public enum Limits {
     public static let treeBytesMaximum = 256 << 20
     /// Znodes of the coordination tree, unless the configuration says otherwise.
     public static let znodesMaximum = 1_000_000
+    /// Expired messages wait no longer for their purge, so that it begins within a day.
+    public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 }

@@ -32,6 +32,8 @@ package struct AdminAnswer: Error, Sendable {
         switch answer {
         case .failed(.noQuorum): (503, "no_quorum", "a group that this needs has no leader")
         case .failed(.timeout): (504, "timeout", "no reply in time; the change may have been made")
+        case .failed(.undecodable):
+            (500, "internal", "the leader's reply cannot be decoded; the change may have been made")
         case .failed(.overloaded): (503, "overloaded", "too many requests are waiting")
         case .failed(.diskFull): (503, "overloaded", "the disk of the group's leader is full")
         case .failed(.groupEnded): (503, "not_ready", "a group was just split: ask again")

@@ -186,7 +186,7 @@ struct IssueToken: AdminOperation {
             let successor = node.tables.accounts.accountsGroup(of: user)
             return successor == asked ? nil : [askEpoch(of: successor)]
         case (.found(let answer), let user?):
-            guard let device, let epoch = answer.revocationsPart?.epoch else { return nil }
+            guard let device, let epoch = answer.revocationsPage?.epoch else { return nil }
             return [.audit, .issueToken(user, device, epoch)]
         default: return nil
         }

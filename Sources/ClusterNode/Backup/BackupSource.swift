@@ -11,9 +11,9 @@ import Placement
 import Replication
 import Settings
 
-/// This node's part in a backup: the states that it has captured, until an operator has read them.
+/// This node's share of a backup: the states that it has captured, until an operator has read them.
 ///
-///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ parts are read ──▶ end
+///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ pieces are read ──▶ end
 ///       └──────────── outboxes and notes are held ────────────┘
 ///
 /// While an outbox is held, changes reach their message groups but do not leave it. So a change
@@ -53,7 +53,7 @@ package struct BackupSource: Sendable {
         }
     }
 
-    package enum Part: Hashable, Sendable {
+    package enum Piece: Hashable, Sendable {
         case bytes(Bytes)
         /// A worker encodes the state.
         case later
@@ -125,11 +125,11 @@ package struct BackupSource: Sendable {
             return capture(facts.led.filter(GroupNumbers.storesMessages), for: connection)
         case .captureAccounts:
             return capture(facts.led.filter(GroupNumbers.storesAccounts), for: connection)
-        case .state(let group, let offset): return answer(.part(part(of: group, from: offset)))
+        case .state(let group, let offset): return answer(.piece(piece(of: group, from: offset)))
         case .runs(let group):
-            guard let seal = seal(of: group) else { return answer(.part(.missing)) }
+            guard let seal = seal(of: group) else { return answer(.piece(.missing)) }
             guard let found = history.runs(of: group, through: seal) else {
-                return answer(.part(.later))
+                return answer(.piece(.later))
             }
             runs = found.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) }
         case .allRuns(let group):
@@ -140,9 +140,9 @@ package struct BackupSource: Sendable {
             let step =
                 FileName(name).flatMap(AttachmentPart.init).map { history.copying($0) }
                 ?? FileName(name).flatMap(RunName.init).flatMap {
-                    history.copying($0, from: offset, count: BackupRequest.partBytes)
+                    history.copying($0, from: offset, count: BackupRequest.pieceBytes)
                 }
-            guard let step else { return answer(.part(.missing)) }
+            guard let step else { return answer(.piece(.missing)) }
             return directives.append(.copy(step, for: connection))
         case .keep: endHold()
         case .end: end()
@@ -176,7 +176,7 @@ package struct BackupSource: Sendable {
             encoded(bytes, of: group, backup: number)
         case (.copying(let connection), .history(let result)):
             directives.append(
-                .answer(.part(result.copied.map { .bytes($0) } ?? .missing), to: connection))
+                .answer(.piece(result.copied.map { .bytes($0) } ?? .missing), to: connection))
         case (.encoding, _), (.copying, _): unreachable("a worker answered \(work) with \(result)")
         }
     }
@@ -266,7 +266,7 @@ package struct BackupSource: Sendable {
     // MARK: Reading
 
     /// States are encoded when they are asked for, so that only one takes memory twice.
-    package mutating func part(of group: ReplicaGroupID, from offset: Int) -> Part {
+    package mutating func piece(of group: ReplicaGroupID, from offset: Int) -> Piece {
         guard let open, let content = groups[group]?.content else { return .missing }
         switch content {
         case .captured(let state):
@@ -276,11 +276,11 @@ package struct BackupSource: Sendable {
         case .encoding: return .later
         case .encoded(let bytes):
             guard offset <= bytes.count else { return .missing }
-            let part = bytes.slice(offset..<min(offset + BackupRequest.partBytes, bytes.count))
-            guard part.count < BackupRequest.partBytes else { return .bytes(part) }
+            let piece = bytes.slice(offset..<min(offset + BackupRequest.pieceBytes, bytes.count))
+            guard piece.count < BackupRequest.pieceBytes else { return .bytes(piece) }
             groups[group]?.content = .sent
             directives.append(.release(bytes))
-            return .bytes(part.detached())
+            return .bytes(piece.detached())
         case .sent: return .missing
         }
     }
@@ -318,14 +318,15 @@ extension ClusterRequest {
 }
 
 extension AdminAnswer {
-    fileprivate static func part(_ part: BackupSource.Part) -> Self {
-        switch part {
+    fileprivate static func piece(_ piece: BackupSource.Piece) -> Self {
+        switch piece {
         case .bytes(let bytes):
             var answer = AdminAnswer(status: 200, body: bytes)
             answer.headers.append("Content-Type", "application/octet-stream")
             return answer
         case .later: return AdminAnswer(status: BackupRequest.laterStatus, body: Bytes())
-        case .missing: return .refusal(404, "not_found", "this node has no such part of the backup")
+        case .missing:
+            return .refusal(404, "not_found", "this node has no such piece of the backup")
         }
     }
 }

@@ -93,6 +93,7 @@ struct PendingTreeReads: Sendable {
                 503, "no_quorum",
                 "the coordination group has no leader: no majority of its voters is connected")
         case .timeout: .refusal(504, "timeout", "the leader did not answer in time")
+        case .undecodable: .refusal(500, "internal", "the leader's answer cannot be decoded")
         case .overloaded, .diskFull: .refusal(503, "overloaded", "too many requests are waiting")
         }
     }

@@ -33,24 +33,24 @@ extension NodeInstance {
         drive(section.group, .received(message, from: sender, to: envelope.to), at: moment)
     }
 
-    mutating func handleSnapshotPart(
+    mutating func handleSnapshotPiece(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
-        let envelope = try ReplicaEnvelope<SnapshotPart>(decoding: section.body)
+        let envelope = try ReplicaEnvelope<SnapshotPiece>(decoding: section.body)
         guard accepts(envelope.to, in: section.group) else { return }
-        let part = ArrivedPart(envelope, of: section.group, from: node)
-        guard storage.admit(part) else { return peers.drop(.diskFull) }
-        drive(part.group, part.event, at: moment)
+        let piece = ArrivedPiece(envelope, of: section.group, from: node)
+        guard storage.admit(piece) else { return peers.drop(.diskFull) }
+        drive(piece.group, piece.event, at: moment)
     }
 
     mutating func handleSnapshotResult(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
-        let envelope = try ReplicaEnvelope<SnapshotPartResult>(decoding: section.body)
+        let envelope = try ReplicaEnvelope<SnapshotPieceResult>(decoding: section.body)
         guard accepts(envelope.to, in: section.group) else { return }
         let sender = RaftMember(node: node, replica: envelope.from)
         drive(
-            section.group, .receivedPartResult(envelope.content, from: sender, to: envelope.to),
+            section.group, .receivedPieceResult(envelope.content, from: sender, to: envelope.to),
             at: moment)
     }
 

@@ -23,7 +23,7 @@ struct IncomingReplica: Equatable, Sendable {
             // Files and snapshots count for all groups, because each may wait for those of another.
             let progress = [
                 node.replicas.lastIndex(of: group).rawValue, node.history.counts.fetchedBytes,
-                node.reconciler.arrivals.snapshotPartsCount,
+                node.reconciler.arrivals.snapshotPiecesCount,
             ]
             found.append(
                 IncomingReplica(
@@ -59,9 +59,9 @@ struct IncomingReplica: Equatable, Sendable {
 
 /// Since when nothing has arrived for each replica on its way that this node watches.
 struct ArrivalWatch: Sendable {
-    /// The parts of snapshots that this process has taken. A leader repeats the last part while
+    /// The pieces of snapshots that this process has taken. A leader repeats the last piece while
     /// the snapshot cannot be saved, and these repeats do not count.
-    var snapshotPartsCount: UInt64 = 0
+    var snapshotPiecesCount: UInt64 = 0
     private var known: [(replica: IncomingReplica, since: Instant)] = []
 
     /// Forgets all others.

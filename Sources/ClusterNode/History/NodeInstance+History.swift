@@ -86,7 +86,8 @@ extension NodeInstance {
             replicas.keep(bytes, of: reading, in: group)
             reply(.done(bytes), to: requester, of: group, at: moment)
         case .download(let request, let group, _):
-            answer(request, with: .decode(bytes, from: group, as: .query), at: moment)
+            let response = decode(.done(bytes), from: group, as: .query)
+            answer(request, with: response, at: moment)
         case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)

@@ -1,7 +1,7 @@
 import AdminWire
 import Base
 
-/// An operator's request that waits for the parts of all nodes.
+/// An operator's request that waits for the partial answers of all nodes.
 struct Gathering: Sendable {
     /// Requests to this group are for the node itself. Nodes of an earlier version answer that they
     /// do not lead it, whereas a new kind of section would end their connection.
@@ -27,13 +27,13 @@ struct Gathering: Sendable {
         }
     }
 
-    mutating func add(_ part: Bytes) throws(AdminFailure) {
+    mutating func add(_ partial: Bytes) throws(AdminFailure) {
         switch request {
         case .history:
-            let other = try FigureHistory.decode(part)
+            let other = try FigureHistory.decode(partial)
             if history == nil { history = other } else { history?.add(other) }
-        case .events(let filter): events.add(try EventList.decode(part), limit: filter.limit)
-        case .problems, .overview, nil: survey.reports.append(try StatusReport.decode(part))
+        case .events(let filter): events.add(try EventList.decode(partial), limit: filter.limit)
+        case .problems, .overview, nil: survey.reports.append(try StatusReport.decode(partial))
         }
     }
 

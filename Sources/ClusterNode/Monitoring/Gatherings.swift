@@ -5,14 +5,14 @@ import Peering
 import Replication
 import Settings
 
-/// The operators' requests that wait for the parts of all nodes.
+/// The operators' requests that wait for the partial answers of all nodes.
 ///
 /// One admin port answers for the whole cluster. Peers are asked only when an operator asks.
 struct Gatherings: Sendable {
     enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
-        /// Pass this node's own part to `receive`.
-        case addOwnPart(RoutedRequest)
+        /// Pass this node's own partial answer to `receive`.
+        case addOwnAnswer(RoutedRequest)
         /// All nodes have answered, or the time is over.
         case answer(Gathering)
         /// Too many requests wait.
@@ -50,7 +50,7 @@ struct Gatherings: Sendable {
             }
         }
         waiting[question.request] = gathering
-        return directives + [.addOwnPart(question)]
+        return directives + [.addOwnAnswer(question)]
     }
 
     mutating func receive(
@@ -60,8 +60,8 @@ struct Gatherings: Sendable {
         var directives: [Directive] = []
         gathering.awaited.removeAll { $0 == node }
         do throws(AdminFailure) {
-            if case .done(let part) = result {
-                try gathering.add(part)
+            if case .done(let partial) = result {
+                try gathering.add(partial)
             } else {
                 gathering.survey.unreported.append(node)
             }

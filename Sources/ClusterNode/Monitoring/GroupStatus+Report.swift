@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import CrossGroup
+import Membership
 import MembershipWire
 import NodeReplicas
 import Placement
@@ -90,6 +91,6 @@ extension GroupStatus.Role {
 
 extension ReplicaSet {
     fileprivate func accountCounts(of group: ReplicaGroupID) -> MembershipAnswer? {
-        GroupNumbers.storesAccounts(group) ? answer(MembershipQuery.counts, of: group) : nil
+        withMembership(of: group) { $0.answer(MembershipQuery.counts) }
     }
 }

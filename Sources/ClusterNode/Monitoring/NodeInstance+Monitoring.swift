@@ -44,23 +44,26 @@ extension NodeInstance {
     }
 
     mutating func gathered(
-        _ part: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
+        _ partial: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
     ) {
-        carryOutGatherings(monitor.receive(part, for: request, from: node), at: moment)
+        carryOutGatherings(monitor.receive(partial, for: request, from: node), at: moment)
     }
 
     mutating func endLateGatherings(at moment: Moment) {
         carryOutGatherings(monitor.timeDidAdvance(to: moment.monotonic), at: moment)
     }
 
-    mutating func sendPart(for question: RoutedRequest, to node: NodeID, at moment: Moment) {
-        let body = part(for: question, at: moment).encoded(for: question.request)
+    mutating func sendPartialAnswer(for question: RoutedRequest, to node: NodeID, at moment: Moment)
+    {
+        let body = partialAnswer(for: question, at: moment).encoded(for: question.request)
         peers.send(
             PeerSection(kind: .reply, group: Gathering.group, body: body), to: node, over: .bulk)
     }
 
-    private mutating func part(for question: RoutedRequest, at moment: Moment) -> RequestResult {
-        monitor.part(for: question, of: plan.node, at: agreed(moment).wall)
+    private mutating func partialAnswer(for question: RoutedRequest, at moment: Moment)
+        -> RequestResult
+    {
+        monitor.partialAnswer(for: question, of: plan.node, at: agreed(moment).wall)
             ?? .done(report(at: moment).encoded())
     }
 
@@ -70,8 +73,8 @@ extension NodeInstance {
         for directive in directives {
             switch directive {
             case .send(let section, let node): peers.send(section, to: node, over: .bulk)
-            case .addOwnPart(let question):
-                let own = part(for: question, at: moment)
+            case .addOwnAnswer(let question):
+                let own = partialAnswer(for: question, at: moment)
                 gathered(own, for: question.request, from: plan.node, at: moment)
             case .answer(let gathering):
                 let reports = gathering.survey.reports

@@ -161,11 +161,13 @@ struct NodeMonitor: Sendable {
         ).answer(plan: plan, replicas: replicas, hooks: hooks)
     }
 
-    /// This node's part of a gathering; nil if that is its `StatusReport`.
+    /// This node's partial answer in a gathering; nil if that is its `StatusReport`.
     ///
     /// A question of a later version gets `notLeader`. The node that asks then lists this one as
     /// unreported.
-    func part(for question: RoutedRequest, of node: NodeID, at time: WallTime) -> RequestResult? {
+    func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
+        -> RequestResult?
+    {
         let target = question.payload.text ?? ""
         do throws(AdminFailure) {
             if try AdminRoutes.status.input(in: target) != nil { return nil }
@@ -216,9 +218,9 @@ struct NodeMonitor: Sendable {
     }
 
     mutating func receive(
-        _ part: RequestResult, for request: RequestID, from node: NodeID
+        _ partial: RequestResult, for request: RequestID, from node: NodeID
     ) -> [Gatherings.Directive] {
-        gatherings.receive(part, for: request, from: node)
+        gatherings.receive(partial, for: request, from: node)
     }
 
     var nextDeadline: Instant? { gatherings.nextDeadline }

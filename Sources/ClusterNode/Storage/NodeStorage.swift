@@ -109,8 +109,8 @@ package struct NodeStorage: Sendable {
     var fullUntil: Instant?
     var postponed = PostponedSnapshots()
     var fullPeers = FullPeers()
-    /// Parts of snapshots for which the disk had no room.
-    var waitingParts: [ArrivedPart] = []
+    /// Pieces of snapshots for which the disk had no room.
+    var waitingPieces: [ArrivedPiece] = []
     package var watch = DiskWatch()
 
     package init(

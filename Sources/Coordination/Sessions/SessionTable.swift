@@ -1,8 +1,8 @@
 internal import Base
 internal import ZooKeeperWire
 
-/// All sessions, split into 64 parts, so that the first change after a snapshot copies only one of
-/// them.
+/// All sessions, split into 64 buckets, so that the first change after a snapshot copies only
+/// one of them.
 struct SessionTable: Sendable {
     private struct Key: RawRepresentable, Sendable {
         let rawValue: UInt64
@@ -11,19 +11,19 @@ struct SessionTable: Sendable {
         var id: CoordinationSessionID { CoordinationSessionID(Int64(bitPattern: rawValue)) }
     }
 
-    private static let partsCount: UInt64 = 64
+    private static let bucketsCount: UInt64 = 64
 
-    private var parts = [HashTable<Key, SessionState>](
-        repeating: HashTable(), count: Int(partsCount))
+    private var buckets = [HashTable<Key, SessionState>](
+        repeating: HashTable(), count: Int(bucketsCount))
     private(set) var count = 0
 
     subscript(id: CoordinationSessionID) -> SessionState? {
-        get { parts[Self.part(of: id)][Key(id)] }
+        get { buckets[Self.bucket(of: id)][Key(id)] }
         set {
-            let part = Self.part(of: id)
-            let before = parts[part].count
-            parts[part][Key(id)] = newValue
-            count += parts[part].count - before
+            let bucket = Self.bucket(of: id)
+            let before = buckets[bucket].count
+            buckets[bucket][Key(id)] = newValue
+            count += buckets[bucket].count - before
         }
     }
 
@@ -31,14 +31,14 @@ struct SessionTable: Sendable {
     mutating func update<Result>(
         _ id: CoordinationSessionID, _ body: (inout SessionState) -> Result
     ) -> Result? {
-        parts[Self.part(of: id)].update(Key(id), body)
+        buckets[Self.bucket(of: id)].update(Key(id), body)
     }
 
     /// All ids, ascending.
-    var ids: [CoordinationSessionID] { parts.flatMap { $0.sortedKeys().map(\.id) }.sorted() }
+    var ids: [CoordinationSessionID] { buckets.flatMap { $0.sortedKeys().map(\.id) }.sorted() }
 
-    private static func part(of id: CoordinationSessionID) -> Int {
+    private static func bucket(of id: CoordinationSessionID) -> Int {
         let raw = UInt64(bitPattern: id.rawValue)
-        return Int((raw ^ raw >> 32) % partsCount)
+        return Int((raw ^ raw >> 32) % bucketsCount)
     }
 }

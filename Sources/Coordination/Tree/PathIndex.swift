@@ -2,10 +2,10 @@ internal import Base
 
 /// Finds the slot of a znode by its path.
 ///
-/// It consists of 256 indexes, so that growing moves only a small part at a time. Snapshots do not
+/// It consists of 256 indexes, so that growing moves only a few entries at a time. Snapshots do not
 /// contain it.
 struct PathIndex: Sendable {
-    private var parts = [HashIndex](repeating: HashIndex(), count: 256)
+    private var buckets = [HashIndex](repeating: HashIndex(), count: 256)
 
     static func hash(_ path: Bytes) -> UInt64 {
         var hasher = Hasher()
@@ -15,18 +15,18 @@ struct PathIndex: Sendable {
 
     /// Returns the slot with this hash for which `matches` returns true.
     func slot(of hash: UInt64, where matches: (UInt32) -> Bool) -> UInt32? {
-        parts[Self.part(of: hash)].find(UInt32(truncatingIfNeeded: hash), where: matches)
+        buckets[Self.bucket(of: hash)].find(UInt32(truncatingIfNeeded: hash), where: matches)
     }
 
     /// - Precondition: the index does not contain the slot.
     mutating func insert(_ slot: UInt32, hash: UInt64) {
-        parts[Self.part(of: hash)].insert(slot, hash: UInt32(truncatingIfNeeded: hash))
+        buckets[Self.bucket(of: hash)].insert(slot, hash: UInt32(truncatingIfNeeded: hash))
     }
 
     /// - Precondition: the index contains the slot.
     mutating func remove(_ slot: UInt32, hash: UInt64) {
-        parts[Self.part(of: hash)].remove(slot, hash: UInt32(truncatingIfNeeded: hash))
+        buckets[Self.bucket(of: hash)].remove(slot, hash: UInt32(truncatingIfNeeded: hash))
     }
 
-    private static func part(of hash: UInt64) -> Int { Int(hash >> 56) }
+    private static func bucket(of hash: UInt64) -> Int { Int(hash >> 56) }
 }

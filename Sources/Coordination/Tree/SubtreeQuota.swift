@@ -2,7 +2,7 @@ internal import Base
 internal import ZooKeeperWire
 
 /// The znodes of a subtree, with its top, and the bytes of their data.
-struct SubtreeSize: Sendable {
+struct SubtreeSize: Equatable, Sendable {
     var count: Int
     var bytes: Int
 

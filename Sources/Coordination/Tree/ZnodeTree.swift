@@ -1,4 +1,5 @@
 internal import Base
+import Settings
 internal import ZooKeeperWire
 
 /// The znodes by slot, linked to their parents, siblings and first children, and indexed by path.
@@ -144,7 +145,9 @@ struct ZnodeTree: Sendable {
         contentBytes += growth
         storedBytes += growth
         self[slot].data = data
-        if growth != 0 { subtrees.grow(slot, count: 0, bytes: growth) }
+        if growth != 0, !isPlanted(.subtreeSizeIgnoresWrites) {
+            subtrees.grow(slot, count: 0, bytes: growth)
+        }
         noteQuota(SubtreeQuota(data), storedAt: self[slot].path)
     }
 

@@ -121,9 +121,9 @@ extension [GroupShare] {
         for items: [Item], by partition: (Item) -> PartitionID,
         _ query: ([Item]) -> MembershipQuery
     ) -> [AccountCall.Step] {
-        var parts = SortedMap<Int, [Item]>()
-        for item in items { parts[place(of: partition(item)), default: []].append(item) }
-        return parts.map {
+        var itemsByShare = SortedMap<Int, [Item]>()
+        for item in items { itemsByShare[place(of: partition(item)), default: []].append(item) }
+        return itemsByShare.map {
             AccountCall.Step(request: .lookUp(query($1)), group: self[$0].group, partition: nil)
         }
     }

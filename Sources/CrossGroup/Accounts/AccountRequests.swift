@@ -158,7 +158,9 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         shares.follow(accounts)
         guard let outcome = outcome(of: open.steps[step.place], from: response) else {
             var failure = GatewayFailure.timeout
-            if !open.call.mayHaveHappened, case .failed(let reason) = response {
+            if case .failed(let reason) = response,
+                reason == .undecodable || !open.call.mayHaveHappened
+            {
                 failure = reason == .groupEnded ? .noQuorum : reason
             }
             return end(step.call, with: .failed(failure), for: open.purpose)

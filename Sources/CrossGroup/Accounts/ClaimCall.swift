@@ -8,7 +8,7 @@ struct ClaimCall: Sendable {
     /// For the users whose group has not answered yet.
     private var claim: KeyPackageClaim
     /// The users of each command of the last round.
-    private var parts: [[UserID]] = []
+    private var askedUsers: [[UserID]] = []
     private var given: [GivenKeyPackage] = []
     private(set) var mayHaveHappened = false
 
@@ -22,7 +22,7 @@ struct ClaimCall: Sendable {
                 claim.claimant.chats = chats
             } else if case .reply(.keyPackages(let packages)) = outcome {
                 given += packages
-                claim.users.removeAll(where: parts[place].contains)
+                claim.users.removeAll(where: askedUsers[place].contains)
             } else {
                 return .finish(outcome)
             }
@@ -40,13 +40,13 @@ struct ClaimCall: Sendable {
 
     private mutating func send(_ shares: [GroupShare]) -> AccountCall.Next {
         var steps: [AccountCall.Step] = []
-        parts = []
+        askedUsers = []
         for share in shares {
-            var part = claim
-            part.users.removeAll { !share.partitions.contains(.inAccounts($0)) }
-            guard !part.users.isEmpty else { continue }
-            parts.append(part.users)
-            let request = AccountCall.Request.decide(.keyPackages(.claim(part)))
+            var subrequest = claim
+            subrequest.users.removeAll { !share.partitions.contains(.inAccounts($0)) }
+            guard !subrequest.users.isEmpty else { continue }
+            askedUsers.append(subrequest.users)
+            let request = AccountCall.Request.decide(.keyPackages(.claim(subrequest)))
             steps.append(AccountCall.Step(request: request, group: share.group, partition: nil))
         }
         mayHaveHappened = mayHaveHappened || steps.count > 1

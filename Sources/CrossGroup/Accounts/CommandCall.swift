@@ -13,7 +13,7 @@ struct CommandCall: Sendable {
         case facts
         case command
         /// Several groups get a subrequest each, and the call does not wait for their notes.
-        case parts
+        case subrequests
         case search([ChatID])
         case consequences
     }
@@ -52,7 +52,7 @@ struct CommandCall: Sendable {
             reply = whole.decision
             if case .partition(.after(let begun, _)) = whole { consequences += begun }
             return follow(shares)
-        case .parts where isAnswered:
+        case .subrequests where isAnswered:
             guard case .reply(let first) = outcomes[0] else { return .finish(outcomes[0]) }
             let whole = command == .partition(.countErasure) ? reply : first.decision
             return .finish(outcomes.first(where: \.isRefusal) ?? .reply(whole))
@@ -66,7 +66,7 @@ struct CommandCall: Sendable {
             context.referral = nil
             return begin(shares)
         case .consequences: return isAnswered ? take(outcomes, shares) : poll(shares)
-        case .facts, .command, .parts: return begin(shares)
+        case .facts, .command, .subrequests: return begin(shares)
         }
     }
 
@@ -95,11 +95,11 @@ struct CommandCall: Sendable {
 
     private mutating func divide(_ shares: [GroupShare]) -> AccountCall.Next {
         let steps = shares.compactMap { share in
-            (shares.count == 1 ? command : command.part(for: share.partitions)).map {
+            (shares.count == 1 ? command : command.subrequest(for: share.partitions)).map {
                 AccountCall.Step(request: request($0), group: share.group, partition: nil)
             }
         }
-        stage = .parts
+        stage = .subrequests
         mayHaveHappened = mayHaveHappened || steps.count > 1
         return steps.isEmpty ? .finish(.reply(.recorded)) : .send(steps)
     }

@@ -54,7 +54,8 @@ struct QueryCall: Sendable {
         case .all: return .send(shares.map { step(query, to: $0) })
         case .users([]): return .send([step(query, to: shares[0])])
         case .users(let users):
-            return .send(shares.steps(for: users, by: PartitionID.inAccounts, query.part(for:)))
+            return .send(
+                shares.steps(for: users, by: PartitionID.inAccounts, query.subrequest(for:)))
         }
     }
 }

@@ -24,7 +24,7 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 
     public init() {}
 
-    /// Returns the number under which the parts arrive.
+    /// Returns the number under which the partial answers arrive.
     public mutating func begin(
         _ query: MessageQuery, to groups: [ReplicaGroupID], for purpose: Purpose
     ) -> RequestID {
@@ -36,19 +36,19 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 
     /// Returns the outcome of the whole query, once.
     public mutating func received(
-        _ part: ClusterResponse, _ partitions: PartitionMap, for request: RequestID
+        _ partial: ClusterResponse, _ partitions: PartitionMap, for request: RequestID
     ) -> Outcome? {
         guard var open = pending.removeValue(forKey: request) else { return nil }
         let merged: MessageAnswer
-        switch (open.merged, part) {
+        switch (open.merged, partial) {
         // Only a new map leads to a new attempt, so the attempts come to an end.
         case (_, .failed(.groupEnded)) where open.groups != partitions.messageGroups:
             return .again(open.query, for: open.purpose)
-        case (_, .page(.refused)): return .answer(part, for: open.purpose)
+        case (_, .page(.refused)): return .answer(partial, for: open.purpose)
         case (nil, .page(let first)): merged = first
         case (.found(let one), .page(.found(let other))): merged = .found(one.merged(with: other))
         case (.totals(let one), .page(.totals(let other))): merged = .totals(zip(one, other).map(+))
-        default: return .answer(part, for: open.purpose)
+        default: return .answer(partial, for: open.purpose)
         }
         guard open.missing > 1 else { return .answer(.page(merged), for: open.purpose) }
         (open.missing, open.merged) = (open.missing - 1, merged)

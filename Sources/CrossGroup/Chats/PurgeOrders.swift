@@ -1,4 +1,3 @@
-import AdminWire
 public import Base
 import MessageWire
 import Messages
@@ -38,7 +37,7 @@ struct PurgeOrders {
         guard let reached, let first = machine.firstUnpurgedExpiry else {
             return hasDeleted ? .purge : nil
         }
-        let delay = min(purgeDelay, StorageStatus.expiryDelayMaximum)
+        let delay = min(purgeDelay, Limits.expiryDelayMaximum)
         guard hasDeleted || first <= reached.earlier(by: delay) else { return nil }
         let grace = UInt32(clamping: delay.components.seconds)
         return .expiry(.purge(ExpiryOrder(through: reached, graceSeconds: grace)))

@@ -166,7 +166,7 @@ public struct NoteDispatcher: Sendable {
         }
         self[pair] = link
         shares.follow(accounts)
-        // The successors of a receiver need not wait.
+        // If the receiver has split, its successors get the notes without the delay of a retry.
         if isDone || !shares.serves(pair.receiver) { return wake(pair) }
         retries.set(pair, atNanoseconds: (now + Self.retryDelay).nanoseconds)
     }

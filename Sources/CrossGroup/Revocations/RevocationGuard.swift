@@ -121,14 +121,14 @@ public struct RevocationGuard: Sendable {
         for group in due { update(group) { $0.beginRead(into: &$1) } }
     }
 
-    /// A part of a list has arrived; nil if it has not.
+    /// A page of a list has arrived; nil if it has not.
     public mutating func read(
         _ answer: MembershipAnswer?, of group: ReplicaGroupID, at now: Instant
     ) {
         update(group) { $0.read(answer, at: now, into: &$1) }
     }
 
-    /// The stream has started again: something may be missing before its first part.
+    /// The stream has started again: something may be missing before its first page.
     public mutating func streamInterrupted(of group: ReplicaGroupID) {
         update(group) { list, _ in list.streamInterrupted() }
     }

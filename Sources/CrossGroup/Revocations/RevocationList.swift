@@ -52,14 +52,14 @@ struct RevocationList: Sendable {
         directives.append(.read(share.group, after: known))
     }
 
-    /// A part of the list has arrived; nil if it has not.
+    /// A page of the list has arrived; nil if it has not.
     mutating func read(
         _ answer: MembershipAnswer?, at now: Instant, into directives: inout Directives
     ) {
         let isStale = isReadStale
         (isReading, isReadStale) = (false, false)
         guard !isStale else { return beginRead(into: &directives) }
-        guard let (through, list, epoch) = answer?.revocationsPart else {
+        guard let (through, list, epoch) = answer?.revocationsPage else {
             mustRead = true
             retryAt = now + Self.retryDelay
             return
@@ -113,8 +113,8 @@ struct RevocationList: Sendable {
 }
 
 extension MembershipAnswer {
-    /// A part of the list of revocations. Only the last one has an epoch.
-    public var revocationsPart: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
+    /// A page of the list of revocations. Only the last one has an epoch.
+    public var revocationsPage: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
         if case .lastRevocations(let through, let epoch, let list) = self {
             return (through, list, epoch)
         }

@@ -36,7 +36,8 @@ struct AuditedOperation: RunningOperation {
     /// Nil if nothing was changed.
     private func outcome(of result: OperationResult) -> String? {
         if case .refused(let report) = result {
-            return report.code == .timeout ? "unknown: no answer in time" : nil
+            guard report.isOutcomeUnknown else { return nil }
+            return "unknown: " + (report.code == .timeout ? "no answer in time" : "internal error")
         }
         guard [CreateUser.endpoint.route, CreateChat.endpoint.route].contains(entry.action) else {
             return "done"

@@ -50,7 +50,7 @@ extension GatewayInstance {
     /// if the command is lost, the hold keeps the attachment until a sweep has asked its place.
     mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
         var isRefused = false
-        if case .refused(let report) = result { isRefused = report.code != .timeout }
+        if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }
         if isPlanted(.refusedCallClaimsFile) { isRefused = false }
         for hold in holds { ask(isRefused ? .withdraw(hold) : .claim(hold.claim), .unanswered) }
     }

@@ -24,7 +24,8 @@ struct Settlement: Sendable {
         if answer == .membership(.recorded) { return nil }
         // The command itself was carried out, so no error may say that nothing has changed.
         guard case .membership(.settled(let chat, _, _, _)) = answer else {
-            return .end(.refused(ErrorReport(GatewayFailure.timeout)))
+            let failure: GatewayFailure = answer == .failed(.undecodable) ? .undecodable : .timeout
+            return .end(.refused(ErrorReport(failure)))
         }
         through = Self.before(chat)
         return through > after ? start() : nil

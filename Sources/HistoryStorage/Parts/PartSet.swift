@@ -71,6 +71,18 @@ struct PartSet: Sendable {
 
     func wants(_ part: AttachmentPart) -> Bool { missing.contains(part) || lacking.contains(part) }
 
+    /// Stops the process if a part is in lists that contradict each other.
+    func checkInvariants() {
+        for part in stored.all {
+            invariant(!missing.contains(part), "\(part) is stored and missing")
+            // A spare part is removed sooner or later.
+            invariant(!spare.contains(part), "\(part) is needed and spare")
+        }
+        for part in unsupplied.all {
+            invariant(wants(part), "\(part) is reported as lost but not wanted")
+        }
+    }
+
     mutating func noteUnsupplied(_ part: AttachmentPart) {
         if wants(part) { unsupplied.insert(part) }
     }

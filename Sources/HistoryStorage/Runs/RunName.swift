@@ -84,7 +84,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension RunName: ByteCodable {
-    /// In the first seal, so that other runs keep their bytes.
+    /// Flags in the field `first`, so that names without these additions keep their encoding.
     private static let generationBit: UInt64 = 1 << 63
     private static let partitionsBit: UInt64 = 1 << 62
 

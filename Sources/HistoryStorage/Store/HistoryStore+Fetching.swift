@@ -25,7 +25,7 @@ extension HistoryStore {
         /// False for a late answer to an earlier question.
         func awaits(_ answer: HistoryMessage.Content) -> Bool {
             if case .run(let run) = answer { return isNaming && run.name.seals.contains(seal) }
-            guard case .part(let name, let offset, let bytes) = answer else { return true }
+            guard case .piece(let name, let offset, let bytes) = answer else { return true }
             return name == download?.run.name && download?.wanted.lacks(bytes, at: offset) == true
         }
     }
@@ -52,7 +52,7 @@ extension HistoryStore {
     private static var damagedCopiesMaximum: Int { 3 }
 
     private var pieceBytes: Int {
-        min(transfer.snapshotPartBytes, HistoryMessage.partBytesMaximum)
+        min(transfer.snapshotPartBytes, HistoryMessage.pieceBytesMaximum)
     }
 
     /// What one round of questions asks for. Small pieces do not wait for each other.
@@ -91,7 +91,7 @@ extension HistoryStore {
         var fetching = fetching
         switch event {
         case .answered(.run(let run), let node): consider(run, from: node, job, fetching, at: now)
-        case .answered(.part(_, let offset, let bytes), let node):
+        case .answered(.piece(_, let offset, let bytes), let node):
             fetching.download?.wanted.add(bytes, at: offset)
             fetching.download?.source = node
             (fetching.failures, fetching.isNaming) = (0, false)
@@ -250,7 +250,7 @@ extension HistoryStore {
         guard let name = fetching.download?.run.name else { unreachable("pieces of no run") }
         for range in fetching.download?.wanted.nextQuestions(bytesMaximum: roundBytes) ?? [] {
             ask(
-                job, .wantPart(name, offset: range.lowerBound, count: range.count),
+                job, .wantPiece(name, offset: range.lowerBound, count: range.count),
                 of: fetching.group, attempt: fetching.attempt, at: now)
         }
         jobs[job] = .fetching(fetching)

@@ -31,7 +31,7 @@ extension HistoryStore {
             if let run = runs.intact.first(where: { $0.name.seals.contains(seal) }) {
                 answer = .run(run)
             }
-        case .wantPart(let name, let offset, let count):
+        case .wantPiece(let name, let offset, let count):
             guard let run = runs.lendable(name), offset < run.bytes else { break }
             let job = nextJob()
             jobs[job] = .copying(
@@ -47,7 +47,7 @@ extension HistoryStore {
         case .wantChunks(let place):
             return begin(
                 ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
-        case .run, .part, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
+        case .run, .piece, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
         }
         directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))
     }
@@ -58,7 +58,7 @@ extension HistoryStore {
         end(job)
         var answer = HistoryMessage.Content.nothing
         if case .worked(.bytes(let bytes)) = event {
-            answer = .part(copying.name, offset: copying.offset, bytes)
+            answer = .piece(copying.name, offset: copying.offset, bytes)
         } else if case .worked(.damaged(let damage)) = event {
             noteDamage(damage, at: now)
         }

@@ -107,7 +107,7 @@ public struct HistoryStore: Sendable {
     var jobs: SortedMap<HistoryJob, Job> = SortedMap()
     private var lastJob: UInt64 = 0
     /// Jobs that wait for a moment, or until then for an answer.
-    private var timers: SortedMap<HistoryJob, (at: Instant, isAsking: Bool)> = SortedMap()
+    private(set) var timers: SortedMap<HistoryJob, (at: Instant, isAsking: Bool)> = SortedMap()
     /// What earlier processes left unfinished; nil once the store has begun.
     private var leftovers: [FileName]?
     var merging: HistoryJob?
@@ -315,8 +315,8 @@ public struct HistoryStore: Sendable {
         _ message: HistoryMessage, of group: ReplicaGroupID, from peer: RunPeer, at now: Instant
     ) {
         switch message.content {
-        case .wantRun, .wantPart, .wantChunks: serve(message, of: group, to: peer, at: now)
-        case .run, .part, .chunks, .nothing, .gone:
+        case .wantRun, .wantPiece, .wantChunks: serve(message, of: group, to: peer, at: now)
+        case .run, .piece, .chunks, .nothing, .gone:
             guard timers[message.job]?.isAsking == true else { return }
             if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
             {

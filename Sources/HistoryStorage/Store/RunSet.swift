@@ -52,6 +52,21 @@ struct RunSet: Sendable {
         return holes.filter { $0.lowerBound <= end }
     }
 
+    /// Stops the process if a replica could read a run that is not known to be of its history.
+    func checkInvariants(of group: ReplicaGroupID) {
+        invariant(keptCount <= seal.number, "\(group) keeps seal \(keptCount) of \(seal.number)")
+        let starts = intact.map(\.name.first)
+        invariant(starts == starts.sorted(), "the runs of \(group) begin at \(starts)")
+        for name in readable.map(\.name) {
+            invariant(
+                name.last.number <= seal.number && name.last.lineage == seal.lineage,
+                "\(group) is at \(seal) and reads \(name)")
+        }
+        for name in confirmed {
+            invariant(ahead.contains { $0.name == name }, "\(name) is confirmed but not here")
+        }
+    }
+
     // MARK: Transfers
 
     /// Where a hole begins, and where a run is known to begin or end within one; ascending.

@@ -172,7 +172,7 @@ extension UserState {
 
     mutating func readCopies(from reader: inout ByteReader) throws(DecodeFailure) {
         (chats, directsElsewhere) = try reader.readFields()
-        try reader.expect(zip(chats, chats.dropFirst()).allSatisfy(<), "order of a chat list")
+        try reader.expect(chats.isAscending, "order of a chat list")
         for place in devices.all.indices where devices.all[place].push != nil {
             let ticket: LogIndex = try reader.read()
             devices.update(place) { $0.pushTicket = ticket }

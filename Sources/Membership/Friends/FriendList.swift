@@ -58,8 +58,3 @@ extension FriendList: ByteCodable {
                 && blocked.count <= MembershipBounds.blockedMaximum, "number of friends")
     }
 }
-
-extension [UserID] {
-    /// Whether each one is larger than the one before.
-    fileprivate var isAscending: Bool { zip(self, dropFirst()).allSatisfy { $0 < $1 } }
-}

@@ -1,6 +1,7 @@
 public import Base
 public import ChatTypes
 internal import MembershipWire
+internal import Settings
 
 extension MembershipMachine {
     /// The chats that have changes in the outbox, ascending.
@@ -46,7 +47,7 @@ extension MembershipMachine {
         }
         outboxCount -= 1
         if chats[index].pending.isEmpty {
-            pendingChats.remove(chat)
+            if !isPlanted(.settledChatStaysPending) { pendingChats.remove(chat) }
         } else {
             announce(index, into: &effects)
         }

@@ -100,7 +100,7 @@ extension MembershipCommand {
 
     /// The subrequest for the group with these partitions, if the command has no `partition`. Nil
     /// if nothing in the command concerns that group.
-    public func part(for partitions: PartitionRange) -> MembershipCommand? {
+    public func subrequest(for partitions: PartitionRange) -> MembershipCommand? {
         switch self {
         case .seen(let list):
             let own = list.filter { partitions.contains(.inAccounts($0.user)) }

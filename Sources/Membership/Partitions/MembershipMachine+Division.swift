@@ -8,7 +8,7 @@ internal import MembershipWire
 extension MembershipMachine {
     /// Users and chats pass by reference. Only the tables that find them are built anew.
     public func successor(_ share: GroupShare) -> MembershipMachine {
-        // The rules of format 3 need the whole state, and no command may have applied them yet.
+        // The upgrade to format 3 needs the whole state, and is still due if no command has come.
         var (upgraded, effects) = (self, [MembershipEffect]())
         upgraded.upgradeIfDue(into: &effects)
         return upgraded.reduced(to: share.partitions, as: share.group)

@@ -16,7 +16,7 @@ extension MembershipMachine {
     /// Whether this group must restate its facts to another membership group, which is in the
     /// timeline `other`. Only a recovery calls for that: a restore takes all groups from one
     /// consistent backup. If both groups have the same timeline, it began before the split that
-    /// separated them.
+    /// separated them, so they have nothing to restate.
     public func mustRestate(to group: ReplicaGroupID, in other: Timeline) -> Bool {
         guard let own = restores.timeline, own.id != other.id,
             own.cause == .recovery || other.cause == .recovery
@@ -67,7 +67,7 @@ extension MembershipMachine {
         case .pointers:
             let (key, pointer) = pointers.rows[place]
             guard pointer == .claim else { return [.checkKey(key, of: pointer.id, rival: nil)] }
-            // The note that settles it may be lost. If it still comes, it finds the key free.
+            // The note that settles the claim may be lost. If it still comes, the key is free.
             pointers[key] = nil
             return []
         }

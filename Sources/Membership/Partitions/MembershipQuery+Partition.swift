@@ -43,7 +43,7 @@ extension MembershipQuery {
 
     /// The subrequest for some of the users. A group leaves out the users of other groups by
     /// itself, so this only saves bytes and keeps the bounds.
-    public func part(for users: [UserID]) -> MembershipQuery {
+    public func subrequest(for users: [UserID]) -> MembershipQuery {
         switch self {
         case .profiles: .profiles(users)
         case .people: .people(users)

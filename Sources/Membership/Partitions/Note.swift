@@ -32,7 +32,7 @@ enum Note: Hashable, Sendable {
     // From a user to a pair.
 
     case right(WritingRight)
-    /// With `declined`, only a request of the other user ends.
+    /// With `declined`, it ends only a friend request that the second user has sent to the first.
     case endRelation(of: UserID, with: UserID, FriendChange)
     /// Asks for the relation again.
     case checkRelation(of: UserID, with: UserID)
@@ -69,8 +69,8 @@ enum Note: Hashable, Sendable {
     case erased(UserID)
 
     /// Notes from one partition to another keep their order. The sender is nil for a note whose
-    /// order does not matter. The group queues such a note as one of its first partition, so it has
-    /// a number like any other, and is applied only once.
+    /// order does not matter. The group queues such a note as if its first partition had sent it,
+    /// so it has a number like any other, and is applied only once.
     var ends: (sender: PartitionID?, receiver: PartitionID) {
         switch self {
         case .list(let chat, let user, _, _), .unlist(let chat, let user),

@@ -15,7 +15,7 @@ internal import MembershipWire
 /// with their parent's numbers, and a split only divides the queues.
 struct NoteQueue: Sendable {
     private static let batchNotesMaximum = 1_024
-    /// Only a single note may be larger: one that carries a command can nearly fill another.
+    /// A batch of one note may be larger, because a note can carry a command of nearly full size.
     private static let batchBytes = 128 << 10
 
     /// By receiver. Each is ascending, and none is empty.
@@ -119,8 +119,8 @@ public struct NoteCut: Sendable {
     let partitions: PartitionRange
     let notes: NoteQueue
 
-    /// Whether the receiver has no note that this group has not sent yet, and has the last one that
-    /// each of this group's partitions has removed.
+    /// Whether the two states fit together: this group has sent every note that the receiver has
+    /// applied, and the receiver has applied every note that this group has removed.
     public func agrees(with receiver: NoteCut) -> Bool {
         receiver.notes.applied.allSatisfy {
             !partitions.contains($0.key) || $0.value <= notes.lastNumber

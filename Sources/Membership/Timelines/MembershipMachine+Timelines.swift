@@ -57,9 +57,10 @@ extension MembershipMachine {
     /// reached that number, if the clock is right and ids grew by less than 1,000 a second on
     /// average.
     ///
-    /// Each next id first rises by a minimum step, and at least to the time of the state. Then the
-    /// milliseconds from that time until now are added to it. So two timelines from one state get
-    /// ids as far apart as their beginnings, even if the ids were ahead of the clock already.
+    /// Each counter of ids first rises by a minimum step, and at least to the state's time in
+    /// milliseconds. Then the milliseconds from that time until now are added to it. So two
+    /// timelines from one state get ids as far apart as their beginnings, even if the ids were
+    /// ahead of the clock already.
     ///
     /// - Parameter latest: the time of the state.
     private mutating func skipLostIDs(since latest: WallTime, at now: WallTime) {

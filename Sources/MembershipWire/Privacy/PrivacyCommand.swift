@@ -1,10 +1,10 @@
 public import Base
 public import ChatTypes
 
-/// What needs the consent of a user, and how she gives or refuses it. Since format 3.
+/// What needs the consent of a user, and how it is given or refused. Since format 3.
 public enum PrivacyCommand: Hashable, Sendable {
     // The first three are a user's. Unlike the commands of keys and of earlier formats, they make
-    // the chat a request to those who are not his friends.
+    // the chat a request to those who are not the actor's friends.
     case createDirect(actor: UserID, other: UserID)
     case createGroup(CreateGroup)
     /// Without `mayAdd`, it only changes roles.

@@ -47,9 +47,9 @@ public enum ProfileQuery: Hashable, Sendable {
 /// A user who looks at profiles.
 public struct Viewer: Hashable, Sendable {
     public var user: UserID
-    /// Whether he finds only those with whom he shares a chat.
+    /// Whether the viewer finds only the members of the viewer's own chats.
     public var needsSharedChat: Bool
-    /// His chats, for groups that do not have his account.
+    /// The viewer's chats, for groups that do not have this account.
     public var chats: [ChatID]?
 
     public init(_ user: UserID, needsSharedChat: Bool = false) {

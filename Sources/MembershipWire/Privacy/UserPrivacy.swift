@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// A chat that a stranger began with a user or added her to, until she accepts it.
+/// A chat that a stranger began with a user or added the user to, until the user accepts it.
 public struct ChatRequest: Hashable, Sendable, ByteCodable {
     public var from: UserID
     /// Only a direct chat stays when it is declined. The sender cannot write in it.
@@ -43,10 +43,10 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The choices of one user, and whom she has declined lately.
+/// The choices of one user, and the senders whom that user has declined lately.
 public struct UserPrivacy: Hashable, Sendable {
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
-    /// More than all the requests that can wait for her. One more replaces the oldest.
+    /// More than all the requests that can wait for one user. One more replaces the oldest.
     private static let declinedMaximum = 4_096
 
     public var choices = PrivacyChoices()

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// The chats of a user as her list and her totals show them.
+/// The chats of a user as the chat list and the unread totals show them.
 public struct ShownChats: Hashable, Sendable, ByteCodable {
     public var counted: CountedChats
     /// Ascending.

@@ -2,8 +2,8 @@ public import Base
 internal import Settings
 
 /// Asks for the message that a member's devices should show: the newest unread one after `after`
-/// that is not deleted, and is neither her own nor that of a user whom she has blocked.
-/// Commits do not count, nor replies in the threads of others unless they mention her.
+/// that is not deleted, and is neither the member's own nor from a user the member has blocked.
+/// Commits do not count, nor replies in the threads of others unless they mention the member.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID

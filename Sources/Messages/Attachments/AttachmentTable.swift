@@ -3,7 +3,7 @@ internal import MessageWire
 
 /// The attachments that a group stores.
 struct AttachmentTable: Sendable {
-    private struct Owner: Sendable {
+    private struct Owner: Equatable, Sendable {
         var usedBytes: UInt64 = 0
         /// Ascending.
         var uploads: [UploadPlace] = []
@@ -217,6 +217,19 @@ struct AttachmentTable: Sendable {
         for (part, bytes) in unwritten where isKept(part.attachment) { kept.hold(bytes, of: part) }
         kept.removed = removed.filter { isKept($0.attachment) }
         return kept
+    }
+
+    /// Stops the process unless the sizes and the owners' lists follow from the records.
+    func checkInvariants() {
+        var counted = AttachmentTable()
+        records.visitAll { id, record in counted.count(record, as: id) }
+        invariant(
+            storedBytes == counted.storedBytes,
+            "attachments count \(storedBytes) of \(counted.storedBytes) bytes")
+        invariant(owners.count == counted.owners.count, "a user without uploads is an owner")
+        counted.owners.visitAll { user, owner in
+            invariant(owners[user] == owner, "the quota or the uploads of \(user) are wrong")
+        }
     }
 
     // MARK: Seals

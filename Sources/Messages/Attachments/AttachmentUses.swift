@@ -127,6 +127,18 @@ struct AttachmentUses: Sendable {
         return kept
     }
 
+    /// Stops the process unless `places` and `undatedCount` follow from the messages.
+    func checkInvariants() {
+        let counted = keeping(.allPartitions)
+        invariant(
+            undatedCount == counted.undatedCount,
+            "\(undatedCount) of \(counted.undatedCount) messages count as undated")
+        invariant(count == counted.count, "\(count) of \(counted.count) attachments count as used")
+        counted.places.visitAll { attachment, chats in
+            invariant(places[attachment] == chats, "the uses of \(attachment) are wrong")
+        }
+    }
+
     mutating func removeAll(of sender: UserID) {
         var own: [(ChatID, SequenceNumber)] = []
         messages.visitAll { chat, all in

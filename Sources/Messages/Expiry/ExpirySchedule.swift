@@ -16,8 +16,8 @@ internal import Settings
 ///   on meanwhile. A smaller jump goes unnoticed. While the schedule is active, a leader sends
 ///   `ExpiryCommand.tick` to a quiet group once an hour. So only wrong clocks, a long outage or an
 ///   old backup look like a jump.
-/// - A changed retention hides messages at once, but destroys them only after the order's grace
-///   time (see `PurgeOrders`), unless the operator gave the order.
+/// - A changed retention hides messages at once, but destroys them only after a grace time (see
+///   `PurgeOrders`), unless the operator orders a purge.
 struct ExpirySchedule: Sendable {
     static let dayMilliseconds: Int64 = 86_400_000
 

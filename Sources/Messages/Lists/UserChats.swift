@@ -20,25 +20,28 @@ struct UserChats: Sendable {
         private var table = UserChats()
 
         mutating func add(_ chat: ChatID, of user: UserID) {
-            table.parts[UserChats.part(of: user)].append(Pair(user: user, chat: chat))
+            table.buckets[UserChats.bucket(of: user)].append(Pair(user: user, chat: chat))
         }
 
         mutating func take() -> UserChats {
-            for part in table.parts.indices where table.parts[part].count > 1 {
-                table.parts[part].sort()
+            for bucket in table.buckets.indices where table.buckets[bucket].count > 1 {
+                table.buckets[bucket].sort()
             }
             return table
         }
     }
 
-    private static let partsCount: UInt64 = 4_096
+    private static let bucketsCount: UInt64 = 4_096
 
-    /// Each is ascending. A change moves pairs of one part only.
-    private var parts = [[Pair]](repeating: [], count: Int(partsCount))
+    /// Each is ascending. A change moves pairs of one bucket only.
+    private var buckets = [[Pair]](repeating: [], count: Int(bucketsCount))
+
+    /// The total length of all lists.
+    var count: Int { buckets.reduce(0) { $0 + $1.count } }
 
     /// Ascending.
     subscript(user: UserID) -> [ChatID] {
-        let pairs = parts[Self.part(of: user)]
+        let pairs = buckets[Self.bucket(of: user)]
         let start = pairs.indices.lowerBound { pairs[$0].user < user }
         let end = (start..<pairs.count).lowerBound { pairs[$0].user == user }
         return pairs[start..<end].map { $0.chat }
@@ -46,12 +49,12 @@ struct UserChats: Sendable {
 
     /// Adds or removes a chat. Does nothing if the list agrees already.
     mutating func set(_ chat: ChatID, of user: UserID, isMember: Bool) {
-        let (part, pair) = (Self.part(of: user), Pair(user: user, chat: chat))
-        let place = parts[part].indices.lowerBound { parts[part][$0] < pair }
-        let isPresent = place < parts[part].count && parts[part][place] == pair
-        if isMember, !isPresent { parts[part].insert(pair, at: place) }
-        if !isMember, isPresent { parts[part].remove(at: place) }
+        let (bucket, pair) = (Self.bucket(of: user), Pair(user: user, chat: chat))
+        let place = buckets[bucket].indices.lowerBound { buckets[bucket][$0] < pair }
+        let isPresent = place < buckets[bucket].count && buckets[bucket][place] == pair
+        if isMember, !isPresent { buckets[bucket].insert(pair, at: place) }
+        if !isMember, isPresent { buckets[bucket].remove(at: place) }
     }
 
-    private static func part(of user: UserID) -> Int { Int(user.rawValue % partsCount) }
+    private static func bucket(of user: UserID) -> Int { Int(user.rawValue % bucketsCount) }
 }

@@ -130,6 +130,14 @@ struct ChatTable: Sendable {
         return Set(sheets[partition].ids + unpacked.flatMap { $0.chats.map(\.chat) }).sorted()
     }
 
+    /// All chats, by partition.
+    var allIDs: [ChatID] {
+        open.indices.filter { partition in
+            sheets[partition].bytesCount > 0 || !open[partition].chats.isEmpty
+                || held.contains { !$0.partitions[partition].chats.isEmpty }
+        }.flatMap(ids(in:))
+    }
+
     private func sealedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
         for table in held.reversed() {
             guard let slot = table.partitions[partition].slot(of: chat) else { continue }

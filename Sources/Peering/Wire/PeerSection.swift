@@ -15,7 +15,7 @@ public struct PeerSection: Hashable, Sendable {
         case delivery = 5
         /// Who is connected to the sender. In format 1 it was about sessions away from home.
         case connectedUsers = 6
-        /// A part of a snapshot.
+        /// A piece of a snapshot.
         case snapshot = 7
         /// A snapshot's end, as the receiver saw it.
         case snapshotResult = 8

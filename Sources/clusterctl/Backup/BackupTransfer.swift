@@ -124,9 +124,9 @@ struct BackupTransfer {
         while true {
             let step = BackupRequest.Step.state(source.capture.group, offset: state.count)
             switch try session.read(step, from: source.node) {
-            case .success(let part):
-                state.writeRaw(part)
-                if part.count < BackupRequest.partBytes { return state.take() }
+            case .success(let piece):
+                state.writeRaw(piece)
+                if piece.count < BackupRequest.pieceBytes { return state.take() }
             case .failure(let failure):
                 setback =
                     "cannot copy the state of \(source.capture.group) from \(source.node.id):"

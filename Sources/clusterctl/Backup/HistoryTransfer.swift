@@ -178,9 +178,9 @@ struct HistoryTransfer {
         }
         return try target.access {
             let file = try OpenFile(target.folder.path(of: unfinished.text), .replace)
-            for offset in stride(from: 0, to: run.bytes, by: BackupRequest.partBytes) {
+            for offset in stride(from: 0, to: run.bytes, by: BackupRequest.pieceBytes) {
                 switch try session.read(.run(name, offset: offset), from: node) {
-                case .success(let part): try file.write(part, at: offset)
+                case .success(let piece): try file.write(piece, at: offset)
                 case .failure(let failure): return "\(failure)"
                 }
             }

@@ -100,7 +100,7 @@ struct SetCommand: Command {
         guard setting.value > 0 else {
             return "the retention is off: what it hid is back, unless a purge has destroyed it"
         }
-        let delay = min(purgeDelay, StorageStatus.expiryDelayMaximum).components.seconds
+        let delay = min(purgeDelay, Limits.expiryDelayMaximum).components.seconds
         return "all messages older than \(Quantity.words(seconds: setting.value)) are hidden now,"
             + " with their files. They are destroyed \(Quantity.words(seconds: delay)) after the"
             + " value was changed, or by \"clusterctl storage purge\". Until then"

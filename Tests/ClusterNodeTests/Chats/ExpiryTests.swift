@@ -99,7 +99,7 @@ struct ExpiryTests {
         #expect(try scene.isShown() && scene.isStored)
     }
 
-    @Test func `a leader whose clock is behind hides on time`() throws {
+    @Test(.needsOptimizer) func `a leader whose clock is behind hides on time`() throws {
         var scene = try ExpiryScene(lasting: 2)
         let leader = try #require(scene.cluster.leader(of: scene.cluster.group(of: scene.chat)))
         scene.cluster.nodes[leader].wallOffset = -4_000
@@ -129,7 +129,7 @@ struct ExpiryTests {
         #expect(log?.contains("accept the time for purges") == true)
     }
 
-    @Test func `a purge says when it knows too few clocks`() throws {
+    @Test(.needsOptimizer) func `a purge says when it knows too few clocks`() throws {
         var scene = try ExpiryScene(lasting: 5, nodes: 2, replicas: 1)
         #expect(try !scene.order(AdminRoutes.purge()).lacksClocks)
         scene.cluster.kill(1)

@@ -90,7 +90,7 @@ final class LiveTests {
         if !comesBack { #expect(try watch() == offline) }
     }
 
-    @Test("friendships and blocks decide whom a user sees")
+    @Test("friendships and blocks decide whom a user sees", .needsOptimizer)
     func access() throws {
         _ = try watch()
         func states() throws -> [Presence.State?] {
@@ -162,7 +162,7 @@ final class LiveTests {
         #expect(answer.receipts == [.init(user: ben.user, delivered: delivered, read: shown)])
     }
 
-    @Test("typing and signals reach members only")
+    @Test("typing and signals reach members only", .needsOptimizer)
     func signals() throws {
         phones.append(try Phone(anna, at: 0, in: &cluster))
         let signal = Signal(chat: chat, name: "call/offer", data: #"{"sdp":"v=0"}"#)

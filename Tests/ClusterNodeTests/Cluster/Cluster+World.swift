@@ -2,6 +2,7 @@ import ClusterNode
 import HistoryStorage
 import LogStorage
 import Peering
+import Replication
 import Base
 import Settings
 
@@ -111,11 +112,19 @@ extension Cluster {
                 $0.kind != .consensus
                     || !heldGroups.contains($0.group) && withheldGroups[other.node] != $0.group
             }
-            frame.payload = PeerSection.encode(kept)
+            frame.payload = PeerSection.encode(try kept.map(withForeignAnswer))
             tell(other.node, .peerReceived(other.connection, frame.encoded()))
         } catch {
             nodes[end.node].halt = "sent a frame that does not decode: \(error)"
         }
+    }
+
+    private func withForeignAnswer(_ section: PeerSection) throws -> PeerSection {
+        guard let foreignAnswer, section.kind == .reply,
+            case (let request, .done) = try RequestResult.decode(section.body)
+        else { return section }
+        let body = RequestResult.done(foreignAnswer).encoded(for: request)
+        return PeerSection(kind: .reply, group: section.group, body: body)
     }
 
     /// Forges a section from one node to another, as a node of another version might send it.

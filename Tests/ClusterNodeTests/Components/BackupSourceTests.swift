@@ -5,7 +5,7 @@ import Membership
 import Replication
 import Testing
 
-@Suite("A node's part in a backup")
+@Suite("A node's share of a backup")
 struct BackupSourceTests {
     private static let start = Instant(nanoseconds: 0)
     private static let (accounts, messages) = (ReplicaGroupID(1), ReplicaGroupID(100))
@@ -28,8 +28,8 @@ struct BackupSourceTests {
             source.confirmed(group, backup: 7, state: state)
         }
 
-        mutating func part(from offset: Int) -> String {
-            switch source.part(of: messages, from: offset) {
+        mutating func piece(from offset: Int) -> String {
+            switch source.piece(of: messages, from: offset) {
             case .bytes(let bytes): "\(bytes.count)"
             case .later: "later"
             case .missing: "missing"
@@ -104,18 +104,18 @@ struct BackupSourceTests {
         #expect(scene.source.captures.isEmpty)
     }
 
-    @Test("a state is encoded once, leaves in parts, and is then forgotten")
-    func parts() {
+    @Test("a state is encoded once, leaves in pieces, and is then forgotten")
+    func pieces() {
         var scene = Scene()
-        #expect(scene.part(from: 0) == "missing")
+        #expect(scene.piece(from: 0) == "missing")
         scene.capture(Self.messages)
-        #expect([scene.part(from: 0), scene.part(from: 0)] == ["later", "later"])
+        #expect([scene.piece(from: 0), scene.piece(from: 0)] == ["later", "later"])
         #expect(scene.lines() == ["confirm g100", "respond", "encode g100"])
-        let full = BackupRequest.partBytes
+        let full = BackupRequest.pieceBytes
         let bytes = Bytes([UInt8](repeating: 1, count: full))
         scene.source.encoded(bytes, of: Self.messages, backup: 7)
-        let parts = [full + 1, 0, full, 0].map { scene.part(from: $0) }
-        #expect(parts == ["missing", "\(full)", "0", "missing"])
+        let pieces = [full + 1, 0, full, 0].map { scene.piece(from: $0) }
+        #expect(pieces == ["missing", "\(full)", "0", "missing"])
         #expect(scene.lines() == ["release"])
     }
 }

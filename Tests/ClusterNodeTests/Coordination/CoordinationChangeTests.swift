@@ -3,6 +3,7 @@ import Base
 import ClusterNode
 import Placement
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -61,7 +62,9 @@ struct CoordinationChangeTests {
         #expect(stat.version == 41)
     }
 
-    @Test("a dead session expires although the leadership is transferred every second")
+    @Test(
+        "a dead session expires although the leadership is transferred every second",
+        .needsOptimizer)
     func deadSession() throws {
         var cluster = try serving()
         var dead = try cluster.coordinationClient(at: 0)
@@ -77,7 +80,7 @@ struct CoordinationChangeTests {
         #expect(errors(of: other) == [nil])
     }
 
-    @Test("a follower takes reconfig, with empty texts and between other requests")
+    @Test("a follower takes reconfig, with empty texts and between other requests", .needsOptimizer)
     func reconfig() throws {
         var cluster = try serving()
         let follower = try cluster.follower(of: Self.group)

@@ -149,7 +149,7 @@ struct TableReportTests {
             try cluster.ask(AdminRoutes.ringOwner(UserQuery(.name("anna"))), at: 2).status == 503)
     }
 
-    @Test("shows that a node is gone, and later that its arcs have moved")
+    @Test("shows that a node is gone, and later that its arcs have moved", .needsOptimizer)
     func showsAbsence() throws {
         var cluster = try serving()
         let before = try ring(&cluster, at: 0)

@@ -3,6 +3,7 @@ import ClusterNode
 import HTTPWire
 import Placement
 import Raft
+import TestSupport
 import Testing
 import Base
 import ZooKeeperWire
@@ -142,7 +143,9 @@ struct CoordinationInquiryTests {
         #expect(closed.status == 401)
     }
 
-    @Test("is refused on a node without a majority, and answered again once it has one")
+    @Test(
+        "is refused on a node without a majority, and answered again once it has one",
+        .needsOptimizer)
     func needsQuorum() throws {
         var cluster = try Cluster()
         let isLed = cluster.waitForLeaders()

@@ -4,6 +4,7 @@ import ClusterNode
 import Placement
 import Raft
 import Settings
+import TestSupport
 import Testing
 
 @Suite("A restart of all nodes after a crash")
@@ -14,7 +15,7 @@ struct CrashRestartTests {
             .reduce(0) { $0 + node.applied(of: $1.id).rawValue }
     }
 
-    @Test func `sends no settled change again`() throws {
+    @Test(.needsOptimizer) func `sends no settled change again`() throws {
         var cluster = try Cluster { $0.replica.raft.applyEntriesMaximum = 4 }
         let anna = try cluster.register("anna")
         for _ in 0..<40 { _ = try cluster.createGroup(anna, [], at: 0) }

@@ -5,6 +5,7 @@ import Placement
 import Raft
 import Replication
 import Settings
+import TestSupport
 import Testing
 
 @Suite("A disk")
@@ -53,7 +54,9 @@ struct DiskLossTests {
         return copies
     }
 
-    @Test("that is empty gets new replicas, which replace the old ones", arguments: 0..<3)
+    @Test(
+        "that is empty gets new replicas, which replace the old ones", .needsOptimizer,
+        arguments: 0..<3)
     func emptyDisk(_ node: Int) throws {
         var (cluster, anna, chat, texts) = try busy()
         let before = copies(cluster, node)
@@ -102,7 +105,9 @@ struct DiskLossTests {
         #expect(try cluster.texts(of: chat, by: anna, at: 1) == texts)
     }
 
-    @Test("without a usable snapshot gets one from other nodes", arguments: ["missing", "damaged"])
+    @Test(
+        "without a usable snapshot gets one from other nodes", .needsOptimizer,
+        arguments: ["missing", "damaged"])
     func unusableSnapshot(_ how: String) throws {
         var (cluster, anna, chat, texts) = try busy()
         let before = copies(cluster, 2)

@@ -108,7 +108,7 @@ struct FullDiskTests {
         #expect(try cluster.texts(of: chat, by: anna, at: leader).count == statuses.count - 1)
     }
 
-    @Test("takes a snapshot that did not fit as soon as it has space")
+    @Test("takes a snapshot that did not fit as soon as it has space", .needsOptimizer)
     func waitingSnapshot() throws {
         var cluster = try Cluster(3, shards: 1) {
             $0.replica.snapshotLogEntries = 10
@@ -133,7 +133,9 @@ struct FullDiskTests {
         #expect(hasCaughtUp)
     }
 
-    @Test("gives its leaderships to nodes with space, and the others go on without it")
+    @Test(
+        "gives its leaderships to nodes with space, and the others go on without it",
+        .needsOptimizer)
     func amongOthers() throws {
         var cluster = try Cluster(3, shards: 1)
         let isLed = cluster.waitForLeaders()

@@ -125,7 +125,9 @@ struct HangingDiskTests {
         #expect(try story.write() == 201)
     }
 
-    @Test func `takes no more commands when its log grows without snapshots`() throws {
+    @Test(.needsOptimizer) func `takes no more commands when its log grows without snapshots`()
+        throws
+    {
         var story = try Story(nodes: 1) {
             $0.replica.sealBytes = 1 << 20
             $0.logSegmentsMaximum = 2

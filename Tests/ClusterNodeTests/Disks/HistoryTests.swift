@@ -76,7 +76,7 @@ struct HistoryTests {
         }
     }
 
-    @Test func `is the same on all nodes, and there after a restart`() throws {
+    @Test(.needsOptimizer) func `is the same on all nodes, and there after a restart`() throws {
         var story = try Story()
         #expect(story.runs(at: 0) == story.runs(at: 1) && story.runs(at: 0) == story.runs(at: 2))
         let group = try #require(try story.status(at: 1).groups.first)
@@ -86,7 +86,7 @@ struct HistoryTests {
         #expect(try story.isWhole())
     }
 
-    @Test func `of format 1 moves into runs after the upgrade`() throws {
+    @Test(.needsOptimizer) func `of format 1 moves into runs after the upgrade`() throws {
         var story = try Story(formats: .first ... .first)
         #expect(story.runs(at: 0).isEmpty)
         for node in 0..<3 { try story.cluster.install(ClusterFormat.supported, at: node) }
@@ -99,7 +99,7 @@ struct HistoryTests {
         #expect(again.isDuplicate)
     }
 
-    @Test func `keeps the order of messages that wait for a lookup`() throws {
+    @Test(.needsOptimizer) func `keeps the order of messages that wait for a lookup`() throws {
         var story = try Story()
         let now = Cluster.wallStart + story.cluster.now / 1_000_000
         // The first id is older than sealed ones, the second is not.
@@ -190,7 +190,9 @@ struct HistoryTests {
         }
     }
 
-    @Test func `of another lineage is refused by name, and nothing changes`() throws {
+    @Test(.needsOptimizer) func `of another lineage is refused by name, and nothing changes`()
+        throws
+    {
         var story = try Story()
         let foreign = try #require(FileName("history-100-abc-1-1-abc"))
         story.cluster.kill(1)

@@ -129,7 +129,7 @@ struct GroupTests {
         #expect(cluster.replica(of: Self.group, at: 0) != nil)
     }
 
-    @Test("refuses changes with the reason")
+    @Test("refuses changes with the reason", .needsOptimizer)
     func refusals() throws {
         var cluster = try five()
         cluster.pass(.seconds(1))

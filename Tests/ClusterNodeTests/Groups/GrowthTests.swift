@@ -98,7 +98,7 @@ struct GrowthTests {
         _ = try cluster.register("anna", at: 13)
     }
 
-    @Test("is ready although a message group has no quorum")
+    @Test("is ready although a message group has no quorum", .needsOptimizer)
     func missesOneGroup() throws {
         var cluster = try Cluster(3)
         let isLed = cluster.waitForLeaders()

@@ -118,7 +118,7 @@ struct LeadershipTests {
         #expect((leader == 2) == (votersCount == 3))
     }
 
-    @Test("is not claimed by a fenced node, which could not campaign")
+    @Test("is not claimed by a fenced node, which could not campaign", .needsOptimizer)
     func fencedNodeClaimsNothing() throws {
         var cluster: Cluster = try Cluster()
         let isLed: Bool = cluster.waitForLeaders()

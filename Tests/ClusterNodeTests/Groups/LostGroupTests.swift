@@ -131,7 +131,7 @@ struct LostGroupTests {
         #expect(try scene.found() == scene.texts)
     }
 
-    @Test func `goes on empty, and its chats get their members back`() throws {
+    @Test(.needsOptimizer) func `goes on empty, and its chats get their members back`() throws {
         var scene = try Scene()
         try scene.wipe()
         #expect(try scene.rebuild(from: nil) == "done")

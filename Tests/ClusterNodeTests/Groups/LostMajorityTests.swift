@@ -114,7 +114,9 @@ struct LostMajorityTests {
         #expect(try cluster.texts(of: chat, by: anna, at: 0) == ["kept"])
     }
 
-    @Test("may be the coordination group: one node starts alone, then recovers the others")
+    @Test(
+        "may be the coordination group: one node starts alone, then recovers the others",
+        .needsOptimizer)
     func coordination() throws {
         var cluster = try Cluster(3, shards: 1)
         let isLed = cluster.waitForLeaders()

@@ -92,7 +92,7 @@ struct OrderTests {
         #expect(try give(move(to, from), &cluster) == "node_gone")
     }
 
-    @Test("accounts are split twice, and operators see the groups that serve")
+    @Test("accounts are split twice, and operators see the groups that serve", .needsOptimizer)
     func splitsAccounts() throws {
         var cluster = try cluster(3)
         for name in ["anna", "bert", "carl"] { _ = try cluster.register(name) }
@@ -132,7 +132,9 @@ struct OrderTests {
         #expect(try cluster.texts(of: chat, by: anna, at: 1) == texts)
     }
 
-    @Test("a split is repeated without harm, and a successor is split right after it")
+    @Test(
+        "a split is repeated without harm, and a successor is split right after it", .needsOptimizer
+    )
     func splitsOnce() throws {
         var cluster = try cluster(3)
         for _ in 0..<2 { #expect(try give(AdminRoutes.splitGroup(Self.group), &cluster) == nil) }

@@ -38,7 +38,9 @@ struct SplitClientTests {
         }
     }
 
-    @Test("lists, searches, marks and a purge that meet the end have no error and miss nothing")
+    @Test(
+        "lists, searches, marks and a purge that meet the end have no error and miss nothing",
+        .needsOptimizer)
     func requestsGoOn() throws {
         var scene = try Scene()
         let before = try #require(try scene.sync()["cursor"]?.string)

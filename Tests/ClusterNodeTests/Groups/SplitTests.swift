@@ -154,7 +154,9 @@ struct SplitTests {
         #expect(throws: NodeStartFailure.self) { try cluster.start(0) }
     }
 
-    @Test("the parent waits for a voter that crashes before it has begun the successors")
+    @Test(
+        "the parent waits for a voter that crashes before it has begun the successors",
+        .needsOptimizer)
     func waitsForVoter() throws {
         var scene = try Scene()
         let away = try scene.cluster.follower(of: Self.first)

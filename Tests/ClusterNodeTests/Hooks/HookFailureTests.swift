@@ -35,7 +35,8 @@ struct HookFailureTests {
         #expect(scene.cluster.hook.texts.contains("before"))
     }
 
-    @Test func `requests shrink until a slow server gets through them, and grow again`() throws {
+    @Test(.needsOptimizer)
+    func `requests shrink until a slow server gets through them, and grow again`() throws {
         var scene = try HookScene("message")
         let texts = (1...100).map(String.init)
         scene.cluster.hook.answer = { _ in .status(503, retryAfter: .seconds(60)) }

@@ -32,7 +32,9 @@ struct HookTests {
                 + HexDigits.encode(code))
     }
 
-    @Test func `events wait through failures, snapshots and the end of all nodes`() throws {
+    @Test(.needsOptimizer) func `events wait through failures, snapshots and the end of all nodes`()
+        throws
+    {
         var scene = try HookScene(nodes: 3, "message")
         scene.cluster.hook.answer = { _ in .unreached("connection refused") }
         let texts = (1...30).map(String.init)

@@ -282,13 +282,13 @@ enum FormatSamples {
                 .encoded()),
         PeerSection(
             kind: .snapshot, group: ReplicaGroupID(1),
-            body: SnapshotPart(
+            body: SnapshotPiece(
                 position: SnapshotPosition(index: LogIndex(2), term: Term(1)), offset: 0,
                 totalBytes: 7, checksum: 1, bytes: "machine"
             ).encoded()),
         PeerSection(
             kind: .snapshotResult, group: ReplicaGroupID(1),
-            body: SnapshotPartResult(
+            body: SnapshotPieceResult(
                 position: SnapshotPosition(index: LogIndex(2), term: Term(1)), nextOffset: 7,
                 outcome: .done
             ).encoded()),

@@ -68,7 +68,7 @@ struct LargestSampleTests {
         try Self.check(LargestSamples.outcomes, atMost: 4 << 20)
     }
 
-    @Test("each message between nodes has a sample, and fits one frame")
+    @Test("each message between nodes has a sample, and fits one frame", .needsOptimizer)
     func peers() throws {
         try Self.check(LargestSamples.raft, atMost: Self.section)
         try Self.check(LargestSamples.connectedUsers, atMost: Self.section)
@@ -139,7 +139,7 @@ struct LargestSampleTests {
         #expect(copy.digest == machine.digest)
     }
 
-    @Test("snapshots of all state machines hold the largest values")
+    @Test("snapshots of all state machines hold the largest values", .needsOptimizer)
     func snapshots() throws {
         var rules = MachineRules()
         rules.limits.chatMembersMaximum = LargestSamples.members.count

@@ -548,13 +548,13 @@ enum LargestSamples {
         case .connectedUsers: largest(connectedUsers.map { $0.encoded() })
         // The most that `replication.snapshotPartBytes` can be set to.
         case .snapshot:
-            SnapshotPart(
+            SnapshotPiece(
                 position: SnapshotPosition(index: LogIndex(.max), term: Term(.max)), offset: 0,
-                totalBytes: SnapshotPart.totalBytesMaximum, checksum: .max,
+                totalBytes: SnapshotPiece.totalBytesMaximum, checksum: .max,
                 bytes: bytes(1 << 20)
             ).encoded()
         case .snapshotResult:
-            SnapshotPartResult(
+            SnapshotPieceResult(
                 position: SnapshotPosition(index: LogIndex(.max), term: Term(.max)),
                 nextOffset: .max, outcome: .goOn
             ).encoded()
@@ -567,7 +567,7 @@ enum LargestSamples {
         case .noSpace: Bytes()
         // Each partition can have a successor.
         case .streamEnd: bytes(128 + 8 * Int(Limits.partitionsCount))
-        case .history: bytes(128 + HistoryMessage.partBytesMaximum)
+        case .history: bytes(128 + HistoryMessage.pieceBytesMaximum)
         case .silentSessions: bytes(12 + 20 * 100_000)
         case .proposalFailed: bytes(9)
         // No process has more than a million descriptors.

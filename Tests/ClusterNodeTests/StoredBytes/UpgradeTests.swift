@@ -67,7 +67,9 @@ struct UpgradeTests {
         #expect(try cluster.call(route, #"{"title":"Rooks"}"#, by: anna, at: 0).status == 503)
     }
 
-    @Test("old and new programs serve one cluster; once all are new, all replicas switch together")
+    @Test(
+        "old and new programs serve one cluster; once all are new, all replicas switch together",
+        .needsOptimizer)
     func oneAfterTheOther() throws {
         var cluster = try Self.olderCluster()
         let anna = try cluster.register("anna")

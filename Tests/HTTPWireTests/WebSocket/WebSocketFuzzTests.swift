@@ -1,11 +1,13 @@
 import Base
 import HTTPWire
+import TestSupport
 import Testing
 
 @Suite("Damaged WebSocket streams")
 struct WebSocketFuzzTests {
     @Test(
         "damaged streams never stop the decoder, and decode the same however they are split",
+        .needsOptimizer,
         arguments: [(WebSocketDecoder.Role.server, 0xA1B2_C3D4 as UInt32?), (.client, nil)])
     func flipped(role: WebSocketDecoder.Role, mask: UInt32?) {
         var random = SeededRandom(seed: 1_007)

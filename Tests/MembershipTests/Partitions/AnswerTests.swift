@@ -3,6 +3,7 @@ import ChatTypes
 import CrossGroup
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 @Suite("The answer to a call across groups")
@@ -43,7 +44,7 @@ struct AnswerTests {
         }
     }
 
-    @Test("comes when all that it changes is in force", arguments: partitionSeeds)
+    @Test("comes when all that it changes is in force", .needsOptimizer, arguments: partitionSeeds)
     func first(seed: UInt64) throws { try check(seed: seed, isRepeat: false) }
 
     @Test("to a repeated registration comes when the token's last owner has lost it")
@@ -81,7 +82,9 @@ struct AnswerTests {
         #expect(crowd.cluster.effects.contains(.audienceChanged(of: other, [first])))
     }
 
-    @Test("waits for the same if it repeats a call that was given up", arguments: partitionSeeds)
+    @Test(
+        "waits for the same if it repeats a call that was given up", .needsOptimizer,
+        arguments: partitionSeeds)
     func repeated(seed: UInt64) throws { try check(seed: seed, isRepeat: true) }
 }
 

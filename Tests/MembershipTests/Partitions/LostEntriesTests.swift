@@ -3,6 +3,7 @@ import ChatTypes
 import CrossGroup
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 @Suite("A membership group that loses entries")
@@ -34,7 +35,9 @@ struct LostEntriesTests {
         return count
     }
 
-    @Test("agrees with the others again when they have restated", arguments: partitionSeeds)
+    @Test(
+        "agrees with the others again when they have restated", .needsOptimizer,
+        arguments: partitionSeeds)
     func restated(seed: UInt64) throws {
         var crowd = try Crowd(seed: seed)
         crowd.groupsMaximum = 3
@@ -53,7 +56,7 @@ struct LostEntriesTests {
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
     }
 
-    @Test("learns of more chats than one batch or one command carries")
+    @Test("learns of more chats than one batch or one command carries", .needsOptimizer)
     func many() throws {
         var cluster = SplitRegistry()
         let users = try cluster.register(0..<100)

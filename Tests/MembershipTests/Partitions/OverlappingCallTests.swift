@@ -2,11 +2,12 @@ import Base
 import ChatTypes
 import CrossGroup
 import MembershipWire
+import TestSupport
 import Testing
 
 @Suite("Calls that overlap in several groups")
 struct OverlappingCallTests {
-    @Test("of all kinds leave the invariants intact", arguments: partitionSeeds)
+    @Test("of all kinds leave the invariants intact", .needsOptimizer, arguments: partitionSeeds)
     func allKinds(seed: UInt64) throws {
         var crowd = try Crowd(seed: seed)
         for _ in 0..<3 {

@@ -1,6 +1,7 @@
 import Base
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 /// The bytes are those of a real history, damaged or sent to the wrong group.
@@ -43,7 +44,9 @@ struct PartitionBytesTests {
         }
     }
 
-    @Test("are restored or refused, and a restored group continues", arguments: partitionSeeds)
+    @Test(
+        "are restored or refused, and a restored group continues", .needsOptimizer,
+        arguments: partitionSeeds)
     func snapshots(seed: UInt64) throws {
         var crowd = try crowd(seed: seed)
         let registries = crowd.cluster.groups.map(\.registry)

@@ -1,4 +1,5 @@
 import Raft
+import TestSupport
 import Testing
 import Base
 
@@ -36,6 +37,7 @@ import Base
 
     @Test(
         "the group works with any links between leader and followers cut, one way or both",
+        .needsOptimizer,
         arguments: 0..<16)
     func asymmetricPartitions(pattern: Int) {
         for seed in 1...5 {

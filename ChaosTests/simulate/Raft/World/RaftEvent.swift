@@ -36,7 +36,7 @@ struct RaftEnvelope: Sendable {
     let message: RaftMessage
 }
 
-/// A part of a snapshot in flight, or the response to one.
+/// A piece of a snapshot in flight, or the response to one.
 struct SnapshotMessage: Sendable {
     enum Kind: Sendable {
         /// Part number `part` of `parts`. The last one carries the state.

@@ -3,32 +3,32 @@ import Raft
 import Replication
 
 /// A piece of a snapshot, on its way from a leader to the replica on this node.
-struct ArrivedPart: Sendable {
+struct ArrivedPiece: Sendable {
     let group: ReplicaGroupID
     let snapshotBytes: Int
     let event: ReplicaEvent
 
-    init(_ envelope: ReplicaEnvelope<SnapshotPart>, of group: ReplicaGroupID, from node: NodeID) {
+    init(_ envelope: ReplicaEnvelope<SnapshotPiece>, of group: ReplicaGroupID, from node: NodeID) {
         self.group = group
         snapshotBytes = Int(clamping: envelope.content.totalBytes)
         let sender = RaftMember(node: node, replica: envelope.from)
-        event = .receivedPart(envelope.content, from: sender, to: envelope.to)
+        event = .receivedPiece(envelope.content, from: sender, to: envelope.to)
     }
 }
 
 extension NodeStorage {
     /// Whether the disk has room for the piece's snapshot. If not, the newest piece of each group
     /// waits for room. Its leader sends no other until `snapshotAnswerTimeout` has passed.
-    mutating func admit(_ part: ArrivedPart) -> Bool {
-        waitingParts.removeAll { $0.group == part.group }
-        guard !hasRoom(for: part.snapshotBytes) else { return true }
-        waitingParts.append(part)
+    mutating func admit(_ piece: ArrivedPiece) -> Bool {
+        waitingPieces.removeAll { $0.group == piece.group }
+        guard !hasRoom(for: piece.snapshotBytes) else { return true }
+        waitingPieces.append(piece)
         return false
     }
 
-    mutating func takePartsThatFit() -> [ArrivedPart] {
-        guard !waitingParts.isEmpty else { return [] }
-        let parts = waitingParts
-        return parts.filter { admit($0) }
+    mutating func takePiecesThatFit() -> [ArrivedPiece] {
+        guard !waitingPieces.isEmpty else { return [] }
+        let pieces = waitingPieces
+        return pieces.filter { admit($0) }
     }
 }

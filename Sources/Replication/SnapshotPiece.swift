@@ -5,14 +5,14 @@ public import Base
 ///
 /// Position, length and checksum together name the snapshot: pieces of the same one fit together,
 /// whichever replica sends them.
-public struct SnapshotPart: Hashable, Sendable, ByteCodable {
+public struct SnapshotPiece: Hashable, Sendable, ByteCodable {
     public var position: SnapshotPosition
     public var offset: UInt64
     public var totalBytes: UInt64
     /// CRC32C over the whole snapshot.
     public var checksum: UInt32
     /// CRC32C over `bytes`.
-    public var partChecksum: UInt32
+    public var pieceChecksum: UInt32
     public var bytes: Bytes
 
     public init(
@@ -23,12 +23,12 @@ public struct SnapshotPart: Hashable, Sendable, ByteCodable {
         self.offset = offset
         self.totalBytes = totalBytes
         self.checksum = checksum
-        partChecksum = CRC32C.checksum(of: bytes)
+        pieceChecksum = CRC32C.checksum(of: bytes)
         self.bytes = bytes
     }
 
     /// Whether the bytes are those that were sent. A piece that is not is asked for again.
-    public var isIntact: Bool { CRC32C.checksum(of: bytes) == partChecksum }
+    public var isIntact: Bool { CRC32C.checksum(of: bytes) == pieceChecksum }
 
     /// More than any memory holds. A piece of a larger snapshot makes no sense.
     public static let totalBytesMaximum: UInt64 = 1 << 44
@@ -39,7 +39,7 @@ public struct SnapshotPart: Hashable, Sendable, ByteCodable {
         writer.write(offset)
         writer.write(totalBytes)
         writer.write(checksum)
-        writer.write(partChecksum)
+        writer.write(pieceChecksum)
         writer.writeCounted(bytes)
     }
 
@@ -49,18 +49,18 @@ public struct SnapshotPart: Hashable, Sendable, ByteCodable {
         offset = try reader.read()
         totalBytes = try reader.read()
         checksum = try reader.read()
-        partChecksum = try reader.read()
+        pieceChecksum = try reader.read()
         self.bytes = try reader.readCounted()
         guard totalBytes <= Self.totalBytesMaximum, offset <= totalBytes,
             UInt64(self.bytes.count) <= totalBytes - offset
         else {
-            throw .invalid(what: "part at \(offset) of \(totalBytes)", offset: 16)
+            throw .invalid(what: "piece at \(offset) of \(totalBytes)", offset: 16)
         }
     }
 }
 
 /// What a follower says of a piece.
-public struct SnapshotPartResult: Hashable, Sendable, ByteCodable {
+public struct SnapshotPieceResult: Hashable, Sendable, ByteCodable {
     public enum Outcome: UInt8, Hashable, Sendable {
         /// Everything before `nextOffset` is here: send what follows.
         case goOn = 0

@@ -1,0 +1,47 @@
+import Base
+import Controller
+import Coordination
+import Placement
+import Settings
+
+// Rules that hold between two turns:
+//
+// - The groups are in order, because they are found by binary search. No node is listed twice.
+// - The nodes include all of the roster that are not gone, and none that is.
+// - Each map routes to groups of its own kind.
+// - Once the map is published, each assigned group has a plan with the assigned voters.
+// - Reading the whole tree again changes nothing, so no `TableScope` was too narrow.
+extension ClusterTables {
+    /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
+    ///
+    /// - Parameter tree: this node's replica, if it has one.
+    func checkInvariants(against tree: CoordinationMachine?) {
+        invariant(groups.map(\.id).isAscending, "the groups are \(groups.map(\.id))")
+        let listed = nodes.map(\.id)
+        invariant(listed.sorted().isAscending, "the nodes are \(listed)")
+        for (node, record) in roster {
+            invariant(
+                listed.contains(node) == (record.state != .gone),
+                "\(node) is \(record.state), and the nodes are \(listed)")
+        }
+        invariant(
+            partitions.messageGroups.allSatisfy(GroupNumbers.storesMessages),
+            "chats are routed to \(partitions.messageGroups)")
+        invariant(
+            accounts.membershipGroups.allSatisfy(GroupNumbers.storesAccounts),
+            "accounts are routed to \(accounts.membershipGroups)")
+        for (group, assignment) in assignments where publishedPartitions != nil {
+            invariant(plan(of: group)?.voters == assignment.voters, "\(group) has another plan")
+        }
+        if let tree, areComplete { checkIsCurrent(with: tree) }
+    }
+
+    private func checkIsCurrent(with tree: CoordinationMachine) {
+        var again = self
+        let changes = again.read(tree)
+        invariant(changes.isEmpty, "the tables have missed \(changes)")
+        invariant(
+            again.assignments == assignments && again.voters == voters
+                && again.recoveries == recoveries, "the tables have missed a change of a group")
+    }
+}

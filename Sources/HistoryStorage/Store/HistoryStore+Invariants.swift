@@ -1,0 +1,26 @@
+import Base
+
+// Rules that hold between two events:
+//
+// - Each job that the store or a group waits for exists, and `nextDeadline` misses no timer.
+//   Otherwise seals, merges or repairs would stop for good.
+// - A group without a replica here writes and fetches nothing.
+// - `RunSet` and `PartSet` have the rules for the files of a group.
+extension HistoryStore {
+    /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
+    public func checkInvariants() {
+        var awaited = [merging, indexing, supplying, scrub?.job]
+        for (id, group) in groups {
+            let own = [group.sealing, group.fetching, group.partFetching, group.searching]
+            invariant(group.isOpen || own.allSatisfy { $0 == nil }, "the closed \(id) has a job")
+            awaited += own
+            group.runs.checkInvariants(of: id)
+            group.parts.checkInvariants()
+        }
+        for case let job? in awaited { invariant(jobs[job] != nil, "\(job) has ended unnoticed") }
+        for (job, timer) in timers {
+            invariant(jobs[job] != nil, "\(job) has ended and has a timer")
+            invariant(nextDeadline.map { $0 <= timer.at } == true, "nothing wakes \(job)")
+        }
+    }
+}

@@ -1,0 +1,114 @@
+internal import Base
+internal import ChatTypes
+internal import MembershipWire
+
+// Rules that hold between two commands:
+//
+// - Each account is found by its id and its name, each chat by its id, and a direct chat by its
+//   pair of users. From format 3 on, each push token leads to the one device that has it.
+// - A group chat with members has one owner, and a direct chat has two members.
+// - No member is banned, and no admin or owner is silenced.
+// - The list and the count of pending changes agree with the outboxes of the chats.
+// - Waiting notes are in the order of their numbers.
+// - A group with all partitions has no pointers and no notes. There, a user's chat list has exactly
+//   the chats in which the user is a member, and both users of a pair see the same relation.
+extension MembershipMachine {
+    /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
+    public func checkInvariants() {
+        invariant(consequences.isEmpty, "a command has left consequences behind")
+        for place in 0..<users.count { checkAccount(at: place) }
+        for place in 0..<chats.count { checkChat(at: place) }
+        checkOutbox()
+        checkNotes()
+        if !isDivided { checkUndividedState() }
+    }
+
+    private func checkAccount(at place: Int) {
+        let (id, account) = (user(at: place), users[place])
+        invariant(index(of: id) == place && holds(id), "\(id) is not found by its id")
+        if let name = AccountName(account.name) {
+            invariant(index(named: name) == place, "\(id) is not found by its name")
+        }
+        invariant(account.chats.isAscending, "the chat list of \(id) is not in order")
+        invariant(account.friends.blocked.isAscending, "the blocks of \(id) are not in order")
+        let devices = account.devices.all
+        invariant(
+            devices.count <= MembershipBounds.devicesMaximum, "\(id) has \(devices.count) devices")
+        invariant(devices.map(\.id).sorted().isAscending, "\(id) has a device twice")
+        for (number, device) in devices.enumerated() {
+            invariant(device.id.rawValue <= devicesCreated, "\(device.id) was never created")
+            guard restores.isUpgraded, let identity = device.push?.identity else { continue }
+            let found = owner(of: identity)
+            invariant(
+                found?.index == place && found?.place == number,
+                "the push token of \(device.id) does not lead to that device")
+        }
+    }
+
+    private func checkChat(at place: Int) {
+        let record = chats[place]
+        let (id, members) = (record.chat, record.members)
+        invariant(index(of: id) == place && holds(id), "\(id) is not found by its id")
+        invariant(members.map(\.user).isAscending, "the members of \(id) are not in order")
+        if record.kind == .direct {
+            invariant(members.count == 2, "the direct chat \(id) has \(members.count) members")
+            invariant(index(of: DirectPair(record)) == place, "\(id) is not found by its pair")
+        } else {
+            let ownersCount = members.count { $0.role == .owner }
+            invariant(ownersCount == min(1, members.count), "\(id) has \(ownersCount) owners")
+        }
+        let extras = record.extras
+        for member in members {
+            invariant(
+                0 < member.joinVersion && member.joinVersion <= member.roleVersion
+                    && member.roleVersion <= record.version,
+                "\(member) in version \(record.version) of \(id)")
+            invariant(extras.bans[member.user] == nil, "\(member.user) is banned from \(id)")
+            invariant(
+                member.role == .member || extras.silences[member.user] == nil,
+                "\(member.user) is silenced in \(id) as \(member.role)")
+        }
+    }
+
+    private func checkOutbox() {
+        let pending = (0..<chats.count).filter { !chats[$0].pending.isEmpty }
+        let ids = pending.map { chats[$0].chat }
+        invariant(chatsInOutbox == ids, "the outbox lists \(chatsInOutbox) instead of \(ids)")
+        let count = pending.reduce(0) { $0 + chats[$1].pending.count }
+        invariant(outboxCount == count, "the outbox counts \(outboxCount) of \(count) changes")
+    }
+
+    private func checkNotes() {
+        let count = notes.queues.values.reduce(0) { $0 + $1.count }
+        invariant(notes.count == count, "the queue counts \(notes.count) of \(count) notes")
+        for (receiver, queue) in notes.queues {
+            let numbers = queue.map(\.number)
+            invariant(
+                numbers.isAscending && numbers.last.map { $0 <= notes.lastNumber } == true,
+                "notes \(numbers) wait for \(receiver), and the last one was \(notes.lastNumber)")
+        }
+    }
+
+    /// Other groups learn these things by notes, so their copies may be behind.
+    private func checkUndividedState() {
+        invariant(pointers.rows.isEmpty && notes.count == 0, "an undivided group has notes")
+        var lists = [[ChatID]](repeating: [], count: users.count)
+        for place in 0..<chats.count {
+            for member in chats[place].members {
+                guard let index = index(of: member.user) else {
+                    unreachable("\(member.user) in \(chats[place].chat) has no account")
+                }
+                lists[index].append(chats[place].chat)
+            }
+        }
+        for (place, list) in lists.enumerated() {
+            let id = user(at: place)
+            invariant(
+                users[place].chats == list, "\(id) lists \(users[place].chats) and is in \(list)")
+            for (other, relation) in users[place].friends.relations {
+                let seen = index(of: other).flatMap { users[$0].friends.relations[id] }
+                invariant(seen == relation.mirrored, "\(id) and \(other) disagree on \(relation)")
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+internal import Base
+internal import MessageWire
+
+// Rules that hold between two commands:
+//
+// - For each member, joined <= read <= delivered <= head. Own messages and mentions lie after
+//   `read`, and the number of unread messages is not negative.
+// - The readers of a chat are its members, and no former member is among them.
+// - The chat lists of users have exactly the chats in which they are members.
+// - The totals of the group equal what its chats add up to.
+// - The sizes and indexes of attachments agree with their records.
+extension MessageMachine {
+    /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
+    public func checkInvariants() {
+        var counted = Totals()
+        var membersCount = 0
+        for chat in chats.allIDs {
+            guard let state = chats.withChat(chat, { state, _ in state }) else {
+                unreachable("\(chat) is listed but not found")
+            }
+            state.checkInvariants(appliedThrough: applied.index)
+            for user in state.readers {
+                invariant(userChats[user].contains(chat), "\(user) does not list \(chat)")
+            }
+            membersCount += state.members.count
+            counted.add(state, isOpen: chats.isOpen(chat))
+        }
+        invariant(
+            userChats.count == membersCount,
+            "users list \(userChats.count) chats, and chats have \(membersCount) members")
+        invariant(totals == counted, "\(group) counts \(totals) and has \(counted)")
+        attachments.checkInvariants()
+        uses.checkInvariants()
+    }
+}
+
+extension ChatState {
+    fileprivate func checkInvariants(appliedThrough applied: LogIndex) {
+        invariant(readers == members.map(\.user), "the readers of \(chat) are not its members")
+        invariant(readers.isAscending, "the members of \(chat) are not in order")
+        invariant(
+            formerMembers.allSatisfy { memberIndex(of: $0) == nil },
+            "a member of \(chat) counts as a former one")
+        invariant(entries.ord <= head.rawValue, "\(chat) has more messages than entries")
+        invariant(changedAt <= applied, "\(chat) has changed at \(changedAt), after \(applied)")
+        invariant(pins.isAscending && pins.last ?? .zero <= head, "\(chat) has the pins \(pins)")
+        invariant(
+            changes.count <= membersVersion && changes.last.map { $0 <= head } == true,
+            "version \(membersVersion) of \(chat) has the changes \(changes)")
+        for member in members { check(member) }
+    }
+
+    private func check(_ member: MemberState) {
+        invariant(
+            .zero < member.joined && member.joined <= member.read
+                && member.read <= member.delivered && member.delivered <= head,
+            "\(chat) ends at \(head) and has \(member)")
+        for list in [member.own.map(\.seq), member.mentions] {
+            invariant(
+                ([member.read] + list + [head.next]).isAscending,
+                "\(chat) ends at \(head) and has \(member)")
+        }
+        invariant(
+            member.readOrd + UInt64(member.own.count) <= entries.ord,
+            "\(chat) has \(entries.ord) messages and \(member)")
+    }
+}
