@@ -132,8 +132,9 @@ public struct RaftRun: Sendable {
             seed: seed, violations: violations, traceHash: world.transcript.hash,
             simulated: world.now, eventsCount: events, writesCount: world.clients.writesCount,
             readsCount: world.clients.readsCount, faultsCount: nemesis.count,
-            electionsCount: world.invariants.electionsCount, changesCount: world.changesCount,
-            leaseReadsCount: world.leaseReadsCount, tail: world.transcript.tail)
+            electionsCount: world.invariants.elections.electionsCount,
+            changesCount: world.changesCount, leaseReadsCount: world.leaseReadsCount,
+            tail: world.transcript.tail)
     }
 }
 

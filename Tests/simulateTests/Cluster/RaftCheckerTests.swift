@@ -79,6 +79,13 @@ struct RaftCheckerTests {
         #expect(Set(Self.violatedRules(seen)) == ["LogsMatch"])
     }
 
+    @Test("two different entries of one index and term, after one of another term")
+    func laterEntriesDiffer() {
+        let seen = [(0, Replica(terms: [1])), (1, Replica(terms: [2]))]
+        #expect(Self.violatedRules(seen + [(2, Replica(terms: [2]))]).isEmpty)
+        #expect(Self.violatedRules(seen + [(2, Replica(terms: [2], salt: "!"))]) == ["LogsMatch"])
+    }
+
     @Test("two replicas that commit different entries at one index")
     func committedDiffers() {
         let seen = [

@@ -1,5 +1,6 @@
 import Base
 import FaultTesting
+import Raft
 
 /// At most one leader per group and term (Raft Fig. 3).
 struct ElectionSafety: Sendable {
@@ -9,22 +10,21 @@ struct ElectionSafety: Sendable {
     }
 
     /// Only for lookups.
-    private var leaders: [LeaderTerm: Int] = [:]
+    private var leaders: [LeaderTerm: RaftMember] = [:]
     private(set) var electionsCount = 0
 
     mutating func note(
-        leader node: Int, of group: ReplicaGroupID, in term: Term,
+        leader: RaftMember, of group: ReplicaGroupID, in term: Term,
         into violations: inout [Violation]
     ) {
         let leaderTerm = LeaderTerm(group: group, term: term)
         guard let other = leaders[leaderTerm] else {
             electionsCount += 1
-            leaders[leaderTerm] = node
+            leaders[leaderTerm] = leader
             return
         }
-        guard other != node else { return }
+        guard other != leader else { return }
         violations.append(
-            Violation(
-                "ElectionSafety", "n\(other + 1) and n\(node + 1) both led \(group) in \(term)"))
+            Violation("ElectionSafety", "\(other) and \(leader) both led \(group) in \(term)"))
     }
 }

@@ -10,8 +10,8 @@ public struct RaftChecker: Sendable {
     private var committed = SortedMap<ReplicaGroupID, CommittedLog>()
     private(set) var elections = ElectionSafety()
     var electionRate: ElectionsAreRare = ElectionsAreRare()
-    private var logs = LogsMatch()
-    private var states = StateMachineSafety()
+    private var logs = SortedMap<ReplicaGroupID, LogsMatch>()
+    private var states = SortedMap<ReplicaGroupID, StateMachineSafety>()
     var votes = VotesOnce()
 
     public init(nodes: Int) {
@@ -74,7 +74,7 @@ public struct RaftChecker: Sendable {
         trails[node][group] = nil
         defer { trails[node][group] = trail }
         checkOrder(replica, trail, on: node, into: &violations)
-        let firstNew = trail.follow(replica) { logs.prefix(group, $0, $1) }
+        let firstNew = trail.follow(replica) { prefix(group, $0, $1) }
         if let firstNew {
             checkAppendOnly(firstNew, replica, trail, on: node, into: &violations)
             noteEntries(from: firstNew, trail, group, on: node, into: &violations)
@@ -88,7 +88,8 @@ public struct RaftChecker: Sendable {
     ) {
         var index = first
         while let mark = trail.mark(at: index) {
-            logs.note(mark, at: index, of: group, on: node, into: &violations)
+            logs[group, default: LogsMatch(group: group)]
+                .note(prefix: mark.prefix, at: index, mark.term, on: node, into: &violations)
             index = index.next
         }
     }
@@ -103,7 +104,8 @@ public struct RaftChecker: Sendable {
         trail.role = replica.role
         trail.term = replica.term
         if isNewLeaderTerm {
-            elections.note(leader: node, of: group, in: replica.term, into: &violations)
+            let leader = RaftMember(node: NodeID(UInt16(node + 1)), replica: replica.replicaID)
+            elections.note(leader: leader, of: group, in: replica.term, into: &violations)
             committed[group]?.check(leader: node, trail, into: &violations)
         }
         var isFirst = false
@@ -176,7 +178,8 @@ public struct RaftChecker: Sendable {
         digest: UInt64, of group: ReplicaGroupID, at applied: LogIndex, on node: Int,
         into violations: inout [Violation]
     ) {
-        states.note(digest: digest, of: group, at: applied, on: node, into: &violations)
+        states[group, default: StateMachineSafety(group: group)]
+            .note(digest: digest, at: applied, on: node, into: &violations)
     }
 
     /// The committed entries of a group.
@@ -184,6 +187,6 @@ public struct RaftChecker: Sendable {
 
     /// Hash of the log up to an entry, from any replica that had it.
     func prefix(_ group: ReplicaGroupID, _ index: LogIndex, _ term: Term) -> UInt64? {
-        logs.prefix(group, index, term)
+        logs[group]?.prefix(index, term)
     }
 }

@@ -70,10 +70,10 @@ struct ReplicaTrail: Sendable {
     }
 
     private mutating func append(_ entry: LogEntry) {
-        let hash = Self.hash(of: entry)
+        let hash = LogsMatch.hash(of: entry)
         let before = marks.last?.prefix ?? basePrefix
         marks.append(
-            EntryMark(term: entry.term, hash: hash, prefix: Self.roll(before, hash)))
+            EntryMark(term: entry.term, hash: hash, prefix: LogsMatch.roll(before, hash)))
     }
 
     private mutating func rebase(
@@ -93,19 +93,6 @@ struct ReplicaTrail: Sendable {
         guard let mark = mark(at: index), replica.term(at: index) == mark.term else { return false }
         guard index >= replica.firstIndex else { return true }
         let entries = replica.entries(from: index, through: index)
-        return entries.first.map { Self.hash(of: $0) } == mark.hash
-    }
-
-    static func hash(of entry: LogEntry) -> UInt64 {
-        XXH64.hash(
-            entry.payload,
-            seed: entry.index.rawValue &* 0x9E37_79B9_7F4A_7C15
-                ^ entry.term.rawValue << 8 ^ UInt64(entry.kind.rawValue))
-    }
-
-    static func roll(_ prefix: UInt64, _ hash: UInt64) -> UInt64 {
-        var mixed = (prefix ^ hash) &* 0x9FB2_1C65_1E98_DF25
-        mixed ^= mixed >> 32
-        return mixed &* 0xD6E8_FEB8_6659_FD93 &+ prefix
+        return entries.first.map { LogsMatch.hash(of: $0) } == mark.hash
     }
 }

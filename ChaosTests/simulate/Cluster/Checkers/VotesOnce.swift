@@ -3,36 +3,33 @@ import FaultTesting
 public import Raft
 
 /// A voter grants its vote to one candidate per term, even if its process restarts (Raft §5.2).
-///
-/// Reads the nodes' messages, which also show votes that a restarted process has forgotten.
 public struct VotesOnce: Sendable {
     private struct Vote: Hashable {
         let group: ReplicaGroupID
         let term: Term
-        let voter: Int
         /// A node that has lost its disk is a new voter.
-        let replicaID: ReplicaID
+        let voter: RaftMember
     }
 
     /// Only for lookups.
-    private var candidates: [Vote: Int] = [:]
+    private var candidates: [Vote: RaftMember] = [:]
 
     public init() {}
 
+    /// Reads a message between two nodes. Messages also show votes that a restarted process has
+    /// forgotten. Only the node of the candidate counts here, as in Raft's stored vote.
     public mutating func note(
-        _ message: RaftMessage, group: ReplicaGroupID, from voter: Int,
-        _ replicaID: ReplicaID = .none, to candidate: Int, into violations: inout [Violation]
+        _ message: RaftMessage, group: ReplicaGroupID, from sender: Int,
+        _ replicaID: ReplicaID = .none, to receiver: Int, into violations: inout [Violation]
     ) {
+        let voter = RaftMember(node: NodeID(UInt16(sender + 1)), replica: replicaID)
         switch message {
         // A candidate has voted for itself.
         case .voteRequest(let request):
-            note(
-                Vote(group: group, term: request.term, voter: voter, replicaID: replicaID), voter,
-                &violations
-            )
+            noteVote(of: voter, for: voter, in: request.term, of: group, into: &violations)
         case .voteResponse(let response) where response.isGranted:
-            let vote = Vote(group: group, term: response.term, voter: voter, replicaID: replicaID)
-            note(vote, candidate, &violations)
+            let candidate = RaftMember(node: NodeID(UInt16(receiver + 1)), replica: .none)
+            noteVote(of: voter, for: candidate, in: response.term, of: group, into: &violations)
         case .voteResponse, .preVoteRequest, .preVoteResponse, .append, .appendResponse,
             .heartbeat, .heartbeatResponse, .timeoutNow, .announcement, .removalNotice,
             .bootstrapProbe, .bootstrapProbeResponse:
@@ -40,9 +37,11 @@ public struct VotesOnce: Sendable {
         }
     }
 
-    private mutating func note(
-        _ vote: Vote, _ candidate: Int, _ violations: inout [Violation]
+    mutating func noteVote(
+        of voter: RaftMember, for candidate: RaftMember, in term: Term, of group: ReplicaGroupID,
+        into violations: inout [Violation]
     ) {
+        let vote = Vote(group: group, term: term, voter: voter)
         guard let other = candidates[vote] else {
             candidates[vote] = candidate
             return
@@ -51,7 +50,11 @@ public struct VotesOnce: Sendable {
         violations.append(
             Violation(
                 "VotesOnce",
-                "n\(vote.voter + 1) voted for n\(other + 1) and for n\(candidate + 1) in"
-                    + " \(vote.term) of \(vote.group)"))
+                "\(voter) voted for \(other) and for \(candidate) in \(term) of \(group)"))
+    }
+
+    /// The candidate that got this vote; nil if the voter has sent none in the term.
+    func candidate(of voter: RaftMember, in term: Term, of group: ReplicaGroupID) -> RaftMember? {
+        candidates[Vote(group: group, term: term, voter: voter)]
     }
 }

@@ -6,7 +6,8 @@ import Base
 /// step changed something.
 ///
 /// It learns each log from the entries that the replica asks to be written, as a cumulative hash.
-/// So two logs can be compared at one index by one number.
+/// So two logs can be compared at one index by one number. The rules that it shares with cluster
+/// runs are `ElectionSafety`, `LogsMatch`, `StateMachineSafety` and `VotesOnce`.
 struct RaftInvariants: Sendable {
     /// What the checker stores of one entry.
     struct Mark: Sendable {
@@ -50,49 +51,28 @@ struct RaftInvariants: Sendable {
         let seenIn: Term
     }
 
-    private struct Position: Hashable {
-        let index: LogIndex
-        let term: Term
-    }
-
+    private let group: ReplicaGroupID
     var states: [ReplicaState]
     /// By index, from 1 on: the entry that was first committed there.
     private(set) var committed: [Committed] = []
-    /// By index, from 1 on: the entry that any replica first had there.
-    private var firstMarks: [Mark] = []
-    /// Other entries, which are rare. For lookup only.
-    private var otherMarks: [Position: UInt64] = [:]
-    /// By index: the digest of the state machine that applied it first.
-    private var digests: [UInt64] = []
-    /// By term: the id of the replica that led it; 0 for none.
-    private var leaders: [Int32] = []
-    /// By replica and term: the replica that got its vote.
-    private var votes: [[Int32]] = []
+    private(set) var elections = ElectionSafety()
+    private var logs: LogsMatch
+    var stateMachines: StateMachineSafety
+    var votes = VotesOnce()
     /// The newest configuration that any replica reported as committed, and its index.
     private(set) var committedConfiguration = RaftConfiguration.empty
     private var committedConfigurationIndex = LogIndex.zero
-    private(set) var electionsCount = 0
 
-    init(hosts: Int) {
+    init(group: ReplicaGroupID, hosts: Int) {
+        self.group = group
+        logs = LogsMatch(group: group)
+        stateMachines = StateMachineSafety(group: group)
         states = Array(repeating: ReplicaState(), count: hosts)
     }
 
     var lastCommitted: LogIndex { LogIndex(UInt64(committed.count)) }
 
     // MARK: Logs
-
-    static func hash(of entry: LogEntry) -> UInt64 {
-        XXH64.hash(
-            entry.payload,
-            seed: entry.index.rawValue &* 0x9E37_79B9_7F4A_7C15
-                ^ entry.term.rawValue << 8 ^ UInt64(entry.kind.rawValue))
-    }
-
-    private static func roll(_ prefix: UInt64, _ hash: UInt64) -> UInt64 {
-        var mixed = (prefix ^ hash) &* 0x9FB2_1C65_1E98_DF25
-        mixed ^= mixed >> 32
-        return mixed &* 0xD6E8_FEB8_6659_FD93 &+ prefix
-    }
 
     /// The leader's term and commit index when it asked for a write.
     struct LeaderTerm: Sendable {
@@ -149,34 +129,9 @@ struct RaftInvariants: Sendable {
         _ entry: LogEntry, _ host: Int, into violations: inout [Violation]
     ) {
         let before = states[host].marks.last?.prefix ?? states[host].basePrefix
-        let mark = Mark(term: entry.term, prefix: Self.roll(before, Self.hash(of: entry)))
-        states[host].marks.append(mark)
-        guard let known = prefix(at: entry.index, term: entry.term) else {
-            remember(mark, at: entry.index)
-            return
-        }
-        guard known != mark.prefix else { return }
-        violations.append(
-            Violation(
-                "LogsMatch",
-                "the log of n\(host + 1) differs from another one"
-                    + " up to \(entry.index)@\(entry.term)"))
-    }
-
-    private mutating func remember(_ mark: Mark, at index: LogIndex) {
-        if index.rawValue == UInt64(firstMarks.count) + 1 {
-            firstMarks.append(mark)
-        } else {
-            otherMarks[Position(index: index, term: mark.term)] = mark.prefix
-        }
-    }
-
-    /// The hash of the log up to an index, from any replica that had it.
-    private func prefix(at index: LogIndex, term: Term) -> UInt64? {
-        guard index > .zero, index.rawValue <= UInt64(firstMarks.count) else { return nil }
-        let mark = firstMarks[Int(index.rawValue) - 1]
-        if mark.term == term { return mark.prefix }
-        return otherMarks[Position(index: index, term: term)]
+        let prefix = LogsMatch.roll(before, LogsMatch.hash(of: entry))
+        states[host].marks.append(Mark(term: entry.term, prefix: prefix))
+        logs.note(prefix: prefix, at: entry.index, entry.term, on: host, into: &violations)
     }
 
     /// A snapshot replaced the log up to its position. The entries behind it remain if `last` is
@@ -193,7 +148,7 @@ struct RaftInvariants: Sendable {
             states[host].marks = []
         }
         states[host].base = position.index
-        states[host].basePrefix = prefix(at: position.index, term: position.term) ?? 0
+        states[host].basePrefix = logs.prefix(position.index, position.term) ?? 0
     }
 
     /// A new process starts with the durable state of its disk.
@@ -214,7 +169,7 @@ struct RaftInvariants: Sendable {
         states[host].term = durableState.hardState.term
         if let position = durableState.snapshot?.position {
             states[host].base = position.index
-            states[host].basePrefix = prefix(at: position.index, term: position.term) ?? 0
+            states[host].basePrefix = logs.prefix(position.index, position.term) ?? 0
             states[host].commit = position.index
         }
         states[host].configurations = [
@@ -231,44 +186,17 @@ struct RaftInvariants: Sendable {
     /// The disk is empty. The next replica on it need not keep what the previous one sent.
     mutating func forget(_ host: Int) { states[host] = ReplicaState() }
 
-    // MARK: State machines
-
-    /// A replica applied the entry at `index`. All must reach the same state there (Raft Fig. 3).
-    mutating func note(
-        digest: UInt64, at index: LogIndex, of host: Int, into violations: inout [Violation]
-    ) {
-        let offset = Int(index.rawValue) - 1
-        if offset == digests.count {
-            digests.append(digest)
-        } else if offset > digests.count || digests[offset] != digest {
-            violations.append(
-                Violation(
-                    "StateMachineSafety", "n\(host + 1) has another state at \(index)"))
-        }
-    }
-
-    /// True if this is the state at `index`, so that a read may return it.
-    func isKnown(digest: UInt64, at index: LogIndex) -> Bool {
-        if index == .zero { return true }
-        let offset = Int(index.rawValue) - 1
-        return offset < digests.count && digests[offset] == digest
-    }
-
     // MARK: Elections
 
     mutating func noteLeader(
         _ leader: RaftMember, in term: Term, _ configuration: RaftConfiguration,
         into violations: inout [Violation]
     ) {
-        electionsCount += 1
-        let own = Int32(leader.replica.rawValue)
-        let other = Self.note(own, at: term, in: &leaders)
-        if let other, other != own {
-            violations.append(
-                Violation("ElectionSafety", "y\(other) and \(leader) both led in \(term)"))
-        }
+        elections.note(leader: leader, of: group, in: term, into: &violations)
         for voters in [configuration.voters, configuration.outgoing] where !voters.isEmpty {
-            let granted = voters.count { $0 == leader || vote(of: $0, in: term) == own }
+            let granted = voters.count {
+                $0 == leader || votes.candidate(of: $0, in: term, of: group) == leader
+            }
             if granted <= voters.count / 2 {
                 violations.append(
                     Violation(
@@ -276,35 +204,6 @@ struct RaftInvariants: Sendable {
                         "\(leader) leads in \(term) with \(granted) votes of \(configuration)"))
             }
         }
-    }
-
-    private func vote(of voter: RaftMember, in term: Term) -> Int32? {
-        let (row, place) = (Int(voter.replica.rawValue), Int(term.rawValue))
-        guard row < votes.count, place < votes[row].count else { return nil }
-        return votes[row][place]
-    }
-
-    mutating func noteVote(
-        of voter: RaftMember, for candidate: RaftMember, in term: Term,
-        into violations: inout [Violation]
-    ) {
-        let row = Int(voter.replica.rawValue)
-        while votes.count <= row { votes.append([]) }
-        let wanted = Int32(truncatingIfNeeded: candidate.replica.rawValue)
-        let other = Self.note(wanted, at: term, in: &votes[row])
-        guard let other, other != wanted else { return }
-        violations.append(
-            Violation(
-                "VotesOnce", "\(voter) voted for y\(other) and for \(candidate) in \(term)"))
-    }
-
-    /// Returns the previous value.
-    private static func note(_ value: Int32, at term: Term, in list: inout [Int32]) -> Int32? {
-        let place = Int(min(term.rawValue, 1_000_000))
-        while list.count <= place { list.append(0) }
-        let before = list[place]
-        list[place] = value
-        return before == 0 ? nil : before
     }
 
     // MARK: Committing

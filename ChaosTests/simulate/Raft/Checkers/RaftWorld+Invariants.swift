@@ -216,7 +216,8 @@ extension RaftWorld {
                 Violation(
                     "SentIsDurable", "n\(voter + 1) votes in \(term) before its vote is durable"))
         }
-        invariants.noteVote(of: hosts[voter].member, for: candidate, in: term, into: &violations)
+        invariants.votes.noteVote(
+            of: hosts[voter].member, for: candidate, in: term, of: group, into: &violations)
     }
 
     private mutating func reportEarlySend(_ message: RaftMessage, _ host: Int) {

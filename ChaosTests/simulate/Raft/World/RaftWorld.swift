@@ -44,7 +44,7 @@ struct RaftWorld: Sendable {
         self.chance = chance
         links = LinkTable(hosts: layout.hosts, delayMean: layout.delayMean)
         clients = RaftClients(layout: layout, random: chance.stream(.client))
-        invariants = RaftInvariants(hosts: layout.hosts)
+        invariants = RaftInvariants(group: group, hosts: layout.hosts)
         transcript = Transcript(detail: detail)
         networkRandom = chance.stream(.network)
         diskRandom = chance.stream(.disk)
@@ -230,9 +230,9 @@ struct RaftWorld: Sendable {
 
     private mutating func apply(_ entries: [LogEntry], _ host: Int) {
         for entry in entries {
-            hosts[host].machine.apply(entry, hash: RaftInvariants.hash(of: entry))
-            invariants.note(
-                digest: hosts[host].machine.digest, at: entry.index, of: host, into: &violations)
+            hosts[host].machine.apply(entry, hash: LogsMatch.hash(of: entry))
+            invariants.stateMachines.note(
+                digest: hosts[host].machine.digest, at: entry.index, on: host, into: &violations)
             if !hosts[host].pendingWrites.isEmpty { answerWrites(host, entry) }
         }
         hosts[host].entriesSinceSnapshot += entries.count
