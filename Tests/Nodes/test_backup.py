@@ -148,16 +148,27 @@ class Backup(unittest.TestCase):
             # What the outbox has added since has another time, and so another digest.
             self.assertLessEqual({entry["kind"] for entry in entries[equal:]}, {"join", "leave"})
         for chat in self.busy:
-            # A change is applied only if the message group has all versions before it.
-            path = f"/v1/chats/{chat}/members"
-            new.do(anna, "PUT", f"{path}/{ben['user']}")
-            changed = new.do(anna, "DELETE", f"{path}/{ben['user']}")
-            members = new.do(anna, "GET", path)
-            # If the groups compare this chat during a change, a repair takes a version too.
-            self.assertGreaterEqual(members["members_version"], changed["members_version"])
-            self.assertEqual([member["user"] for member in members["members"]], [anna["user"]])
-            self.assertEqual(new.post(anna, chat), changed["seq"] + 1)
+            self.check_change(new, chat, anna, ben)
             self.assertEqual(new.run("clusterctl", "chat", chat).returncode, 0)
+
+    def check_change(self, new, chat, anna, ben):
+        """A change is applied only if the message group has all versions before it.
+
+        After a restore the groups compare their chats, and no node reports the end of that. A chat
+        that changes meanwhile can get a repair, which takes a version but adds no entry. So the
+        changes are repeated until the versions are exact.
+        """
+        path = f"/v1/chats/{chat}/members"
+        for _ in attempts(f"two changes of chat {chat} that take exactly two versions"):
+            joined = new.do(anna, "PUT", f"{path}/{ben['user']}")
+            left = new.do(anna, "DELETE", f"{path}/{ben['user']}")
+            members = new.do(anna, "GET", path)
+            self.assertEqual([member["user"] for member in members["members"]], [anna["user"]])
+            self.assertEqual(new.post(anna, chat), left["seq"] + 1)
+            versions = [answer["members_version"] for answer in (joined, left, members)]
+            self.assertEqual(versions, sorted(versions))
+            if versions[0] + 1 == versions[1] == versions[2]:
+                return
 
     def check_cursors(self, new, anna):
         for cursor in self.cursors:
