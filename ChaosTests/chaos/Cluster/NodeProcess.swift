@@ -1,7 +1,7 @@
 import Base
 import SystemIO
 
-/// A node's process, which can be killed and started again.
+/// A node's process in a suite, which starts and ends it by explicit calls. Plans have `Machine`.
 ///
 /// A class, because it owns a process.
 final class NodeProcess {
@@ -9,7 +9,6 @@ final class NodeProcess {
     private let program: String
     private let configuration: String
     private var child: ChildProcess?
-    private(set) var startsCount = 0
     private var isStopping = false
 
     init(_ files: ClusterFiles.Node, program: String, configuration: String) {
@@ -28,27 +27,18 @@ final class NodeProcess {
         } catch {
             throw ChaosFailure(error)
         }
-        startsCount += 1
         isStopping = false
     }
 
     /// Sends SIGKILL and waits for the end of the process.
     func kill() throws(ChaosFailure) {
-        do throws(SystemCallFailure) {
-            try child?.end()
-        } catch {
-            throw ChaosFailure(error)
-        }
+        try system { () throws(SystemCallFailure) in try child?.end() }
         child = nil
     }
 
     /// Sends SIGTERM. `hasStopped` tells when the process has ended.
     func stop() throws(ChaosFailure) {
-        do throws(SystemCallFailure) {
-            try child?.terminate()
-        } catch {
-            throw ChaosFailure(error)
-        }
+        try system { () throws(SystemCallFailure) in try child?.terminate() }
         isStopping = true
     }
 
@@ -56,12 +46,7 @@ final class NodeProcess {
     ///
     /// - Throws: if its exit status is not 0.
     func hasStopped() throws(ChaosFailure) -> Bool {
-        let status: ChildProcess.ExitStatus?
-        do throws(SystemCallFailure) {
-            status = try child?.exitStatus()
-        } catch {
-            throw ChaosFailure(error)
-        }
+        let status = try system { () throws(SystemCallFailure) in try child?.exitStatus() }
         guard let status else { return child == nil }
         guard status == .exited(code: 0) else {
             throw .nodeEnded(id, how: "\(status) after SIGTERM")

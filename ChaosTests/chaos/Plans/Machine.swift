@@ -24,7 +24,6 @@ final class Machine {
     /// Whether it should run at all. False before it joins, and after it has left.
     var isWanted = true
     private(set) var startedAt = WorldTime.start
-    private(set) var startsCount = 0
     private unowned let run: PlanRun
     private var child: ChildProcess?
     private var request = FaultLog.ProcessEnd.Request.none
@@ -103,7 +102,7 @@ final class Machine {
         } catch {
             throw ChaosFailure(error)
         }
-        (startedAt, startsCount) = (run.now, startsCount + 1)
+        startedAt = run.now
     }
 
     private func reap() throws(ChaosFailure) {
