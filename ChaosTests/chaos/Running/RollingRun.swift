@@ -65,13 +65,7 @@ struct RollingRun {
 
     private mutating func changeLimit() throws(ChaosFailure) {
         let start = SystemClock.instant()
-        let request = NodeRequest(
-            AdminRoutes.changeSetting(Self.limit), to: cluster.nodes[0].files.admins,
-            token: cluster.files.adminToken)
-        for answer in try cluster.turns.ask([request], "change a limit") where answer.status != 200
-        {
-            throw .answered("the limit: \(answer.status) \(answer.body.text ?? "")")
-        }
+        try order(AdminRoutes.changeSetting(Self.limit), "change a limit")
         try finish("changed \(Self.limit.key)", since: start)
     }
 
@@ -88,26 +82,39 @@ struct RollingRun {
         let start = SystemClock.instant()
         try cluster.stop(node, within: Self.stopTimeout)
         cluster.nodes.removeAll { $0.id == node.id }
-        let end = SystemClock.instant() + Self.moveTimeout
-        while try isNamed(node.id) {
-            guard SystemClock.instant() < end else {
-                throw .timedOut("other nodes take over the replicas of \(node.id)")
-            }
-            try cluster.turns.pause(.milliseconds(100))
+        try wait(for: "other nodes take over the votes of \(node.id)") {
+            $0.node != node.id || $0.standing == .learner
         }
+        // Every node of the roster stays a learner of the coordination group.
+        try order(AdminRoutes.changeNode(node.id, NodeChange(.remove)), "remove \(node.id)")
+        try wait(for: "no group names \(node.id)") { $0.node != node.id }
         try cluster.files.configure(cluster.nodes.map(\.id))
         try finish("removed \(node.id)", since: start)
     }
 
-    /// Whether a group still has a replica on the node, as far as the leaders know.
-    private func isNamed(_ node: NodeID) throws(ChaosFailure) -> Bool {
-        guard try cluster.leaders() != nil else { return true }
-        return try cluster.statuses().contains { report in
-            guard let report else { return true }
-            return report.groups.contains { group in
-                group.role == .leader && group.members.contains { $0.node == node }
-            }
+    private func order<Answer>(_ call: AdminCall<Answer>, _ what: String) throws(ChaosFailure) {
+        let request = NodeRequest(
+            call, to: cluster.nodes[0].files.admins, token: cluster.files.adminToken)
+        for answer in try cluster.turns.ask([request], what) where answer.status != 200 {
+            throw .answered("\(what): \(answer.status) \(answer.body.text ?? "")")
         }
+    }
+
+    /// Waits until the condition holds for all replicas of all groups, as far as the leaders know.
+    private func wait(for what: String, _ condition: (GroupMember) -> Bool) throws(ChaosFailure) {
+        let end = SystemClock.instant() + Self.moveTimeout
+        while try replicas()?.allSatisfy(condition) != true {
+            guard SystemClock.instant() < end else { throw .timedOut(what) }
+            try cluster.turns.pause(.milliseconds(100))
+        }
+    }
+
+    /// Nil if a node does not answer, or a group has no leader.
+    private func replicas() throws(ChaosFailure) -> [GroupMember]? {
+        guard try cluster.leaders() != nil else { return nil }
+        let reports = try cluster.statuses().compactMap(\.self)
+        guard reports.count == cluster.nodes.count else { return nil }
+        return reports.flatMap(\.groups).filter { $0.role == .leader }.flatMap(\.members)
     }
 
     private mutating func finish(
