@@ -190,7 +190,8 @@ let modules: [Module] = [
     Module(
         name: "FaultTesting", layer: .node, kind: .test,
         uses: [
-            "Configuration", "ClientCore", "ChatWire", "HTTPWire", "Placement", "ChatTypes", "Base",
+            "Configuration", "ClientCore", "AdminWire", "ChatWire", "HTTPWire", "Placement",
+            "ChatTypes", "Base",
         ]),
     // In this layer so that only programs can use it: it changes with each commit.
     Module(

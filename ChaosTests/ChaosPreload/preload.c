@@ -1,5 +1,5 @@
 // The library that `chaos` preloads into each node. It makes the node's disk slow, full or faulty,
-// moves its wall clock, and keeps what a power cut needs to undo.
+// moves its clocks, and keeps what a power cut needs to undo.
 //
 // It wraps the calls that `SystemIO` makes, and acts only on the files of one data directory. Its
 // own files are in a second directory, the store:
@@ -39,7 +39,9 @@
 #include <unistd.h>
 
 // `DiskRule` has the same numbers, and says what they mean.
-enum action { NONE, COUNT, DELAY, HOLD, FAIL, FAIL_ONCE, DIE, LIE, FILL, QUOTA, SHIFT, JOURNAL };
+enum action {
+    NONE, COUNT, DELAY, HOLD, FAIL, FAIL_ONCE, DIE, LIE, FILL, QUOTA, SHIFT, JOURNAL, DRIFT
+};
 enum call { READ = 1, WRITE = 2, SYNC = 4, NAME = 8, START = 16, BLOCKED_LOG = 32 };
 enum { RULES_COUNT = 64, NAME_BYTES = 256, BLOCK_BYTES = 4096 };
 // The result of `obey` for a sync that must report success and do nothing.
@@ -371,11 +373,30 @@ ssize_t write(int descriptor, const void *bytes, size_t count) {
     return syscall(SYS_write, descriptor, bytes, count);
 }
 
+// Adds what the monotonic clock has gained. The gain only grows, so no thread sees time go back.
+static void add_drift(struct timespec *time) {
+    // The latest reading in microseconds, and the gain in picoseconds.
+    static _Atomic int64_t latest, gain;
+    int64_t parts_per_million = 0;
+    EACH_RULE(rule) {
+        if (rule->action != DRIFT) continue;
+        parts_per_million += rule->value;
+        rule->count++;
+    }
+    int64_t now = time->tv_sec * 1000000 + time->tv_nsec / 1000, before = latest;
+    if (now > before && atomic_compare_exchange_strong(&latest, &before, now) && before > 0)
+        gain += (now - before) * parts_per_million;
+    int64_t nanoseconds = time->tv_nsec + gain / 1000;
+    time->tv_sec += nanoseconds / 1000000000;
+    time->tv_nsec = nanoseconds % 1000000000;
+}
+
 int clock_gettime(clockid_t clock, struct timespec *time) {
     // The C library's function reads the clock without a system call.
     static int (*_Atomic next)(clockid_t, struct timespec *);
     if (!next) next = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");
     int result = next(clock, time);
+    if (result == 0 && clock == CLOCK_BOOTTIME) add_drift(time);
     if (result != 0 || clock != CLOCK_REALTIME) return result;
     EACH_RULE(rule) {
         if (rule->action != SHIFT) continue;

@@ -1,3 +1,4 @@
+import FaultTesting
 import Glibc
 
 /// Distributes seeds over worker processes, one for each processor, and collects their reports.

@@ -71,6 +71,7 @@ struct PlanTests {
             ("steps: [{ at: 1, do: 'pause', on: [1, 1] }]", "different ones"),
             ("steps: [{ at: 1, do: 'pause', on: 'leader' }]", "leader of g100"),
             ("steps: [{ at: 1, do: 'pause', on: 'leader of g102' }]", "no group g102"),
+            ("steps: [{ at: 1, do: 'pause', on: 'leader of g2000' }]", "no group g2000"),
             ("steps: [{ at: 15, do: 'pause', seconds: 6 }]", "raise \"faultSeconds\""),
             ("steps: [{ at: 1, do: 'pause', secs: 6 }]", "unknown key \"secs\""),
             ("steps: [{ at: 1, do: 'command', run: [] }]", "a list like"),
@@ -79,6 +80,14 @@ struct PlanTests {
         let failure = #expect(throws: PlanFailure.self) { try Self.read("{\n\(key)\n}") }
         #expect(failure?.description.hasPrefix("test.json5:2: ") == true, "\(failure as Any)")
         #expect(failure?.description.contains(words) == true, "\(failure as Any)")
+    }
+
+    @Test("a step after a split may name a successor, as the saved plan of a run does")
+    func successors() throws {
+        let split = "{ at: 1, do: 'splitGroups', value: 3 }"
+        let plan = try Self.read(
+            "{ steps: [\(split), { at: 9, do: 'pause', on: 'leader of g2000' }] }")
+        #expect(plan.steps.last?.on == .leader(of: ReplicaGroupID(2_000)))
     }
 
     @Test("a program names each nemesis that it does not have")

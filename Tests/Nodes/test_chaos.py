@@ -121,6 +121,8 @@ class Chaos(unittest.TestCase):
             ('steps: [{ at: 1, do: "wipeGroup" }]', "at least five nodes"),
             ('steps: [{ at: 1, do: "setReplicas", value: 4 }]', "of 1 to 3"),
             ('nemeses: ["cancelMove"]', "at least four nodes"),
+            ('correspondents: true, nemeses: ["wallJump"]', 'does not go with "wallJump"'),
+            ('splits: 1, steps: [{ at: 1, do: "pause" }]', 'no "splits" beside "steps"'),
         ]:
             with self.subTest(key):
                 result = chaos(self.plan("{\n" + key + "\n}"), "--into", self.into)

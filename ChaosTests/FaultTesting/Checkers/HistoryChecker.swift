@@ -20,7 +20,9 @@ public enum HistoryChecker {
 
     /// One finding for each checker, also for those that ran while the history grew.
     public static func findings(in history: History, stepsMaximum: Int = 5_000_000) -> [Finding] {
-        var findings = afterwards(history, stepsMaximum) + live(history)
+        var findings =
+            afterwards(history, stepsMaximum) + live(history)
+            + CorrespondentsRecord.findings(in: history)
         for violation in history.violations {
             if let known = findings.firstIndex(where: { $0.checker == violation.checker }) {
                 findings[known].violations.append(violation)

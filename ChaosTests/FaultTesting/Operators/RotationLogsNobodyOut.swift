@@ -29,7 +29,7 @@ public enum RotationLogsNobodyOut {
         guard !calls.isEmpty else { return nil }
         // A node whose clock is far ahead rightly takes any token for expired.
         let mayExpire = record.log.faults.contains {
-            [.wallJump, .clocksAhead, .weekPasses].contains($0.step.kind)
+            [.wallJump, .clocksAhead, .oneClockAhead, .weekPasses].contains($0.step.kind)
         }
         let violations = calls.compactMap { call -> Violation? in
             let key = call.input.string ?? ""

@@ -23,7 +23,7 @@ public struct FaultPlan: Sendable {
     public var nodes = 3
     /// How many of them are added to the configuration while the others serve.
     public var lateNodes = 0
-    /// How many message groups the simulator's operator splits at most.
+    /// How many message groups the operator splits at most.
     public var splits = 0
     /// How many membership groups it splits at most: the first one early, the others later.
     public var accountSplits = 0

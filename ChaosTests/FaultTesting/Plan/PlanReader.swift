@@ -196,7 +196,10 @@ private struct PlanReader {
                     + " \"leader of g100\", \"follower of g100\", \"minority\" or \"all\"")
             return nil
         }
-        if let group = target.group, !plan.groups.contains(group) {
+        let followsSplit = plan.steps.contains { [.splitGroups, .splitAccounts].contains($0.kind) }
+        if let group = target.group, !plan.groups.contains(group),
+            !(followsSplit && GroupNumbers.isSuccessor(group))
+        {
             let groups = plan.groups.map(\.description).joined(separator: " ")
             reader.report(member.line, "there is no group \(group); the plan has \(groups)")
         }

@@ -39,12 +39,19 @@ final class DiskFaults: RunPart {
         Nemesis(
             .clocksAhead, .lasting(1_000...4_000), on: .several, keys: [.on, .value],
             "wall clocks are `value` days ahead"),
+        Nemesis(
+            .oneClockAhead, .lasting(500...8_000), on: .leader, keys: [.value],
+            "a wall clock is `value` seconds ahead; it is the same one throughout a run"),
+        Nemesis(
+            .clockDrift, .lasting(1_000...10_000), keys: [.on, .value],
+            "the monotonic clock runs fast by `value` parts per million"),
     ]
 
     private static let bounds: [NemesisKind: ClosedRange<Int64>] = [
         .powerOffOne: 0...100, .powerOffAll: 0...100, .killMidWrite: 1...1_000_000,
         .failSync: 1...1_000_000, .slowDisk: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
         .wallJump: -1_000_000_000...1_000_000_000, .clocksAhead: 1...10_000,
+        .oneClockAhead: 1...1_000_000_000, .clockDrift: 1...500,
     ]
 
     /// Syncs hang for this long before a power cut. Otherwise it would seldom meet unsynced data.
@@ -70,6 +77,9 @@ final class DiskFaults: RunPart {
     private unowned let run: PlanRun
     private var orders: [Order] = []
     private var crashesCount: Int64 = 0
+    /// The node of `oneClockAhead`. Nodes remember a peer's clock for some seconds, so a second
+    /// node would make two wrong clocks.
+    private var wrongClockNode: NodeID?
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         plan.steps.filter { step in nemeses.contains { $0.kind == step.kind } }.flatMap { step in
@@ -83,6 +93,11 @@ final class DiskFaults: RunPart {
     // MARK: Beginning
 
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
+        if fault.kind == .oneClockAhead {
+            let node = wrongClockNode ?? fault.nodes[0]
+            (wrongClockNode, fault.nodes) = (node, [node])
+            fault.harmed = [node]
+        }
         guard fault.nodes.allSatisfy({ run.disk(of: $0).hasRoom }) else {
             return fault.refuse("the node has too many faults at once")
         }
@@ -107,9 +122,12 @@ final class DiskFaults: RunPart {
             return 1 + crashesCount % Self.crashPointsCount
         }
         if fault.cutsPower { return fault.random.choice(of: [100, 100, 50, 10]) }
+        if fault.kind == .oneClockAhead {
+            return fault.random.choice(of: [4, 40, 600, 3_600, 3 * 86_400])
+        }
         let usual: [NemesisKind: ClosedRange<Int64>] = [
             .failSync: 1...3, .slowDisk: 2...60, .diskFull: 0...0, .wallJump: -3_600...3_600,
-            .clocksAhead: 7...56, .smallDisk: 1...16,
+            .clocksAhead: 7...56, .smallDisk: 1...16, .clockDrift: 1...500,
         ]
         return usual[fault.kind].map { fault.random.within($0) }
     }
@@ -131,6 +149,8 @@ final class DiskFaults: RunPart {
             .diskFull: DiskRule(value == 0 ? .fill : .quota, value: capacity, files: files),
             .smallDisk: DiskRule(.fill, value: capacity + min(value, 1_000) << 20),
             .wallJump: DiskRule(.shift, value: value),
+            .oneClockAhead: DiskRule(.shift, value: value),
+            .clockDrift: DiskRule(.drift, value: value),
             .clocksAhead: DiskRule(.shift, value: value * 86_400),
         ]
         guard let rule = rules[step.kind] else { unreachable("\(step.kind) has no rule") }

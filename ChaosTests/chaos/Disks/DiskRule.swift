@@ -25,6 +25,8 @@ public struct DiskRule: Sendable {
         case shift
         /// The library keeps the journals that a `PowerCut` needs.
         case journal
+        /// The monotonic clock runs fast by `value` parts per million, and keeps what it gains.
+        case drift
     }
 
     public struct Calls: OptionSet, Sendable {

@@ -7,8 +7,8 @@ import Placement
 struct Community {
     private let witness: Witness
     /// It owns all chats, and is older than all that the loss takes.
-    private var owner: Witness.Account
-    private var people: [Witness.Account] = []
+    private var owner: Person
+    private var people: [Person] = []
     private var chats: [ChatID] = []
     /// Those that no loss takes.
     private var oldChats: [ChatID] = []
@@ -86,7 +86,7 @@ struct Community {
         for chat in oldChats { try write(to: chat, as: owner) }
         let directs = run.history.directs.filter { $0.times.upperBound < kept }
         for user in try workloadsUsers() {
-            let own = directs.filter { [$0.by, $0.with].contains(user.session.user) }.map(\.chat)
+            let own = directs.filter { [$0.by, $0.with].contains(user.user) }.map(\.chat)
             for chat in Set(own).sorted() + [try witness.createChat(of: user, with: [])] {
                 try write(to: chat, as: user)
             }
@@ -109,15 +109,15 @@ struct Community {
         }
     }
 
-    private func workloadsUsers() throws(ChaosFailure) -> [Witness.Account] {
-        var users: [Witness.Account] = []
+    private func workloadsUsers() throws(ChaosFailure) -> [Person] {
+        var users: [Person] = []
         for (name, password) in run.clients.workload.credentials {
             if let user = try witness.logIn(name, password: password) { users.append(user) }
         }
         return users
     }
 
-    private func write(to chat: ChatID, as account: Witness.Account) throws(ChaosFailure) {
+    private func write(to chat: ChatID, as account: Person) throws(ChaosFailure) {
         try witness.send(witness.draft("written at \(run.now)"), to: chat, as: account)
     }
 }

@@ -71,7 +71,7 @@ final class Erasures: RunPart {
         let call = run.begin(.erase, key: texts.author.name, texts.marks)
         do throws(ChaosFailure) {
             try texts.deleteMessages()
-            let user = texts.author.session.user.digits
+            let user = texts.author.user.digits
             for command in [
                 ["user", "erase", "--id", user, "--accept-loss"], ["storage", "purge"],
             ] {

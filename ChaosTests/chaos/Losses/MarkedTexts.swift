@@ -3,7 +3,6 @@ import ChatTypes
 import ChatWire
 import Configuration
 import FaultTesting
-import Glibc
 import HTTPWire
 import Settings
 import SystemIO
@@ -12,10 +11,10 @@ import SystemIO
 /// else has. Nodes do not compress what they store, so a search of their files finds the marks.
 struct MarkedTexts {
     /// The account to erase.
-    let author: Witness.Account
+    let author: Person
     let writtenAt: WorldTime
     /// The account that stays, and deletes some of its messages.
-    private let reader: Witness.Account
+    private let reader: Person
     private let chat: ChatID
     private let witness: Witness
     private var random: SeededRandom
@@ -90,7 +89,7 @@ struct MarkedTexts {
     }
 
     /// A restore, or new secrets, may have ended the reader's token.
-    private func newSession() throws(ChaosFailure) -> Witness.Account {
+    private func newSession() throws(ChaosFailure) -> Person {
         try witness.required(try witness.logIn(reader.name))
     }
 
@@ -103,7 +102,7 @@ struct MarkedTexts {
 
     @discardableResult
     private mutating func post(
-        _ text: String, _ amendment: Amendment? = nil, as account: Witness.Account
+        _ text: String, _ amendment: Amendment? = nil, as account: Person
     ) throws(ChaosFailure) -> SequenceNumber {
         let draft = witness.draft(text, amendment)
         let seq = try witness.required(try witness.send(draft, to: chat, as: account))
@@ -136,7 +135,7 @@ struct MarkedTexts {
     }
 
     /// What the reader gets from pages, downloads, the list of chats and a search.
-    private func answers(to reader: Witness.Account) throws(ChaosFailure) -> [Bytes] {
+    private func answers(to reader: Person) throws(ChaosFailure) -> [Bytes] {
         let pages = positions.map {
             APIRoute.messages(chat, .after(SequenceNumber($0.rawValue - 1)), limit: 1)
         }
@@ -161,34 +160,12 @@ struct MarkedTexts {
         -> [String: [String]]
     {
         var places: [String: [String]] = [:]
-        for machine in run.machines where machine.isWanted {
-            // The node goes on, and may rename a file or move a text into a new one.
-            var seen: Set<String> = []
-            for _ in 0..<3 {
-                for name in try ifPresent(machine.files.data.names) ?? []
-                where seen.insert(name).inserted {
-                    let content = try ifPresent { () throws(SystemCallFailure) in
-                        try machine.files.data.read(name)
-                    }
-                    for mark in marks where content?.has(mark) == true {
-                        places[mark, default: []].append("\(machine.id)/\(name)")
-                    }
-                    try run.turns.turn(until: SystemClock.instant())
-                }
+        try run.readDataFiles { node, name, content in
+            for mark in marks where content.has(mark) {
+                places[mark, default: []].append("\(node.id)/\(name)")
             }
         }
         return places
-    }
-
-    private static func ifPresent<Value>(_ read: () throws(SystemCallFailure) -> Value)
-        throws(ChaosFailure) -> Value?
-    {
-        do throws(SystemCallFailure) {
-            return try read()
-        } catch {
-            guard error.isMissing else { throw ChaosFailure(error) }
-            return nil
-        }
     }
 }
 
@@ -196,21 +173,5 @@ extension FaultPlan {
     var sealBytes: Int {
         settings.last { $0.key.name == "sealBytes" }.map { Int($0.value) }
             ?? ReplicaSettings().sealBytes
-    }
-}
-
-extension Bytes {
-    /// Whether the text occurs in them. `memchr` keeps this fast in a build without the optimizer.
-    fileprivate func has(_ text: String) -> Bool {
-        let wanted = Array(text.utf8)
-        return withUnsafeBytes { buffer in
-            guard var next = buffer.baseAddress, buffer.count >= wanted.count else { return false }
-            let end = next + (buffer.count - wanted.count + 1)
-            while let found = memchr(next, Int32(wanted[0]), end - next) {
-                if memcmp(found, wanted, wanted.count) == 0 { return true }
-                next = UnsafeRawPointer(found) + 1
-            }
-            return false
-        }
     }
 }

@@ -7,14 +7,9 @@ import HTTPWire
 import SystemIO
 
 /// A client beside the workload, which uses accounts, chats and tokens around a loss or an erasure.
-/// Each call takes turns until it has a definite answer, and is recorded as a `LossCall`.
+/// Each call takes turns until it has a definite answer, and is recorded as a `LossCall`. It is
+/// also the world in which a `Caller` runs on real processes.
 struct Witness {
-    struct Account {
-        let name: String
-        let session: SessionAnswer
-    }
-
-    static let password = Bytes("password of a witness")
     /// How long a call is repeated.
     static let timeout = Duration.seconds(60)
 
@@ -22,10 +17,10 @@ struct Witness {
 
     // MARK: Accounts
 
-    func register() throws(ChaosFailure) -> Account {
+    func register() throws(ChaosFailure) -> Person {
         let name = "witness-\(run.history.calls.count)"
         let index = run.begin(.register, key: name)
-        let status = try ask(.createUser(UserRequest(name: name, password: Self.password)), index)
+        let status = try ask(.createUser(UserRequest(name: name, password: Person.password)), index)
             .status
         // A repeat finds its own name taken.
         let isDone = status == 201 || status == 409
@@ -34,14 +29,14 @@ struct Witness {
     }
 
     /// Nil if it is refused.
-    func logIn(_ name: String, password: Bytes = Self.password) throws(ChaosFailure) -> Account? {
+    func logIn(_ name: String, password: Bytes = Person.password) throws(ChaosFailure) -> Person? {
         let call = HTTPCall.openSession(SessionRequest(name: name, password: password))
         return try perform(call, run.begin(.logIn, key: name)) { (session: SessionAnswer) in
             ["user": .text(session.user.digits), "device": .text(session.device.digits)]
-        }.map { Account(name: name, session: $0) }
+        }.map { Person(name: name, session: $0) }
     }
 
-    func tryToken(of account: Account, isVoided: Bool) throws(ChaosFailure) {
+    func tryToken(of account: Person, isVoided: Bool) throws(ChaosFailure) {
         let index = run.begin(.token, key: account.name, .bool(isVoided))
         _ = try perform(account.call(.ownUser), index) { (user: UserProfile) in
             .text(user.name)
@@ -49,7 +44,7 @@ struct Witness {
     }
 
     /// Lists the account's chats to the end, and returns the cursor.
-    func cursor(of account: Account) throws(ChaosFailure) -> Bytes {
+    func cursor(of account: Person) throws(ChaosFailure) -> Bytes {
         var page = ConversationPage(chats: [], cursor: Bytes(), isDone: false)
         while !page.isDone {
             let route = APIRoute.chats(cursor: page.cursor.isEmpty ? nil : page.cursor, limit: 100)
@@ -58,7 +53,7 @@ struct Witness {
         return page.cursor
     }
 
-    func sync(_ account: Account, from cursor: Bytes) throws(ChaosFailure) {
+    func sync(_ account: Person, from cursor: Bytes) throws(ChaosFailure) {
         let call = account.call(.chats(cursor: cursor, limit: 100))
         _ = try perform(call, run.begin(.sync, key: account.name)) { (page: ConversationPage) in
             .bool(page.isReset)
@@ -67,9 +62,9 @@ struct Witness {
 
     // MARK: Chats
 
-    func createChat(of owner: Account, with others: [Account]) throws(ChaosFailure) -> ChatID {
+    func createChat(of owner: Person, with others: [Person]) throws(ChaosFailure) -> ChatID {
         let index = run.begin(.create, key: owner.name)
-        let group = GroupRequest(title: "witnessed", members: others.map(\.session.user).sorted())
+        let group = GroupRequest(title: "witnessed", members: others.map(\.user).sorted())
         var call = HTTPCall.createChat(.group(group), token: owner.session.token)
         call.idempotencyKey = "witness-\(index)"
         let answer = try perform(call, index) { (answer: ConversationAnswer) in
@@ -80,7 +75,7 @@ struct Witness {
 
     /// Nil if it is refused.
     @discardableResult
-    func send(_ draft: MessageDraft, to chat: ChatID, as account: Account) throws(ChaosFailure)
+    func send(_ draft: MessageDraft, to chat: ChatID, as account: Person) throws(ChaosFailure)
         -> SequenceNumber?
     {
         let index = run.begin(.send, key: chat.digits, LossCall.hash(of: draft.text))
@@ -98,7 +93,7 @@ struct Witness {
     }
 
     /// All entries that the account can read.
-    func read(_ chat: ChatID, as account: Account) throws(ChaosFailure) -> [EntryFrame] {
+    func read(_ chat: ChatID, as account: Person) throws(ChaosFailure) -> [EntryFrame] {
         var entries: [EntryFrame] = []
         while true {
             let after = entries.last?.seq ?? .zero
@@ -115,7 +110,7 @@ struct Witness {
     // MARK: Files
 
     /// - Returns: the id of the attachment.
-    func upload(_ content: Bytes, as account: Account) throws(ChaosFailure) -> String {
+    func upload(_ content: Bytes, as account: Person) throws(ChaosFailure) -> String {
         let request = UploadRequest(name: "f", type: "image/png", size: UInt64(content.count))
         let begun: UploadAnswer = try fetch(
             account.call(.createAttachment, body: request.encoded()))
@@ -124,8 +119,7 @@ struct Witness {
         return begun.attachment
     }
 
-    func download(_ id: String, expecting content: Bytes, as account: Account) throws(ChaosFailure)
-    {
+    func download(_ id: String, expecting content: Bytes, as account: Person) throws(ChaosFailure) {
         let index = run.begin(.download, key: id, LossCall.hash(of: content))
         let response = try ask(account.call(.attachment(id)), index)
         let isDone = response.status == 200
@@ -200,7 +194,7 @@ struct Witness {
     }
 }
 
-extension Witness.Account {
+extension Person {
     func call(_ route: APIRoute, body: Bytes = Bytes()) -> HTTPCall {
         HTTPCall(route, body: body, token: session.token)
     }

@@ -46,6 +46,11 @@ final class GrowthSteps: RunPart {
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         var found = plan.problems(ifRandom: nemeses.map(\.kind))
+        for (key, count) in [("splits", plan.splits), ("accountSplits", plan.accountSplits)]
+        where count > 0 && (!plan.steps.isEmpty || plan.goesBack) {
+            let text = "chaos has no \"\(key)\" beside \"steps\" or \"goesBack\": use steps"
+            found.append(plan.problem(with: key, text))
+        }
         var present = plan.firstNodes
         var waiting = plan.nodeIDs.filter { !present.contains($0) }
         for step in plan.steps {

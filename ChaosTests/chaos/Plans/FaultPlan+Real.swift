@@ -29,9 +29,6 @@ extension FaultPlan {
             found.append(problem(with: "nodes", "chaos runs at most \(Self.nodesMaximum) nodes"))
         }
         if scenes > 0 { found.append(problem(with: "scenes", "chaos does not have \"scenes\"")) }
-        if hasCorrespondents {
-            found.append(problem(with: "correspondents", "chaos does not have \"correspondents\""))
-        }
         for nemesis in known {
             for (index, step) in steps.enumerated() where step.kind == nemesis.kind {
                 found += step.problems(for: nemesis, isLast: index == steps.count - 1)
@@ -57,6 +54,7 @@ extension FaultPlan {
         }
         // A restore ends with a search for edited texts, which an earlier purge would have removed.
         if amendPercent > 0, !has(.restore), !goesBack { values["history.purgeDelaySeconds"] = 10 }
+        if hasCorrespondents { values["history.purgeDelaySeconds"] = 2 }
         var random = chance.stream(.settings)
         if random.chance(smallLimitsProbability) {
             values["history.sealBytes"] = random.choice(of: [4 << 10, 32 << 10])
@@ -65,7 +63,7 @@ extension FaultPlan {
             values["raft.appendEntriesMaximum"] = random.choice(of: [2, 16])
             values["delivery.recentEffectsMaximum"] = random.choice(of: [64, 1_024])
         }
-        var plan = self
+        var plan = withSplitsAsSteps(chance)
         plan.smallLimitsProbability = 0
         // The plan's own settings of the log replace both of ours, which depend on each other.
         let setsLog = settings.contains { $0.key.section == "log" }
@@ -73,6 +71,25 @@ extension FaultPlan {
             SettingTable.keys.filter { !setsLog || $0.section != "log" }.compactMap { key in
                 values["\(key.section).\(key.name)"].map { Setting(key, $0) }
             } + settings
+        return plan
+    }
+
+    /// Turns `splits` and `accountSplits` into steps at random times.
+    private func withSplitsAsSteps(_ chance: Chance) -> FaultPlan {
+        guard splits + accountSplits > 0 else { return self }
+        var random = chance.stream(.nemesis, member: 3)
+        let kinds =
+            Array(repeating: NemesisKind.splitGroups, count: splits)
+            + Array(repeating: NemesisKind.splitAccounts, count: accountSplits)
+        let times = kinds.map { _ in random.within(0...faultSeconds * 1_000) }.sorted()
+        var plan = self
+        (plan.splits, plan.accountSplits, plan.nemeses) = (0, 0, randomKinds)
+        for (kind, time) in zip(random.shuffled(kinds), times) {
+            let before = (kind == .splitGroups ? shards : 1) + plan.steps.count { $0.kind == kind }
+            var step = PlanStep(kind, atMilliseconds: time)
+            step.value = Int64(before + 1)
+            plan.steps.append(step)
+        }
         return plan
     }
 

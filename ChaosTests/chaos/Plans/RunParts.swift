@@ -1,9 +1,11 @@
 /// All parts of a run, in the order in which they are called.
 enum RunParts {
     static var all: [any RunPart.Type] {
-        let faults = [SignalFaults.self] + networks + disks + operators + losses
+        let faults = signals + networks + disks + operators + losses
         return faults + clients + observers + places + files
     }
+
+    private static var signals: [any RunPart.Type] { [SignalFaults.self, VoterKills.self] }
 
     static var nemeses: [Nemesis] { all.flatMap { $0.nemeses } }
 }

@@ -14,6 +14,8 @@ final class Turns {
     let sockets: Sockets
     private let signals: ProcessSignals
     weak var taker: (any TurnTaker)?
+    /// It goes on after each turn. A turn that it takes is one of the main thread.
+    var coroutine: Coroutine?
     private var isInTurn = false
 
     init() throws(ChaosFailure) {
@@ -28,12 +30,15 @@ final class Turns {
 
     /// Waits for the next events, at most until `until`, and handles them.
     func turn(until: Instant) throws(ChaosFailure) {
+        if let coroutine, coroutine.isRunning { return try coroutine.suspend(until: until) }
         invariant(!isInTurn, "a part of the run waits within a turn")
         isInTurn = true
         defer { isInTurn = false }
-        try sockets.wait(timeout: min(until, taker?.nextDeadline ?? until) - SystemClock.instant())
+        let end = min(until, taker?.nextDeadline ?? until, coroutine?.deadline ?? until)
+        try sockets.wait(timeout: end - SystemClock.instant())
         guard !sockets.loop.isInterrupted else { throw .interrupted }
         try taker?.advance()
+        coroutine?.resume()
     }
 
     /// Takes turns until `condition` holds. Returns false if `timeout` passes first.

@@ -23,7 +23,7 @@ public struct Simulation: Sendable {
     /// Keeps the run from reading and checking while a `Caller` is at work.
     var isHeld = false
     /// Only for lookups.
-    var checked: [CheckedCase: Int] = [:]
+    private var checked: [CheckedCase: Int] = [:]
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
     private var phaseBegan = WorldTime.start
@@ -82,14 +82,14 @@ public struct Simulation: Sendable {
             let circle = perform(Acquaintances(self))
             (people, gone) = (circle.people, circle.gone)
         }
-        if plan.hasCorrespondents { perform(Correspondents(self)) }
+        if plan.hasCorrespondents { correspond() }
         while phase != .done, !hasViolations, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }
         guard phase == .done, !hasViolations else { return result }
         electionsCount = cluster.raft.elections.electionsCount
         if plan.splitsAccounts || plan.acquaintances > 0, !cluster.isRestored {
-            perform(FinalAudit(simulation: self, people: people, gone: gone))
+            perform(FinalAudit(world: self, people: people, gone: gone))
         }
         if !hasViolations, !cluster.isRestored { perform(DomainLoss(self)) }
         if plan.has(.cancelMove), !hasViolations { perform(StuckMove(self)) }
@@ -108,13 +108,21 @@ public struct Simulation: Sendable {
         return result
     }
 
+    private mutating func correspond() {
+        isHeld = true
+        awaitUsers()
+        checked = perform(Correspondents(self, plan: plan, chance: Chance(seed: seed))).checked
+        isHeld = false
+    }
+
     /// The last part of a run loses data, which makes most checkers void.
     ///
     /// - Parameter checkers: those that still hold, besides the ones that judge processes.
-    private mutating func end(with part: consuming some Caller, judgedBy checkers: String...) {
+    private mutating func end<Part: Caller>(with part: consuming Part, judgedBy checkers: String...)
+    where Part.World == Simulation {
         var found: [Violation] = []
         do throws(Violation) { try part.run() } catch { found = [error] }
-        self = part.simulation
+        self = part.world
         let valid = ["NodesEndForAReason", "NodeStarts", "NodeRests"] + checkers
         // Until data is lost, a violation of any checker stops the part.
         guard cluster.isRestored || !hasViolations else { return }
@@ -126,11 +134,12 @@ public struct Simulation: Sendable {
 
     /// Goes on from where the caller has left the run.
     @discardableResult
-    private mutating func perform<Part: Caller>(_ part: Part) -> Part {
+    private mutating func perform<Part: Caller>(_ part: Part) -> Part
+    where Part.World == Simulation {
         var part = part
         var found: [Violation] = []
         do throws(Violation) { try part.run() } catch { found = [error] }
-        self = part.simulation
+        self = part.world
         // A violation of the run ends the caller's wait, too.
         if !hasViolations { cluster.violations = found }
         return part

@@ -77,7 +77,7 @@ struct AccountsAgree {
     }
 }
 
-extension Caller {
+extension Caller where World == Simulation {
     /// Asks as each user, through the calls that apps make.
     ///
     /// - Parameter gone: users whose accounts are deleted or lost.
@@ -122,7 +122,7 @@ extension Caller {
 
 /// Checks `AccountsAgree` at the end of a run, for the workload's users and the acquaintances.
 struct FinalAudit: Caller {
-    var simulation: Simulation
+    var world: Simulation
     var random = SeededRandom(seed: 0)
     let people: [Person]
     let gone: [UserID]
@@ -130,8 +130,8 @@ struct FinalAudit: Caller {
     mutating func run() throws(Violation) {
         var users: [(user: UserID, token: Bytes)] = []
         for client in 0..<cluster.plan.clients {
-            guard let user = simulation.workload.user(of: client),
-                let token = simulation.workload.currentToken(of: client),
+            guard let user = world.workload.user(of: client),
+                let token = world.workload.currentToken(of: client),
                 // The token of a client that has made no call for long may have expired.
                 try call(Request(.gateway).with(token)).status != 401
             else { continue }

@@ -43,7 +43,8 @@ extension Acquaintances {
         }
         callsCounts[pair, default: 0] += requests.count
         let spacing = random.delay(around: cluster.syncMean / 2)
-        let responses = attempt(requests.map { ($0, node) }, spacing: spacing)
+        let responses = world.attempt(
+            requests.map { ($0, node) }, within: answerTimeout, spacing: spacing)
         if !responses.allSatisfy({ $0?.isDefinite == true }) { uncertain.insert(pair) }
         let changes = try endPolling(session, as: people[1], at: node).compactMap { frame in
             frame["op"]?.string == "friend" && frame["user"]?.string == "\(people[0].user.rawValue)"

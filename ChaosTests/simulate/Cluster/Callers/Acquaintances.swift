@@ -23,7 +23,7 @@ struct Acquaintances: Caller {
         }
     }
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
     var people: [Person] = []
     /// Those whose accounts are deleted.
@@ -40,17 +40,16 @@ struct Acquaintances: Caller {
     /// Shorter than that of other clients: all acquaintances wait for one call.
     let answerTimeout = 2 * Nanoseconds.second
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 4)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 4)
+        self.world = world
     }
 
     mutating func run() throws(Violation) {
-        simulation.isHeld = true
-        defer { simulation.isHeld = false }
-        // The workload's users get the first ids, if one group gives them.
-        while simulation.phase == .faults, !simulation.workload.hasAllUsers, step() {}
-        while simulation.phase == .faults, step() {
+        world.isHeld = true
+        defer { world.isHeld = false }
+        world.awaitUsers()
+        while world.phase == .faults, step() {
             if people.count < max(2, cluster.plan.acquaintances) {
                 try welcome()
                 continue

@@ -36,10 +36,8 @@ extension SimulatedCluster {
     /// The call needs no group, so the node answers from what it knows.
     mutating func offerRevokedTokens(to node: Int) {
         for (user, token) in revoked.tokens {
-            let request = Request(.gateway).with(token).encoded()
-            guard let connection = beginDirectCall(request, isAdmin: false, to: node) else {
-                return
-            }
+            let request = Request(.gateway).with(token)
+            guard let connection = beginDirectCall(request, to: node) else { return }
             revoked.probes.append((connection, node, user))
         }
     }

@@ -32,7 +32,7 @@ extension Nemesis {
         if plan.steadyClients > 0 {
             found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
         }
-        found += Correspondents.problems(of: plan)
+        found += plan.problemsOfCorrespondents
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
             found.append(plan.problem(with: key, "only chaos has \"\(key)\""))

@@ -114,9 +114,9 @@ extension Rewind {
         from time: WorldTime, _ what: String, of group: ReplicaGroupID? = nil,
         rule: String = "StaleCursorsAreReset"
     ) throws(Violation) {
-        for client in simulation.workload.clients(connectedBefore: time) {
+        for client in world.workload.clients(connectedBefore: time) {
             if let group, GroupNumbers.storesAccounts(group),
-                simulation.workload.user(of: client).map(membershipGroup(of:)) != group
+                world.workload.user(of: client).map(membershipGroup(of:)) != group
             {
                 continue
             }

@@ -115,7 +115,7 @@ extension Rewind {
         var isLast = false
         for _ in 0..<10_000 {
             if crashes, isLast || random.chance(0.05) {
-                _ = cluster.beginDirectCall(next.encoded(), isAdmin: true, to: node)
+                _ = cluster.beginDirectCall(next, to: node)
                 pass(nanoseconds: random.within(0...60_000 as ClosedRange<Int64>) * 1_000)
                 cluster.end(node, by: .powerLoss)
                 return "the node has crashed"

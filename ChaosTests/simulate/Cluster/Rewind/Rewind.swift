@@ -29,16 +29,16 @@ struct Rewind: Caller {
         let text: Bytes
     }
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
     /// The first one owns all chats, and is older than the loss.
     var people: [Person] = []
     var chats: [ChatID] = []
     var messages: [Message] = []
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 1)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 1)
+        self.world = world
     }
 
     mutating func run() throws(Violation) {

@@ -14,12 +14,12 @@ struct DomainLoss: Caller {
     /// The sessions of the lost nodes must expire first.
     private static let secondsMaximum: Int64 = 30
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 5)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 5)
+        self.world = world
     }
 
     mutating func run() throws(Violation) {
@@ -68,12 +68,12 @@ struct DomainLoss: Caller {
     /// Each user takes one of their chats in each message group.
     private mutating func useOldChats() throws(Violation) {
         let partitions = cluster.nodes.first(where: \.isUp)?.process.first?.partitions
-        for (name, password) in simulation.workload.credentials {
+        for (name, password) in world.workload.credentials {
             let body = ChatRequest.openSession.body(name: name, password: password)
             let answer = try call(Request(ChatRequest.openSession.route, body: body))
             let person = Person(
                 name: name, session: try decode(answer, SessionAnswer.init(decoding:)))
-            let list = simulation.workload.history.finalLists.first { $0.user == person.user }
+            let list = world.workload.history.finalLists.first { $0.user == person.user }
             var rows = SortedMap<ReplicaGroupID, ConversationHead>()
             for row in list?.rows ?? [] {
                 if let group = partitions?.group(of: row.chat) { rows[group] = row }

@@ -12,12 +12,12 @@ import Settings
 struct EmptyFounder: Caller {
     private static let returnsMaximum = 3
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 9)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 9)
+        self.world = world
     }
 
     mutating func run() throws(Violation) {

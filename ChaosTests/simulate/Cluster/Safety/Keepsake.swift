@@ -8,7 +8,7 @@ struct Keepsake {
     var messages: [(chat: ChatID, seq: SequenceNumber, text: Bytes)] = []
 }
 
-extension Caller {
+extension Caller where World == Simulation {
     /// Four chats lie in both message groups in most runs.
     mutating func writeKeepsake() throws(Violation) -> Keepsake {
         var keepsake = Keepsake(person: try register("keeper-\(cluster.operatorsCount)"))

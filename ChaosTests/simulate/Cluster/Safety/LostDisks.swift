@@ -28,12 +28,12 @@ struct LostDisks: Caller {
     /// Longer than `checkStatusIfDue` waits for a problem after the last start.
     private static let outageSeconds: Int64 = 15
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 7)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 7)
+        self.world = world
     }
 
     /// With three nodes, the loss of a group's disks is a new cluster. With more, each node is a

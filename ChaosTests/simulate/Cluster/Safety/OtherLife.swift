@@ -16,12 +16,12 @@ struct OtherLife: Caller {
     /// Only the stranger's own file has this host, so a record with it has come from there.
     private static let strangeHost = "elsewhere"
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 8)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 8)
+        self.world = world
     }
 
     mutating func run() throws(Violation) {
@@ -31,9 +31,9 @@ struct OtherLife: Caller {
         let (stranger, members) = (order[0], Array(order.dropFirst()))
         guard random.chance(0.8) else { return try upgrade(members, without: stranger) }
         let keepsake = try writeKeepsake()
-        var rewind = Rewind(simulation)
+        var rewind = Rewind(world)
         let backup = try rewind.backUp()
-        simulation = rewind.simulation
+        world = rewind.world
         // The old disks are then ahead of the restored ones.
         _ = try writeKeepsake()
         let isForgotten = random.chance(0.6)

@@ -108,7 +108,7 @@ extension SimulatedCluster {
     }
 }
 
-extension Caller {
+extension Caller where World == Simulation {
     /// Runs the simulation until `obstacle` names nothing, and throws what it names after the time.
     mutating func wait(
         seconds: Int64, until obstacle: (inout Self) -> Violation?

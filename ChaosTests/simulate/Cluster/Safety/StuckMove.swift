@@ -26,12 +26,12 @@ struct StuckMove: Caller {
     /// For the order to reach a node, the controller's next step and a change of voters.
     private static let slackSeconds: Int64 = 4
 
-    var simulation: Simulation
+    var world: Simulation
     var random: SeededRandom
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 6)
-        self.simulation = simulation
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 6)
+        self.world = world
     }
 
     private var settings: ControllerSettings { cluster.plans[0].settings.controller }

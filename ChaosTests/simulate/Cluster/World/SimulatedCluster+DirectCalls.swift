@@ -1,6 +1,7 @@
 import Gateway
 import AdminWire
 import Base
+import ChatWire
 import ClusterNode
 import FaultTesting
 import HTTPWire
@@ -10,11 +11,13 @@ struct DirectCall: Sendable {
     var decoder = HTTPResponseDecoder()
     var response: HTTPResponse?
 
-    static func request(_ method: String, _ target: String, token: String?, body: Bytes) -> Bytes {
+    static func bytes(of request: Request) -> Bytes {
+        let (route, body) = (request.route, request.body)
+        let token = request.isAdmin ? ClusterBlueprint.adminToken : request.token?.text
         var writer = ByteWriter()
         writer.writeRaw(
             Bytes(
-                "\(method) \(target) HTTP/1.1\r\nHost: simulated\r\n"
+                "\(route.method) \(route.target.text ?? "") HTTP/1.1\r\nHost: simulated\r\n"
                     + (token.map { "Authorization: Bearer \($0)\r\n" } ?? "")
                     + "Content-Type: application/json\r\nContent-Length: \(body.count)\r\n"
                     + "Connection: close\r\n\r\n"))
@@ -26,23 +29,20 @@ struct DirectCall: Sendable {
 extension SimulatedCluster {
     /// Sends an operator's request on its own connection, and ignores the response.
     mutating func sendAdminRequest<Answer>(_ call: AdminCall<Answer>, to node: Int) {
-        let request = DirectCall.request(
-            call.request.method.rawValue, call.request.target, token: ClusterBlueprint.adminToken,
-            body: call.request.body)
-        guard let connection = beginDirectCall(request, isAdmin: true, to: node) else { return }
+        guard let connection = beginDirectCall(Request(call), to: node) else { return }
         directCalls[connection] = nil
     }
 
     /// The caller removes the call from `directCalls`. Returns nil if the node is down.
-    mutating func beginDirectCall(_ request: Bytes, isAdmin: Bool, to node: Int) -> ConnectionID? {
+    mutating func beginDirectCall(_ request: Request, to node: Int) -> ConnectionID? {
         guard nodes[node].isUp else { return nil }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)
         directCalls[connection] = DirectCall()
         // Each call has its own address, so that no limit of an address applies.
         let address = ClientAddress(host: "caller\(operatorsCount)")
-        notify(node, .clientConnected(connection, isAdmin ? .admin : .chat(from: address)))
-        notify(node, .clientReceived(connection, request))
+        notify(node, .clientConnected(connection, request.isAdmin ? .admin : .chat(from: address)))
+        notify(node, .clientReceived(connection, DirectCall.bytes(of: request)))
         return connection
     }
 

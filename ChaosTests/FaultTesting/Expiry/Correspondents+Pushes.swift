@@ -1,6 +1,5 @@
 import Base
 import ChatWire
-import FaultTesting
 import HTTPWire
 
 /// A session by long polling. It seldom acknowledges, so texts expire while their pushes wait.

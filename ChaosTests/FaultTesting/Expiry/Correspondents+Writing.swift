@@ -1,6 +1,5 @@
 import Base
 import ChatWire
-import FaultTesting
 import HTTPWire
 
 /// A message with its first answer.

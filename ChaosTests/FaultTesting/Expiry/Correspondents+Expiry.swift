@@ -1,11 +1,11 @@
 import Base
 import ChatWire
-import FaultTesting
 import HTTPWire
 
 /// What entries, lists, searches and downloads show of messages that expire.
 extension Correspondents {
-    static let (servedLate, hiddenEarly) = ("ExpiredIsNotServed", "NothingIsHiddenEarly")
+    static var servedLate: String { "ExpiredIsNotServed" }
+    static var hiddenEarly: String { "NothingIsHiddenEarly" }
 
     /// Judges the content of a message or an edit.
     mutating func check(_ entry: EntryFrame, of index: Int, _ answer: Answer) throws(Violation) {
@@ -46,7 +46,7 @@ extension Correspondents {
     /// No field of the answer has an expired text.
     func checkMarkers(in answer: Answer) throws(Violation) {
         // Only for lookups.
-        let found = Set(Marker.all(in: answer.response.body))
+        let found = Set(ContentMarker.all(in: answer.response.body))
         for chat in chats where !found.isEmpty {
             for message in chat.messages.values
             where chat.duty(for: message, during: answer.times) == .hide

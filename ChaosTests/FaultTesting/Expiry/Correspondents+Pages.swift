@@ -1,7 +1,6 @@
 import Base
 import ChatTypes
 import ChatWire
-import FaultTesting
 
 /// A request for a page.
 private struct PageQuery {

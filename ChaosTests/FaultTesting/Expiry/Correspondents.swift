@@ -1,74 +1,65 @@
 import AdminWire
-import Base
+public import Base
 import ChatWire
-import FaultTesting
 import HTTPWire
 
 /// Three users with chats whose messages expire, with threads, and with a sealed chat. One of them
 /// acts at a time, so a `KnownChat` can judge each answer at once. <doc:Expiry> lists the checkers.
-struct Correspondents: Caller {
+public struct Correspondents<World: CorrespondentsWorld>: Caller {
     struct Answer {
         let response: HTTPResponse
         /// The right times of the attempt that was answered, and of the answer.
         let times: ClosedRange<WallTime>
     }
 
-    /// Places in `chats`.
-    static let (changingChat, lastingChat, sealedChat) = (0, 2, 3)
+    // Places in `chats`.
+    static var changingChat: Int { 0 }
+    static var lastingChat: Int { 2 }
+    static var sealedChat: Int { 3 }
 
-    var simulation: Simulation
-    var random: SeededRandom
+    public var world: World
+    public var random: SeededRandom
+    /// How often each case was checked. Only for lookups.
+    public private(set) var checked: [CheckedCase: Int] = [:]
     var people: [Person] = []
     var chats: [KnownChat] = []
     var accepted: [AcceptedPost] = []
     var keys = KeyLedger()
     var poll: Poll?
     private var markersCount = 0
-    private var attemptBegan = VirtualClock.wall(at: .start)
+    private var attemptBegan: WallTime
+    private let faultSeconds: Int64
 
     /// Shorter than that of other clients: all correspondents wait for one call.
-    let answerTimeout = Nanoseconds.second
+    public var answerTimeout: Int64 { Nanoseconds.second }
 
-    var wall: WallTime { VirtualClock.wall(at: cluster.now) }
+    var wall: WallTime { world.wall }
+    /// Also true before the first fault.
+    var hasFaults: Bool { world.faultsEnded == nil }
 
-    init(_ simulation: consuming Simulation) {
-        random = Chance(seed: simulation.seed).stream(.nemesis, member: 6)
-        self.simulation = simulation
+    public init(_ world: consuming World, plan: FaultPlan, chance: Chance) {
+        random = chance.stream(.nemesis, member: 6)
+        faultSeconds = plan.faultSeconds
+        attemptBegan = world.wall
+        self.world = world
     }
 
-    /// Only one `Caller` can act during the faults, and the checkers allow for one fast clock.
-    static func problems(of plan: FaultPlan) -> [PlanFailure.Problem] {
-        guard plan.hasCorrespondents else { return [] }
-        let drawn = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
-        let clocks: [NemesisKind] = [.wallJump, .weekPasses, .clocksAhead]
-        let others =
-            clocks.filter((drawn + plan.steps.map(\.kind)).contains).map(\.rawValue)
-            + (plan.acquaintances > 0 ? ["acquaintances"] : [])
-        return others.map {
-            plan.problem(with: "correspondents", "\"correspondents\" does not go with \"\($0)\"")
-        }
-    }
-
-    mutating func run() throws(Violation) {
-        simulation.isHeld = true
-        defer { simulation.isHeld = false }
-        // The workload's users get the first ids, if one group gives them.
-        while simulation.phase == .faults, !simulation.workload.hasAllUsers, step() {}
+    public mutating func run() throws(Violation) {
         do throws(Violation) {
             try openChats()
             try actDuringFaults()
             try actAfterFaults()
         } catch {
-            // Only the disks tell whether a missing text is hidden or destroyed. A copy of the run
-            // goes on until they do.
-            cluster.note("violation: \(error)")
+            // Only the disks tell whether a missing text is hidden or destroyed, so the run goes
+            // on until they do. The simulator's world is a value, and only a copy goes on there.
+            world.note("violation: \(error)")
             var later = self
             guard var destruction = later.destructionAfterFaults() else { throw error }
             destruction.detail += ", after \(error)"
             throw destruction
         }
         try checkDisks()
-        if let missing = CheckedCase.required.first(where: { simulation.checked[$0] == nil }) {
+        if let missing = CheckedCase.required.first(where: { checked[$0] == nil }) {
             throw Violation("ChecksTakeEffect", "the run has checked no \(missing)")
         }
     }
@@ -81,23 +72,26 @@ struct Correspondents: Caller {
             (group, [2, 0, 1, 3, 300]), (["kind": "direct", "user": others[0]], [300, 2, 4]),
             (group, [0]), (["kind": "group", "members": .array(others), "sealed": true], [2, 0]),
         ]
+        let runBegan = wall.adding(milliseconds: -world.now.nanoseconds / Nanoseconds.millisecond)
         for (body, choices) in kinds {
             let created: ConversationAnswer = try decode(
                 try ask(Request("POST", "/v1/chats", body), by: 0))
             chats.append(
                 KnownChat(
                     id: created.chat, membersCount: body["user"] == nil ? people.count : 2,
-                    isSealed: body["sealed"] != nil, expiryChoices: choices))
+                    isSealed: body["sealed"] != nil, expiryChoices: choices, runBegan: runBegan))
             try setExpiry(of: chats.count - 1, to: choices[0])
         }
     }
 
     /// In about a third of the runs, the operator sets a retention meanwhile.
     private mutating func actDuringFaults() throws(Violation) {
-        let span = cluster.plan.faultSeconds * Nanoseconds.second
+        let span = faultSeconds * Nanoseconds.second
         var retentionAt = random.chance(0.35) ? random.within(0...span / 2) : .max
-        while simulation.phase == .faults, step() {
-            if retentionAt <= cluster.now.nanoseconds {
+        while hasFaults, step() {
+            if let began = world.faultsBegan,
+                retentionAt <= world.now.nanoseconds - began.nanoseconds
+            {
                 retentionAt = .max
                 try setRetention(seconds: random.within(4...8))
             }
@@ -131,7 +125,7 @@ struct Correspondents: Caller {
     /// So each run checks something of each kind, however little the faults have let through.
     private mutating func actAfterFaults() throws(Violation) {
         // The run fails if this takes too long.
-        repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !isSettled && step()
+        repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !world.isSettled && step()
         try setExpiry(of: Self.changingChat, to: 1)
         try sendFile(to: Self.changingChat)
         let first = try sendMessage(to: Self.lastingChat)
@@ -150,11 +144,6 @@ struct Correspondents: Caller {
         try readEverything()
     }
 
-    private var isSettled: Bool {
-        cluster.hasConverged && cluster.unfinishedChange == nil
-            && !cluster.network.hasStall(at: cluster.now)
-    }
-
     private mutating func setRetention(seconds: Int64) throws(Violation) {
         for chat in chats.indices { chats[chat].retentionSeconds = seconds }
         let setting = SettingsStatus.Setting(key: MachineLimits.retention.name, value: seconds)
@@ -170,13 +159,13 @@ struct Correspondents: Caller {
 
     // MARK: Calls
 
-    mutating func chooseNode() -> Int {
+    public mutating func chooseNode() -> Int {
         attemptBegan = wall
         return chooseServingNode()
     }
 
-    /// Calls as `people[person]`, who logs in again on her device if a node takes her token for
-    /// expired.
+    /// Calls as `people[person]`, who logs in again on the same device if a node takes the token
+    /// for expired.
     mutating func ask(_ request: Request, by person: Int) throws(Violation) -> Answer {
         var response = try call(request, as: people[person])
         for _ in 0..<20 where response.status == 401 {
@@ -187,7 +176,7 @@ struct Correspondents: Caller {
             people[person].session = try decode(opened, SessionAnswer.init(decoding:))
             response = try call(request, as: people[person])
         }
-        cluster.note(
+        world.note(
             "\(request.route.target.text ?? "") has \(response.body.text?.prefix(300) ?? "")")
         return Answer(response: response, times: attemptBegan...wall)
     }
@@ -212,9 +201,9 @@ struct Correspondents: Caller {
         }
     }
 
-    mutating func newMarker() -> Marker {
+    mutating func newMarker() -> ContentMarker {
         markersCount += 1
-        return Marker(number: markersCount)
+        return ContentMarker(number: markersCount)
     }
 
     mutating func someMember(of chat: Int) -> Int { random.below(chats[chat].membersCount) }
@@ -227,7 +216,7 @@ struct Correspondents: Caller {
         return all.isEmpty ? nil : random.choice(of: random.chance(0.7) ? all.suffix(3) : all)
     }
 
-    mutating func count(_ checked: CheckedCase, _ number: Int = 1) {
-        if number > 0 { simulation.checked[checked, default: 0] += number }
+    mutating func count(_ reached: CheckedCase, _ number: Int = 1) {
+        if number > 0 { checked[reached, default: 0] += number }
     }
 }

@@ -1,7 +1,6 @@
 import Base
 import ChatTypes
 import ChatWire
-import FaultTesting
 import HTTPWire
 
 /// The key packages of the correspondents. All three tables are only for lookups.
@@ -65,7 +64,7 @@ extension Correspondents {
     /// During the faults, it often repeats an upload whose packages may be given out by now.
     mutating func storeKeys(by person: Int) throws(Violation) {
         let request: Request
-        if simulation.phase == .faults, let earlier = keys.uploads[person], random.chance(0.5) {
+        if hasFaults, let earlier = keys.uploads[person], random.chance(0.5) {
             request = random.choice(of: earlier.suffix(2))
             count(.repeatedKeyUploads)
         } else {

@@ -1,19 +1,17 @@
 import Base
-import FaultTesting
-import LogStorage
 
 /// Searches all files of all nodes for texts and attachments.
 extension Correspondents {
     /// Where each marker is; only for lookups.
-    private typealias Places = [Marker: (node: Int, file: FileName)]
+    private typealias Places = [ContentMarker: (node: Int, file: String)]
 
-    private static let purgeSecondsMaximum = 40
+    private static var purgeSecondsMaximum: Int { 40 }
 
     /// Nobody orders these purges.
     mutating func checkDisks() throws(Violation) {
         pass(seconds: 2)
         let time = wall
-        try awaitPurge(through: time) { !["wal-", "spare-"].contains(where: $0.text.hasPrefix) }
+        try awaitPurge(through: time) { !["wal-", "spare-"].contains(where: $0.hasPrefix) }
         // A node that has restarted during a purge keeps old bytes in its log until the next one.
         try setExpiry(of: Self.changingChat, to: 1)
         try sendMessage(to: Self.changingChat)
@@ -23,7 +21,7 @@ extension Correspondents {
     }
 
     mutating func destructionAfterFaults() -> Violation? {
-        while simulation.phase == .faults, step() {}
+        while hasFaults, step() {}
         pass(seconds: 10)
         return destruction()
     }
@@ -31,7 +29,7 @@ extension Correspondents {
     /// Returns how many texts and files had to go.
     @discardableResult
     private mutating func awaitPurge(
-        through time: WallTime, in isWanted: (FileName) -> Bool
+        through time: WallTime, in isWanted: (String) -> Bool
     ) throws(Violation) -> Int {
         let expired = messages(with: .hide, at: time).flatMap { name, message in
             message.markers.map { (name: name, marker: $0, isText: message.texts.contains($0)) }
@@ -73,13 +71,12 @@ extension Correspondents {
     }
 
     /// Leaves out the files that a node has set aside for the operator.
-    private func places(in isWanted: (FileName) -> Bool) -> Places {
+    private mutating func places(in isWanted: (String) -> Bool) -> Places {
         var places = Places()
-        for node in cluster.nodes where node.mayRun {
-            for (file, bytes) in node.disk.contents(where: isWanted)
-            where !["left-", "damaged-"].contains(where: file.text.hasPrefix) {
-                for marker in Marker.all(in: bytes) { places[marker] = (node.index, file) }
-            }
+        world.readFiles(where: {
+            isWanted($0) && !["left-", "damaged-"].contains(where: $0.hasPrefix)
+        }) { node, file, bytes in
+            for marker in ContentMarker.all(in: bytes) { places[marker] = (node, file) }
         }
         return places
     }

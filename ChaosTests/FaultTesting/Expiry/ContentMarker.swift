@@ -1,8 +1,10 @@
 import Base
 
 /// A word that only one text or file has, so that any answer and any disk can be searched for it.
-struct Marker: Hashable, CustomStringConvertible {
-    private static let prefix: [UInt8] = Array("zqmark".utf8)
+public struct ContentMarker: Hashable, Sendable, CustomStringConvertible {
+    /// How each of them begins.
+    public static let beginning = "zqmark"
+    private static let prefix: [UInt8] = Array(beginning.utf8)
     private static let digitsCount = 7
 
     private let digits: UInt64
@@ -11,19 +13,19 @@ struct Marker: Hashable, CustomStringConvertible {
 
     private init(digits: UInt64) { self.digits = digits }
 
-    var description: String { String(decoding: Self.prefix, as: UTF8.self) + "\(digits)" }
+    public var description: String { Self.beginning + "\(digits)" }
     var bytes: Bytes { Bytes(description) }
     var base64: JSONValue { .string(Base64.encode(bytes)) }
 
-    static func all(in bytes: Bytes) -> [Marker] {
+    static func all(in bytes: Bytes) -> [ContentMarker] {
         let (first, length) = (prefix[0], prefix.count + digitsCount)
         return bytes.withUnsafeBytes { buffer in
-            var (found, start) = ([Marker](), 0)
+            var (found, start) = ([ContentMarker](), 0)
             while start + length <= buffer.count {
                 if buffer[start] == first, buffer[start...].starts(with: prefix),
                     let digits = bytes.slice(start + prefix.count..<start + length).decimalNumber
                 {
-                    found.append(Marker(digits: digits))
+                    found.append(ContentMarker(digits: digits))
                 }
                 start += 1
             }

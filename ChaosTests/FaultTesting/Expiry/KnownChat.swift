@@ -1,7 +1,6 @@
-import Base
+public import Base
 import ChatTypes
 import ChatWire
-import FaultTesting
 
 /// The model of one chat of the correspondents. It takes the order and the times of entries from
 /// the log, and their content from the requests.
@@ -10,12 +9,12 @@ struct KnownChat {
     struct Draft {
         var kind = EntryKind.message
         let author: Int
-        var text: Marker?
+        var text: ContentMarker?
         var target: SequenceNumber?
         var thread: SequenceNumber?
-        var file: (id: String, content: Marker)?
+        var file: (id: String, content: ContentMarker)?
         var epoch: UInt64?
-        var welcome: (person: Int, content: Marker)?
+        var welcome: (person: Int, content: ContentMarker)?
     }
 
     struct Message {
@@ -27,11 +26,11 @@ struct KnownChat {
         /// Whether the retention was known to be in force before it was sent.
         let isSentUnderRetention: Bool
         /// The present one is the last.
-        var texts: [Marker]
+        var texts: [ContentMarker]
         var isDeleted = false
 
         var isCommit: Bool { draft.epoch != nil }
-        var markers: [Marker] { texts + (draft.file.map { [$0.content] } ?? []) }
+        var markers: [ContentMarker] { texts + (draft.file.map { [$0.content] } ?? []) }
     }
 
     /// What an answer must do with a message that nobody has deleted.
@@ -48,6 +47,8 @@ struct KnownChat {
     let isSealed: Bool
     /// The values that its `expire_s` takes.
     let expiryChoices: [Int64]
+    /// Reports give times from this one on.
+    let runBegan: WallTime
     /// From the operator's first attempt on.
     var retentionSeconds: Int64?
     /// Groups learn of a retention one by one. Set once an answer has shown that this one knows.
@@ -119,7 +120,7 @@ struct KnownChat {
 
     /// For the report of a violation.
     func describe(_ message: Message, during times: ClosedRange<WallTime>) -> String {
-        let ms = { (time: WallTime) in "\(time.milliseconds - VirtualClock.wallAtStart) ms" }
+        let ms = { (time: WallTime) in "\(time.milliseconds - runBegan.milliseconds) ms" }
         return "\(id):\(message.seq) (sent at \(ms(message.time)),"
             + " expires \(earliestEnd(of: message).map { "at \(ms($0))" } ?? "never"),"
             + " asked for from \(ms(times.lowerBound)) to \(ms(times.upperBound)))"
@@ -127,7 +128,7 @@ struct KnownChat {
 }
 
 extension WallTime {
-    func adding(milliseconds span: Int64) -> WallTime {
+    public func adding(milliseconds span: Int64) -> WallTime {
         WallTime(milliseconds: milliseconds + span)
     }
 }

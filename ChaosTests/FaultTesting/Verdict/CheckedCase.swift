@@ -1,5 +1,5 @@
-/// What the correspondents and the checkers of safety have checked. The supervisor adds it up
-/// over all seeds.
+/// What the correspondents and the checkers of safety have checked. The simulator adds it up
+/// over all seeds, and `chaos` has the correspondents' counts in its history.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles
@@ -29,11 +29,11 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case groupsWiped, groupsWithoutReplica
     case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
 
-    /// The supervisor prints all of these, also if a search has not reached them.
-    static let ofCorrespondents = Array(allCases.prefix { $0 != .green })
+    /// The simulator prints all of these, also if a search has not reached them.
+    public static let ofCorrespondents = Array(allCases.prefix { $0 != .green })
 
     /// Each run with correspondents must reach these, whatever its faults.
-    static let required: [CheckedCase] = [
+    public static let required: [CheckedCase] = [
         .liveEntries, .expiredMessages, .goneFromDisks, .keptOnDisks, .threadCounts,
         .pagesWithoutReplies, .commitRaces, .repeatedCommits, .welcomes, .keyPackages,
     ]

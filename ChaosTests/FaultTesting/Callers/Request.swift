@@ -1,0 +1,58 @@
+public import AdminWire
+public import Base
+public import ChatWire
+
+/// An HTTP request of a `Caller`.
+public struct Request: Sendable {
+    public let route: APIRoute
+    public let body: Bytes
+    public private(set) var token: Bytes?
+    /// Whether it goes to the admin port. The world then adds the admin token.
+    public private(set) var isAdmin = false
+
+    public init(_ route: APIRoute, body: Bytes = Bytes()) {
+        self.route = route
+        self.body = body
+    }
+
+    public init(_ method: String, _ target: String, _ body: JSONValue? = nil) {
+        self.init(APIRoute(method, Bytes(target)), body: body?.encoded() ?? Bytes())
+    }
+
+    /// - Parameter name: of the account, for a registration or a log-in.
+    public init(_ request: ChatRequest, name: String = "") {
+        self.init(request.route, body: request.body(name: name, password: Person.password))
+    }
+
+    public init<Answer>(_ call: AdminCall<Answer>) {
+        let request = call.request
+        self.init(APIRoute(request.method.rawValue, Bytes(request.target)), body: request.body)
+        isAdmin = true
+    }
+
+    public static let friends = Request(APIRoute("GET", "/v1/friends"))
+    public static let blocks = Request(APIRoute("GET", "/v1/blocks"))
+
+    /// Asks for a friendship, or accepts it.
+    public static func befriend(_ user: UserID) -> Request {
+        Request(APIRoute("POST", "/v1/friends"), body: FriendRequest(user: user).encoded())
+    }
+
+    public static func unfriend(_ user: UserID) -> Request {
+        Request(APIRoute("DELETE", Bytes("/v1/friends/\(user.rawValue)")))
+    }
+
+    public static func openChat(with user: UserID) -> Request {
+        Request(.create(.direct(with: user), change: 0))
+    }
+
+    public static func createGroup(with members: [UserID]) -> Request {
+        Request(.create(.group(GroupRequest(title: "group", members: members.sorted())), change: 0))
+    }
+
+    public func with(_ token: Bytes) -> Request {
+        var request = self
+        request.token = token
+        return request
+    }
+}

@@ -1,0 +1,51 @@
+import Base
+
+/// How much the `Correspondents` of a run on real processes have checked. They judge each answer
+/// at once, so the history has only their violations and these counts.
+public enum CorrespondentsRecord {
+    private static let op = "correspondents"
+
+    /// The cases that count for each checker, and what a report calls them.
+    private static let checkers: [(name: String, cases: [CheckedCase], what: String)] = [
+        (
+            "ExpiredIsNotServed",
+            [
+                .expiredMessages, .expiredEdits, .expiredInLists, .expiredInSearches,
+                .expiredInPushes, .expiredFiles,
+            ], "reads of expired texts and files"
+        ),
+        (
+            "NothingIsHiddenEarly", [.liveEntries, .liveInSearches, .liveFiles],
+            "reads of unexpired texts and files"
+        ),
+        ("ExpiryIsTold", [.liveEntries], "entries"),
+        ("ExpiredLeavesDisks", [.goneFromDisks], "expired texts and files"),
+        ("NothingIsDestroyedEarly", [.keptOnDisks], "unexpired texts and files"),
+        ("ThreadCountsAreExact", [.threadCounts], "counts of replies"),
+        ("PagesMatchLog", [.threadPages, .pagesWithoutReplies], "filtered pages"),
+        ("OneCommitPerEpoch", [.commitRaces], "races"),
+        ("RepeatsGetFirstAnswer", [.repeatedCommits, .repeatedMessages], "repeats"),
+        ("WelcomesComeWithCommit", [.welcomes], "welcomes"),
+        ("KeyPackageIsGivenOnce", [.keyPackages, .lastResorts], "key packages"),
+    ]
+
+    public static func call(_ checked: [CheckedCase: Int], at now: WorldTime) -> Call {
+        var counts = JSONObject()
+        for reached in CheckedCase.ofCorrespondents {
+            counts.set(reached.rawValue, to: .integer(Int64(checked[reached] ?? 0)))
+        }
+        var call = Call(op, key: "checked", by: op, at: now)
+        call.complete(.ok, .object(counts), at: now)
+        return call
+    }
+
+    /// Empty in a run without correspondents. The caller adds their violations.
+    static func findings(in history: History) -> [Finding] {
+        guard let counts = history.calls.last(where: { $0.op == op })?.output.object else { return [] }
+        return checkers.map { name, cases, what in
+            // The counts come from a file, so they may be any numbers.
+            let count = cases.reduce(Int64(0)) { $0 &+ (counts[$1.rawValue]?.integer ?? 0) }
+            return Finding(name, lookedAt: "\(count) \(what)")
+        }
+    }
+}

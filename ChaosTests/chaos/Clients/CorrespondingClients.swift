@@ -1,0 +1,48 @@
+import FaultTesting
+
+/// Runs the `Correspondents`, from before the faults until they have searched the nodes' files.
+///
+/// They wait for each answer, and an operator's step waits for its end. So they run in a
+/// `Coroutine`, and go on during splits and repairs.
+final class CorrespondingClients: RunPart {
+    private unowned let run: PlanRun
+    private var coroutine: Coroutine?
+
+    /// The correspondents may set a retention, which would remove the messages that these expect.
+    static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
+        guard plan.hasCorrespondents else { return [] }
+        let kinds: [NemesisKind] = [.erase, .restore, .recover]
+        var others = kinds.filter(plan.has).map(\.rawValue)
+        if plan.goesBack { others.append("goesBack") }
+        if plan.steadyClients > 0 { others.append("steadyClients") }
+        return plan.problemsOfCorrespondents + others.map(plan.problemOfCorrespondents)
+    }
+
+    init(_ run: PlanRun) { self.run = run }
+
+    func start() throws(ChaosFailure) {
+        guard run.plan.hasCorrespondents else { return }
+        coroutine = try Coroutine(name: "correspondents") { [unowned self] in correspond() }
+        run.turns.coroutine = coroutine
+    }
+
+    var needsLoad: Bool { coroutine?.isOver == false }
+
+    func close() { coroutine?.cancel() }
+
+    private func correspond() {
+        var users = Correspondents(Witness(run: run), plan: run.plan, chance: run.chance)
+        do throws(Violation) {
+            try users.run()
+        } catch {
+            // After the run has stopped, calls get no answer and searches find nothing.
+            if coroutine?.isCancelled == true || error.checker == "ChecksTakeEffect" {
+                run.log.doubts.append("the correspondents ended with \(error)")
+            } else {
+                run.report(error)
+            }
+        }
+        _ = run.history.begin(CorrespondentsRecord.call(users.checked, at: run.now))
+        run.say("the correspondents have ended")
+    }
+}

@@ -1,0 +1,78 @@
+import AdminWire
+import Base
+import ClientCore
+import FaultTesting
+import HTTPWire
+import SystemIO
+
+/// The world of callers on real processes. Each request has a connection of its own.
+extension Witness: CallerWorld {
+    /// How long `proceed` waits if nothing happens.
+    private static let moment = Duration.milliseconds(5)
+    /// A request is lost if its connection closes before it is sent.
+    private static let timeoutMinimum = Duration.milliseconds(100)
+
+    var now: WorldTime { run.now }
+    /// The nodes have the same clock, unless a fault moves theirs.
+    var wall: WallTime { SystemClock.now().wall }
+    var faultsEnded: WorldTime? { run.log.faultsEnded }
+    var nodesCount: Int { run.machines.count }
+    var unfinished: String { " " + (run.log.healing?.complaints.first ?? "see the nodes' logs") }
+
+    func isUp(_ node: Int) -> Bool { run.machines[node].isUp }
+
+    func serves(_ node: Int) -> Bool {
+        isUp(node) && run.watch.reports[run.machines[node].id]?.status.node.state == .ready
+    }
+
+    func attempt(_ requests: [(request: Request, node: Int)], within timeout: Int64)
+        -> [HTTPResponse?]
+    {
+        let aimed = requests.map { request, index in
+            let node = run.files.nodes[index]
+            let token = request.isAdmin ? Bytes(run.files.adminToken) : request.token
+            return NodeRequest(
+                HTTPCall(request.route, body: request.body, token: token),
+                to: request.isAdmin ? node.admins : node.clients)
+        }
+        let responses = unlessStopped { () throws(ChaosFailure) in
+            try run.turns.askOnce(aimed, within: max(.nanoseconds(timeout), Self.timeoutMinimum))
+        }
+        return responses ?? requests.map { _ in nil }
+    }
+
+    func proceed() -> Bool {
+        unlessStopped { () throws(ChaosFailure) in
+            try run.turns.turn(until: SystemClock.instant() + Self.moment)
+        } != nil
+    }
+
+    /// A real run keeps no transcript.
+    func note(_ text: @autoclosure () -> String) {}
+
+    /// A caller throws only violations, so a failure of the run becomes a doubt here.
+    private func unlessStopped<Value>(_ body: () throws(ChaosFailure) -> Value) -> Value? {
+        do throws(ChaosFailure) {
+            return try body()
+        } catch {
+            let doubt = "the correspondents did not finish: \(error)"
+            if !run.log.doubts.contains(doubt) { run.log.doubts.append(doubt) }
+            return nil
+        }
+    }
+}
+
+extension Witness: CorrespondentsWorld {
+    var faultsBegan: WorldTime? { run.log.faultsBegan }
+    /// If the cluster has not recovered by then, `ReplicasCatchUp` reports it.
+    var isSettled: Bool { run.log.healing != nil }
+
+    func readFiles(where isWanted: (String) -> Bool, _ body: (Int, String, Bytes) -> Void) {
+        _ = unlessStopped { () throws(ChaosFailure) in
+            try run.readDataFiles { node, name, content in
+                guard isWanted(name), content.has(ContentMarker.beginning) else { return }
+                body(node.index, name, content)
+            }
+        }
+    }
+}

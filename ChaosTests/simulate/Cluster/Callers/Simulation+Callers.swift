@@ -1,0 +1,85 @@
+import AdminWire
+public import Base
+import ClusterNode
+public import FaultTesting
+public import HTTPWire
+import LogStorage
+
+/// The world of callers. Their requests reach a node without the network.
+extension Simulation: CallerWorld {
+    public var now: WorldTime { cluster.now }
+    public var nodesCount: Int { cluster.nodes.count }
+    public var unfinished: String { cluster.unfinished }
+
+    public var wall: WallTime {
+        VirtualClock.wall(at: now).adding(milliseconds: cluster.wallOffsetMilliseconds)
+    }
+
+    public var faultsEnded: WorldTime? {
+        phase == .faults ? nil : WorldTime(nanoseconds: plan.faultSeconds * Nanoseconds.second)
+    }
+
+    public func isUp(_ node: Int) -> Bool { cluster.nodes[node].isUp }
+
+    public func serves(_ node: Int) -> Bool {
+        cluster.nodes[node].status == .running
+            && cluster.nodes[node].process.readFirst { $0.acceptsClients } == true
+    }
+
+    public mutating func attempt(
+        _ requests: [(request: Request, node: Int)], within timeout: Int64
+    ) -> [HTTPResponse?] {
+        attempt(requests, within: timeout, spacing: 0)
+    }
+
+    /// - Parameter spacing: the nanoseconds between two requests.
+    mutating func attempt(
+        _ requests: [(request: Request, node: Int)], within timeout: Int64, spacing: Int64
+    ) -> [HTTPResponse?] {
+        var calls: [(connection: ConnectionID?, node: Int, process: UInt32)] = []
+        for (request, node) in requests {
+            let connection = cluster.beginDirectCall(request, to: node)
+            calls.append((connection, node, cluster.nodes[node].processNumber))
+            pass(nanoseconds: spacing)
+        }
+        let end = now.advanced(by: timeout)
+        for case (let connection?, let node, let process) in calls {
+            while cluster.directCalls[connection]?.response == nil, now < end,
+                cluster.isCurrentProcess(node, process), proceed()
+            {}
+        }
+        return calls.map { call in
+            call.connection.flatMap { cluster.directCalls.removeValue(forKey: $0)?.response }
+        }
+    }
+
+    /// Returns false if the run is stuck or has failed. After a loss of data its checkers are void.
+    public mutating func proceed() -> Bool { (cluster.isRestored || !hasViolations) && step() }
+
+    public mutating func note(_ text: @autoclosure () -> String) { cluster.note(text()) }
+
+    /// Call it before callers register: the workload's users get the first ids, if one group gives
+    /// them.
+    mutating func awaitUsers() {
+        while phase == .faults, !workload.hasAllUsers, proceed() {}
+    }
+}
+
+extension Simulation: CorrespondentsWorld {
+    public var faultsBegan: WorldTime? { .start }
+
+    public var isSettled: Bool {
+        cluster.hasConverged && cluster.unfinishedChange == nil
+            && !cluster.network.hasStall(at: now)
+    }
+
+    public func readFiles(
+        where isWanted: (String) -> Bool, _ body: (Int, String, Bytes) -> Void
+    ) {
+        for node in cluster.nodes where node.mayRun {
+            for (file, bytes) in node.disk.contents(where: { isWanted($0.text) }) {
+                body(node.index, file.text, bytes)
+            }
+        }
+    }
+}
