@@ -41,7 +41,9 @@ public enum CorrespondentsRecord {
 
     /// Empty in a run without correspondents. The caller adds their violations.
     static func findings(in history: History) -> [Finding] {
-        guard let counts = history.calls.last(where: { $0.op == op })?.output.object else { return [] }
+        guard let counts = history.calls.last(where: { $0.op == op })?.output.object else {
+            return []
+        }
         return checkers.map { name, cases, what in
             // The counts come from a file, so they may be any numbers.
             let count = cases.reduce(Int64(0)) { $0 &+ (counts[$1.rawValue]?.integer ?? 0) }

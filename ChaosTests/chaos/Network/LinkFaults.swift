@@ -14,7 +14,9 @@ final class LinkFaults: RunPart {
     init(_ run: PlanRun) throws(ChaosFailure) {
         self.run = run
         let kinds = run.schedule.kinds + run.plan.steps.map(\.kind)
-        let isNeeded = run.plan.hasBrokenLink || Self.nemeses.contains { kinds.contains($0.kind) }
+        let isNeeded =
+            run.plan.hasBrokenLink || kinds.contains(.isolateNextLeader)
+            || Self.nemeses.contains { kinds.contains($0.kind) }
         relays = isNeeded ? try Relays(run) : nil
         guard run.plan.hasBrokenLink else { return }
         let link = Link(from: run.machines[0].id, to: run.machines[1].id)

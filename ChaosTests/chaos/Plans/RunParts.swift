@@ -5,7 +5,7 @@ enum RunParts {
         return faults + clients + observers + places + files
     }
 
-    private static var signals: [any RunPart.Type] { [SignalFaults.self, VoterKills.self] }
+    private static var signals: [any RunPart.Type] { [SignalFaults.self, ElectionFaults.self] }
 
     static var nemeses: [Nemesis] { all.flatMap { $0.nemeses } }
 }
