@@ -67,7 +67,7 @@ extension Caller {
                 break
             }
             if let response = attempt([(request, node)])[0], response.isDefinite {
-                world.note("n\(node + 1) answers \(request.route) -> \(response.status)")
+                world.note("n\(node + 1) answers \(request) -> \(response.status)")
                 return (response, isUncertain)
             }
             isUncertain = true
@@ -75,7 +75,7 @@ extension Caller {
             pass(nanoseconds: 300 * Nanoseconds.millisecond)
             if world.now < retryAt { break }
         }
-        throw Violation("WorkCompletes", "\(request.route) gets no answer:" + world.unfinished)
+        throw Violation("WorkCompletes", "\(request) gets no answer:" + world.unfinished)
     }
 
     public mutating func call(_ request: Request) throws(Violation) -> HTTPResponse {

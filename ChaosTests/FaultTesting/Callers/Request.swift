@@ -3,7 +3,7 @@ public import Base
 public import ChatWire
 
 /// An HTTP request of a `Caller`.
-public struct Request: Sendable {
+public struct Request: Sendable, CustomStringConvertible {
     public let route: APIRoute
     public let body: Bytes
     public private(set) var token: Bytes?
@@ -29,6 +29,8 @@ public struct Request: Sendable {
         self.init(APIRoute(request.method.rawValue, Bytes(request.target)), body: request.body)
         isAdmin = true
     }
+
+    public var description: String { "\(route.method) \(route.target.text ?? "")" }
 
     public static let friends = Request(APIRoute("GET", "/v1/friends"))
     public static let blocks = Request(APIRoute("GET", "/v1/blocks"))

@@ -35,9 +35,11 @@ final class CorrespondingClients: RunPart {
         do throws(Violation) {
             try users.run()
         } catch {
-            // After the run has stopped, calls get no answer and searches find nothing.
-            if coroutine?.isCancelled == true || error.checker == "ChecksTakeEffect" {
-                run.log.doubts.append("the correspondents ended with \(error)")
+            // After the run has stopped, calls get no answer and searches find nothing. `Witness`
+            // has then recorded a doubt.
+            if coroutine?.isCancelled == true { return }
+            if error.checker == "ChecksTakeEffect" {
+                run.log.doubts.append(error.detail)
             } else {
                 run.report(error)
             }
