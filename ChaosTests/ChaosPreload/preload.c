@@ -380,7 +380,7 @@ static void add_drift(struct timespec *time) {
     int64_t parts_per_million = 0;
     EACH_RULE(rule) {
         if (rule->action != DRIFT) continue;
-        parts_per_million += rule->value;
+        if (rule->value > parts_per_million) parts_per_million = rule->value;
         rule->count++;
     }
     int64_t now = time->tv_sec * 1000000 + time->tv_nsec / 1000, before = latest;

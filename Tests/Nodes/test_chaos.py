@@ -61,7 +61,8 @@ class Chaos(unittest.TestCase):
         """On a busy machine a fault may miss its moment. Only such a run is repeated."""
         for _ in range(2):
             result = self.run_plan(keys, *options)
-            if result.returncode != PROVES_NOTHING or "never took effect" not in result.stdout:
+            is_missed = "never took effect" in result.stdout or "has checked no" in result.stdout
+            if result.returncode != PROVES_NOTHING or not is_missed:
                 return result
             shutil.rmtree(self.into)
         return self.run_plan(keys, *options)
@@ -75,6 +76,9 @@ class Chaos(unittest.TestCase):
 
     def test_everything(self):
         self.passes("everything")
+
+    def test_expiry(self):
+        self.passes("expiry")
 
     def test_a_torn_network_and_its_history_as_it_is_and_spoiled(self):
         self.passes("torn_network")

@@ -33,6 +33,9 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
     /// Shorter than that of other clients: all correspondents wait for one call.
     public var answerTimeout: Int64 { Nanoseconds.second }
 
+    /// Kept for a run that stops before the disks are searched.
+    public private(set) var firstViolation: Violation?
+
     var wall: WallTime { world.wall }
     /// Also true before the first fault.
     var hasFaults: Bool { world.faultsEnded == nil }
@@ -54,6 +57,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             // on until they do. The simulator's world is a value, and only a copy goes on there.
             world.note("violation: \(error)")
             var later = self
+            if later.step() { firstViolation = error }
             guard var destruction = later.destructionAfterFaults() else { throw error }
             destruction.detail += ", after \(error)"
             throw destruction

@@ -8,7 +8,7 @@ public struct FaultLog: Sendable {
         public var step: PlanStep
         /// Whether the plan has it as a step. The others came at random.
         public let isPlanned: Bool
-        public let began: WorldTime
+        public var began: WorldTime
         /// Nil if the run stopped before the fault ended.
         public var ended: WorldTime?
         /// Nodes that need not serve meanwhile. All others are sound, and reach each other.

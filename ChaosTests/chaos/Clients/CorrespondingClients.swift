@@ -37,7 +37,7 @@ final class CorrespondingClients: RunPart {
         } catch {
             // After the run has stopped, calls get no answer and searches find nothing. `Witness`
             // has then recorded a doubt.
-            if coroutine?.isCancelled == true { return }
+            if coroutine?.isCancelled == true { return run.report(users.firstViolation) }
             if error.checker == "ChecksTakeEffect" {
                 run.log.doubts.append(error.detail)
             } else {

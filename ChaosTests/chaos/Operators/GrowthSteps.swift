@@ -51,6 +51,13 @@ final class GrowthSteps: RunPart {
             let text = "chaos has no \"\(key)\" beside \"steps\" or \"goesBack\": use steps"
             found.append(plan.problem(with: key, text))
         }
+        let totals = [
+            ("splits", plan.shards + plan.splits), ("accountSplits", 1 + plan.accountSplits),
+        ]
+        for (key, total) in totals where plan.lines[key] != nil && total > groupsMaximum {
+            found.append(
+                plan.problem(with: key, "chaos splits into at most \(groupsMaximum) groups"))
+        }
         var present = plan.firstNodes
         var waiting = plan.nodeIDs.filter { !present.contains($0) }
         for step in plan.steps {

@@ -50,6 +50,8 @@ final class ElectionFaults: RunPart {
             length = 500...5_000
         }
         (waiting, nextDeadline) = (nil, nil)
+        // The node was sound while the fault waited.
+        fault.began = run.now
         fault.detail = "it met \(machine.id)"
         fault.endsAt = run.now.advanced(by: fault.random.within(length) * Nanoseconds.millisecond)
     }

@@ -14,7 +14,7 @@ final class Turns {
     let sockets: Sockets
     private let signals: ProcessSignals
     weak var taker: (any TurnTaker)?
-    /// It goes on after each turn. A turn that it takes is one of the main thread.
+    /// Resumed after each turn. If it calls `turn`, it sleeps until the main thread has taken one.
     var coroutine: Coroutine?
     private var isInTurn = false
 
