@@ -1,5 +1,6 @@
 import ChatWire
 import ClusterNode
+import HTTPWire
 import Peering
 import Placement
 import TestSupport
