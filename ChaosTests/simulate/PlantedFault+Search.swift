@@ -180,7 +180,7 @@ extension PlantedFault {
         case .revocationAnsweredAtOnce:
             (.plan("people"), "a revocation is acknowledged after all nodes know of it")
         case .revocationsReadTooLate:
-            (.plan("people"), "a node knows the revoked tokens before it serves clients")
+            (.plan("split_backups"), "a node knows the revoked tokens before it serves clients")
         case .ownChangesForgotten:
             (.plan("slow_streams"), "devices hear of each change that concerns their user")
         case .secondProcessRemembered:
@@ -188,7 +188,7 @@ extension PlantedFault {
         case .hookMovesBeforeAnswer:
             (.plan("live"), "a hook's position moves after the hook has accepted")
         case .resumedWithoutPushes:
-            (.plan("slow_streams"), "a resumed session gets the pushes that it has missed")
+            (.plan("resumed_sessions"), "a resumed session gets the pushes that it has missed")
         case .mutedChatNotified: (.plan("live"), "muted chats cause no notifications")
         case .keyOutlivesRevocation: (.plan("keys"), "a revoked key fails on open connections, too")
         case .inviteAllowsOneMore: (.plan("groups"), "an invite works only as often as it allows")
