@@ -13,6 +13,12 @@ extension PlantedFault {
         case plan(String)
     }
 
+    /// Whether the fault tests `checkInvariants`. The search for any other fault runs without
+    /// that, because such a fault tests a checker, and an invariant could fail first.
+    var needsInvariants: Bool {
+        [.subtreeSizeIgnoresWrites, .settledChatStaysPending, .leaverStaysListed].contains(self)
+    }
+
     /// Where the simulator looks for the fault, and the rule that the fault breaks.
     var search: (level: Level, rule: String) {
         switch self {
@@ -174,7 +180,7 @@ extension PlantedFault {
         case .revocationAnsweredAtOnce:
             (.plan("people"), "a revocation is acknowledged after all nodes know of it")
         case .revocationsReadTooLate:
-            (.plan("people"), "a node knows the revoked tokens before it serves clients")
+            (.plan("split_backups"), "a node knows the revoked tokens before it serves clients")
         case .ownChangesForgotten:
             (.plan("slow_streams"), "devices hear of each change that concerns their user")
         case .secondProcessRemembered:
@@ -182,7 +188,7 @@ extension PlantedFault {
         case .hookMovesBeforeAnswer:
             (.plan("live"), "a hook's position moves after the hook has accepted")
         case .resumedWithoutPushes:
-            (.plan("slow_streams"), "a resumed session gets the pushes that it has missed")
+            (.plan("resumed_sessions"), "a resumed session gets the pushes that it has missed")
         case .mutedChatNotified: (.plan("live"), "muted chats cause no notifications")
         case .keyOutlivesRevocation: (.plan("keys"), "a revoked key fails on open connections, too")
         case .inviteAllowsOneMore: (.plan("groups"), "an invite works only as often as it allows")
@@ -313,6 +319,11 @@ extension PlantedFault {
                 "a log stays until its groups have a majority without it"
             )
         case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
+        case .subtreeSizeIgnoresWrites:
+            (.plan("coordination"), "the size of a subtree is that of its znodes")
+        case .settledChatStaysPending:
+            (.plan("everything"), "the outbox lists only chats with pending changes")
+        case .leaverStaysListed: (.plan("everything"), "a user lists only chats as a member")
         case .onlyReplicasReport:
             (.plan("wiped_group"), "a voter without a replica reports that its group has no leader")
         }
