@@ -104,7 +104,7 @@ extension PlantedFault {
         case .readAnsweredWithoutRound:
             (.plan("stale_reads"), "only a confirmed leader answers reads")
         case .entriesTakenDuringInstallation:
-            (.plan("tiny_limits"), "a replica appends nothing while it installs a snapshot")
+            (.plan("slow_installations"), "a replica appends nothing while it installs a snapshot")
         case .limitsTakenFromFile: (.plan("everything"), "limits come from the log")
         case .logTimeNeverSetBack:
             (.plan("clocks_ahead"), "log time is not far ahead of the voters' clocks")
