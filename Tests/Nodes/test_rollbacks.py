@@ -23,6 +23,11 @@ class Rollbacks(unittest.TestCase):
         for node in victims:
             shutil.copytree(cluster.data(node), cluster.folder / f"image-{node}")
         cluster.start()
+        # Followers report their logs to a leader at once, but to each other only once a second.
+        # So the witness must lead in order to know that the victims have written more.
+        for _ in attempts("n3 as the leader of g100"):
+            if cluster.run("clusterctl", "group", "transfer", "g100", "n3").returncode == 0:
+                break
         self.say_to_all("after")
         cluster.kill(*victims)
         for node in victims:
