@@ -7,6 +7,7 @@ enum AppSettingsReader {
     static func read(_ section: inout ObjectReader, into settings: inout NodeSettings) {
         settings.gateway.isRegistrationOpen = section.flagIfAny("openRegistration") ?? true
         settings.gateway.hasDirectory = section.flagIfAny("directory") ?? false
+        settings.gateway.isStrict = section.flagIfAny("strict") ?? false
         settings.gateway.reach = section.choiceIfAny("reach") ?? .everybody
         guard let list = section.listIfAny("appKeys") else { return }
         for case .text(let name) in list.elements.map(\.content)

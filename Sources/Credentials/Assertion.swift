@@ -25,6 +25,9 @@ public struct Assertion: Hashable, Sendable {
     public let name: String?
     /// An `https` address, or empty to remove the picture.
     public let avatar: String?
+    /// Nil without the claim `iat`.
+    public let issued: WallTime?
+    public let expires: WallTime
 
     /// - Parameter claims: with a verified signature.
     public init(claims: JSONObject, from signer: Signer = .app, at now: WallTime)
@@ -35,6 +38,8 @@ public struct Assertion: Hashable, Sendable {
             !subject.isEmpty
         else { throw .invalid("sub is missing") }
         self.subject = Bytes(subject)
+        issued = claims["iat"]?.double.map(Self.time)
+        expires = Self.time(seconds: claims["exp"]?.double ?? 0)
         let lacksName = signer == .issuer && claims["name"]?.bytes?.isEmpty != false
         name = try Self.text(
             lacksName ? "preferred_username" : "name", in: claims, bytes: Self.nameBytesMaximum)
@@ -42,6 +47,10 @@ public struct Assertion: Hashable, Sendable {
         if let avatar, !avatar.isEmpty, !Self.isAddress(avatar) {
             throw .invalid("avatar must be an https address in ASCII, without a user name")
         }
+    }
+
+    private static func time(seconds: Double) -> WallTime {
+        WallTime(milliseconds: Int64(min(max(seconds, 0), 1e12) * 1_000))
     }
 
     private static func checkTimes(

@@ -179,10 +179,9 @@ public struct HookDispatcher: Sendable {
             return [ReportReader(for: hook)]
         }
         var readers: [any HookReader] = []
-        let others = [
-            HookSettings.notify, HookSettings.unread, HookSettings.report,
-            HookSettings.passwordReset,
-        ]
+        let others =
+            [HookSettings.notify, HookSettings.unread, HookSettings.report]
+            + HookSettings.accountKinds
         if let hook, !hook.events.allSatisfy(others.contains) {
             readers.append(EntryReader(for: hook, in: group))
         }

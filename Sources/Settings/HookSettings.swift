@@ -5,13 +5,19 @@ public struct HookSettings: Hashable, Sendable {
     public static let report = "report"
     /// Codes for forgotten passwords.
     public static let passwordReset = "password_reset"
+    /// Codes that confirm an e-mail address.
+    public static let emailConfirmation = "email_confirmation"
+    /// Log-ins, and changes of how a user logs in.
+    public static let account = "account"
+    /// These come from the node that serves a call, and not from a group's log.
+    public static let accountKinds = [passwordReset, emailConfirmation, account]
     /// Push notifications.
     public static let notify = "notify"
     /// Silent notifications with a new total. All other kinds of events are kinds of entries.
     public static let unread = "unread"
     public static let kinds = [
         "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
-        notify, unread, report, passwordReset,
+        notify, unread, report, passwordReset, emailConfirmation, account,
     ]
 
     /// The hook's positions and its secret are kept under it, so the address may change.

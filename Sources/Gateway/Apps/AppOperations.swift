@@ -39,9 +39,7 @@ extension GatewayInstance {
     ) throws(ErrorReport) -> (any RunningOperation)? {
         guard type.endpoint.access == .anyone else { return nil }
         if type is OpenSession.Type {
-            let body = try request.body(AssertionRequest.self)
-            guard let text = body.assertion else { return nil }
-            return try logIn(with: text, body, request)
+            return try verifyingAssertion(in: request, for: try AssertedLogIn.Use(request))
         }
         guard type is CreateUser.Type else { return nil }
         guard settings.isRegistrationOpen || request.isKey(with: .users) else {
@@ -55,6 +53,18 @@ extension GatewayInstance {
 
 /// Opens a device of the user whom the app has named, and creates the account if it is new.
 struct AssertedLogIn: RunningOperation {
+    struct Use: AssertionUse {
+        let body: AssertionRequest
+
+        init(_ request: OperationRequest) throws(ErrorReport) {
+            body = try request.body(AssertionRequest.self)
+        }
+
+        func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
+            AssertedLogIn(assertion.claims, body)
+        }
+    }
+
     private let command: AppCommand
     private let wantsCookie: Bool
 

@@ -8,18 +8,21 @@ extension GatewayInstance {
     /// More than can wait for the keys of all issuers, so unknown keys do not displace known ones.
     private static let signatureChecksMaximum = 1_024
 
-    func logIn(
-        with text: String, _ body: AssertionRequest, _ request: OperationRequest
-    ) throws(ErrorReport) -> any RunningOperation {
+    /// The operation that verifies the request's assertion, and then uses it. Nil if it has none.
+    func verifyingAssertion(
+        in request: OperationRequest, for use: any AssertionUse
+    ) throws(ErrorReport) -> (any RunningOperation)? {
+        guard let text = try request.body(AssertionRequest.self).assertion else { return nil }
         do throws(AssertionFailure) {
             let token = try SignedClaims(text)
             if !issuers.isEmpty, !assertions.hasSigned(token),
-                let logIn = try IssuerLogIn(token, body, among: issuers, request)
+                let logIn = try IssuerLogIn(token, for: use, among: issuers, request)
             {
                 return logIn
             }
             let claims = try assertions.claims(of: text)
-            return AssertedLogIn(try Assertion(claims: claims, at: now.wall), body)
+            return use.operation(
+                for: VerifiedAssertion(claims: try Assertion(claims: claims, at: now.wall)))
         } catch {
             throw ErrorReport(error)
         }
@@ -49,7 +52,7 @@ extension GatewayInstance {
         }
         return LogInsAnswer(
             isRegistrationOpen: settings.isRegistrationOpen,
-            hasPasswordReset: !resets.hooks.isEmpty, providers: providers)
+            hasPasswordReset: sendsResetCodes, providers: providers)
     }
 }
 

@@ -2,7 +2,6 @@ import Base
 import ChatWire
 import ClusterRequests
 import Credentials
-public import MembershipWire
 import Settings
 
 /// A log-in with an issuer's assertion. Only `iss` is used before a worker has checked the
@@ -14,14 +13,14 @@ struct IssuerLogIn: RunningOperation {
     private let issuer: IssuerSettings
     private let check: SignatureCheck
     private let claims: JSONObject
-    private let body: AssertionRequest
+    private let use: any AssertionUse
     private let now: WallTime
     /// The steps after the check.
-    private var rest: AssertedLogIn?
+    private var rest: (any RunningOperation)?
 
     /// Nil for HS256 without the name of an issuer.
     init?(
-        _ token: SignedClaims, _ body: AssertionRequest, among issuers: [IssuerSettings],
+        _ token: SignedClaims, for use: any AssertionUse, among issuers: [IssuerSettings],
         _ request: OperationRequest
     ) throws(AssertionFailure) {
         let claims = try token.claims()
@@ -37,7 +36,7 @@ struct IssuerLogIn: RunningOperation {
         }
         let keyID = token.header["kid"]
         guard keyID == nil || keyID?.bytes != nil else { throw .invalid("kid must be a string") }
-        (self.issuer, self.claims, self.body, now) = (issuer, claims, body, request.time)
+        (self.issuer, self.claims, self.use, now) = (issuer, claims, use, request.time)
         check = SignatureCheck(
             issuer: issuer.name, algorithm: token.algorithm, keyID: keyID?.bytes,
             signed: token.signed, signature: token.signature)
@@ -46,11 +45,15 @@ struct IssuerLogIn: RunningOperation {
     func start() -> Step { .checkSignature(check) }
 
     mutating func next(_ result: GatewayWorkResult) -> Step? {
-        guard case .checked(let verdict) = result else { return nil }
+        guard case .checked(let verdict) = result else { return rest?.next(result) }
         let owner = "the issuer \(issuer.name)"
         do throws(AssertionFailure) {
             switch verdict {
-            case .valid: rest = AssertedLogIn(try assertion(), body)
+            case .valid:
+                rest = use.operation(
+                    for: VerifiedAssertion(
+                        claims: try assertion(), issuer: issuer.name,
+                        fingerprint: SHA256.hash(check.signed)))
             case .forged: throw .refused("is not signed with a key of \(owner)")
             case .unknownKey: throw .refused("kid names no key of \(owner)")
             case .otherAlgorithm(let name):
@@ -65,7 +68,7 @@ struct IssuerLogIn: RunningOperation {
         return rest?.start()
     }
 
-    func next(_ answer: ClusterResponse) -> Step? { rest?.next(answer) }
+    mutating func next(_ answer: ClusterResponse) -> Step? { rest?.next(answer) }
 
     private func assertion() throws(AssertionFailure) -> Assertion {
         guard has("aud", among: issuer.audiences.map(JSONValue.text)) else {
@@ -102,13 +105,8 @@ struct IssuerLogIn: RunningOperation {
 }
 
 extension Bytes {
-    fileprivate var isIssuersID: Bool {
+    var isIssuersID: Bool {
         let prefix = IssuerLogIn.externalPrefix.utf8
         return count == prefix.count + 64 && array.starts(with: prefix)
     }
-}
-
-extension Account {
-    /// It gets no password, which would still work after the issuer has locked the user out.
-    public var belongsToIssuer: Bool { app.external.isIssuersID }
 }

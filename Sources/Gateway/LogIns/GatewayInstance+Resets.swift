@@ -1,8 +1,8 @@
 public import Base
+import ChatTypes
 import ChatWire
 public import Credentials
 public import MembershipWire
-public import Settings
 
 /// What an operation wants done about a forgotten password.
 enum ResetStep: Sendable {
@@ -13,10 +13,6 @@ enum ResetStep: Sendable {
 
 // Forgotten passwords: makes and checks codes, and carries out what `PasswordResets` decides.
 extension GatewayInstance {
-    public mutating func sendResetCodes(to hooks: [HookSettings]) {
-        resets.hooks = hooks.filter { $0.events.contains(HookSettings.passwordReset) }
-    }
-
     /// A code, and the address at which the web client takes it. Nil for an account with a
     /// `resetObstacle`, and until this node has read the revocations of the account's group.
     public func resetLink(
@@ -62,45 +58,19 @@ extension GatewayInstance {
 
     private mutating func sendResetCode(for account: Account) {
         let (user, expires) = (account.user, now.wall.advanced(by: PasswordResets.lifetime))
-        guard let link = resetLink(for: account, until: expires),
-            resets.admitsCode(for: user, at: now.monotonic)
-        else { return }
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("event", "reset-\(user.digits)-\(expires.milliseconds)")
-        json.member("kind", HookSettings.passwordReset)
-        json.member("user", user.digits)
-        json.member("name", account.name)
-        if !account.email.isEmpty { json.member("email", account.email) }
-        json.member("code", link.code.text)
-        json.member("link", link.url)
-        json.member("expires", expires.milliseconds)
-        json.endObject()
-        if let reason = resets.add(json.take(), for: user, at: now.monotonic) {
-            directives.append(.observe(.resetCodeUndelivered(user, reason: reason)))
-        }
-        postResetCodes()
-    }
-
-    mutating func postResetCodes() {
-        while let notice = resets.takeDue(at: now.monotonic) {
-            let request = remember(.resetCode(notice))
-            directives.append(.work(request, .post(event: notice.event, to: notice.hook)))
-        }
-    }
-
-    mutating func hookAnswered(_ notice: PasswordResets.Notice, with result: GatewayWorkResult) {
-        resets.end(notice)
-        if case .posted(let failure?) = result {
-            resets.retry(notice, at: now.monotonic)
-            let reason = "hook \(notice.hook.name) failed, trying again: \(failure)"
-            directives.append(.observe(.resetCodeUndelivered(notice.user, reason: reason)))
-        }
-        postResetCodes()
+        guard let link = resetLink(for: account, until: expires) else { return }
+        let code = AccountMessage.Code(text: link.code.text, link: link.url, expires: expires)
+        send(
+            AccountMessage(
+                user: user, name: account.name, email: account.email,
+                recipient: EmailAddress(account.email), content: .passwordReset(code)))
     }
 }
 
 extension Account {
+    /// It gets no password, which would still work after the issuer has locked the user out.
+    public var belongsToIssuer: Bool { app.external.isIssuersID }
+
     /// Why no code can set its password.
     public var resetObstacle: String? {
         if belongsToIssuer { return "the account logs in at its issuer, and gets no password" }

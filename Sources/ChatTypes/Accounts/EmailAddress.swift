@@ -1,0 +1,48 @@
+/// An e-mail address that can stand in a header or a command of SMTP as it is.
+///
+/// It has one `@` between two texts, and no space, control character or any of `<>()[],;:\"`. So it
+/// cannot end a line or name a second recipient. Letters of all scripts are allowed (RFC 6531).
+public struct EmailAddress: Hashable, Sendable {
+    /// RFC 5321 §4.5.3.1.3, without the angle brackets.
+    public static let bytesMaximum = 254
+    /// Completes "email: " in a refusal.
+    public static let rule =
+        #"must have one @ between two texts, and no space, control character or any of <>()[],;:\""#
+
+    /// As it was entered. Mail goes to this spelling.
+    public let text: String
+
+    public init?(_ text: String) {
+        let sides = text.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
+        guard text.utf8.count <= Self.bytesMaximum, sides.count == 2,
+            sides.allSatisfy({ !$0.isEmpty }), !Self.hasControlCharacter(text),
+            !text.unicodeScalars.contains(where: Self.isSeparator)
+        else { return nil }
+        self.text = text
+    }
+
+    /// The bytes by which addresses are compared: ASCII letters in lower case, all else unchanged.
+    /// Folding other letters would let a look-alike address stand for somebody else's.
+    public var comparedBytes: [UInt8] {
+        text.utf8.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
+    }
+
+    // State machines use both lists, so they must not depend on the version of Unicode.
+
+    /// Includes Unicode's line and paragraph separators, and its controls of the writing direction.
+    public static func hasControlCharacter(_ text: String) -> Bool {
+        text.unicodeScalars.contains {
+            switch $0.value {
+            case 0..<0x20, 0x7F...0x9F, 0x2028...0x202E, 0x2066...0x2069: true
+            default: false
+            }
+        }
+    }
+
+    private static func isSeparator(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case 0x20, 0xA0, 0x1680, 0x2000...0x200B, 0x202F, 0x205F, 0x3000, 0xFEFF: true
+        default: #"<>()[],;:\""#.unicodeScalars.contains(scalar)
+        }
+    }
+}
