@@ -103,7 +103,7 @@ let modules: [Module] = [
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
     Module(
-        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"],
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
         optimization: .size),
     // Descriptions: a protocol as data, for the tools of others or for the parts of a node.
     Module(

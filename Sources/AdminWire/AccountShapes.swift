@@ -38,17 +38,22 @@ public struct UserImport: AdminShape {
 /// The response to an import: the account's number.
 public struct UserImported: AdminShape {
     public var user: UserID
+    /// Whether the account lacks the e-mail address, because it has a control character.
+    public var isEmailLeftOut = false
 
     public init(user: UserID) { self.user = user }
 
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("user", named: user)
+        if isEmailLeftOut { json.member("email_left_out", true) }
         json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
-        user = try AdminFields(value, of: "answer").named("user")
+        let fields = try AdminFields(value, of: "answer")
+        user = try fields.named("user")
+        isEmailLeftOut = try fields.flagIfAny("email_left_out")
     }
 }
 

@@ -55,12 +55,21 @@ extension RookeryClient {
         try await perform(.changeOwnUser, body: request.encoded())
     }
 
-    /// Up to 20 users whose name or display name begins with the text. It needs the setting
-    /// `accounts.directory`.
+    /// The users of the first page of `findUsers(matching:cursor:)`.
     public func findUsers(
         startingWith text: String
     ) async throws(ChatClientFailure) -> [UserProfile] {
         try await perform(.findUsers(startingWith: Bytes(text))).value(UsersAnswer.self).users
+    }
+
+    /// Up to 20 users in whose names each word of the text begins a word. The exact name comes
+    /// first, then the user's contacts. It needs the setting `accounts.directory`.
+    /// - Parameter cursor: that of the previous page.
+    public func findUsers(
+        matching text: String, cursor: String? = nil
+    ) async throws(ChatClientFailure) -> DirectoryAnswer {
+        try await perform(.findUsers(matching: Bytes(text), cursor: cursor.map { Bytes($0) }))
+            .value(DirectoryAnswer.self)
     }
 
     /// Removes a user from a group, and keeps him from using its invites.

@@ -39,6 +39,8 @@ public struct NewCluster: Sendable {
             \(nodes.joined(separator: "\n"))
               ],
               gateway: { connectionsMaximum: \(Self.connectionsMaximum) },
+              // strict: stronger passwords, and a stolen token cannot take over an account.
+              accounts: { strict: true },
               // Notifications for browsers. Put your own address here: push services write to it
               // if something is wrong.
               push: { webpush: { contact: "\(PushSettingsReader.sampleContact)" } },

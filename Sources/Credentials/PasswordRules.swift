@@ -9,6 +9,10 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
     case hasZeroByte
     /// It is one of the most common passwords.
     case common
+    /// It has enough bytes, but too few characters for the strict rules.
+    case tooFewCharacters
+    /// It is the account's name or one of its e-mail addresses.
+    case equalsName
 
     public var description: String {
         switch self {
@@ -18,6 +22,9 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
         case .tooManyBytes: "a password must have at most \(PasswordRules.bytesMaximum) bytes"
         case .hasZeroByte: "a password must not contain a zero byte"
         case .common: "this password is too common"
+        case .tooFewCharacters:
+            "a password must have at least \(PasswordRules.charactersMinimum) characters"
+        case .equalsName: "a password must not be the account's name or e-mail address"
         }
     }
 }
@@ -30,6 +37,8 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
 /// Source: OWASP ASVS 4.0.3 §2.1 — length matters, composition rules do not.
 public enum PasswordRules {
     public static let bytesMinimum = 8
+    /// Unicode scalars. Only `checkStrictly` asks for them.
+    public static let charactersMinimum = 8
     /// Unicode scalars.
     public static let charactersMaximum = 128
     /// crypt(3) takes no more.
@@ -50,6 +59,22 @@ public enum PasswordRules {
         return password
     }
 
+    /// The further rules of `accounts.strict` for a new password. They ignore the case of ASCII.
+    ///
+    /// Source: OWASP ASVS 5.0 §6.2, level 1.
+    /// - Parameters:
+    ///   - password: the result of `accept`.
+    ///   - names: the account's name and e-mail addresses. Some may be empty.
+    public static func checkStrictly(_ password: Bytes, of names: [String]) throws(PasswordRefusal)
+    {
+        guard password.unicodeScalarsCount >= charactersMinimum else { throw .tooFewCharacters }
+        let lowered = lowercased(password)
+        for name in names where lowercased(CanonicalComposition.normalize(Bytes(name))) == lowered {
+            throw .equalsName
+        }
+        guard !CommonPasswords.all.contains(Bytes(lowered)) else { throw .common }
+    }
+
     /// Returns what may have been hashed of a password that somebody types at a log-in: the
     /// normalized form first, then the bytes as typed. Empty if no account can have this password.
     ///
@@ -67,8 +92,12 @@ public enum PasswordRules {
         password.withUnsafeBytes { $0.contains(0) }
     }
 
+    private static func lowercased(_ text: Bytes) -> [UInt8] {
+        text.array.map { $0 >= 0x41 && $0 <= 0x5a ? $0 | 0x20 : $0 }
+    }
+
     private static func isCommon(_ password: Bytes) -> Bool {
-        let lowered = password.array.map { $0 >= 0x41 && $0 <= 0x5a ? $0 | 0x20 : $0 }
+        let lowered = lowercased(password)
         return lowered.allSatisfy { $0 == lowered[0] } || common.contains(Bytes(lowered))
     }
 

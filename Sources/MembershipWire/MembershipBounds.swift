@@ -60,8 +60,10 @@ public enum MembershipBounds {
     public static let profilesMaximum = 100
     /// Short profiles in one answer: of friends, or of the users in a page.
     public static let peopleMaximum = 1_000
-    /// Accounts in one answer of the directory, and in all answers to one search.
+    /// Accounts in one answer of the directory, and in one page of a search.
     public static let directoryMatchesMaximum = 20
+    /// Accounts in all pages of one search, so that no text lists a large cluster.
+    public static let directoryResultsMaximum = 200
 
     /// How much older revocations become with a command.
     public static func step(from last: WallTime, to time: WallTime) -> UInt64 {

@@ -53,6 +53,8 @@ private struct Tour {
         #expect(try await anna.account().displayName == "Anna Berg")
         #expect(try await ben.findUser("anna")?.user == anna.user)
         #expect(try await ben.findUsers(startingWith: "Berg").map(\.user) == [anna.user])
+        let found = try await ben.findUsers(matching: "berg an")
+        #expect(found.users.map(\.user) == [anna.user] && found.cursor == nil)
         #expect(try await ben.profile(of: anna.user).name == "anna")
         #expect(try await ben.profiles(of: [anna.user, ben.user]).map(\.name) == ["anna", "ben"])
         #expect(try await anna.pushProviders().providers == [])

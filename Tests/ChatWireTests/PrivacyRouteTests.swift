@@ -8,6 +8,7 @@ struct PrivacyRouteTests {
         ("PATCH /v1/users/me", .changeOwnUser),
         ("DELETE /v1/users/me", .deleteOwnUser),
         ("GET /v1/users?q=a%20%C3%A9%26", .findUsers(startingWith: "a é&")),
+        ("GET /v1/users?q=a&cursor=20", .findUsers(matching: "a", cursor: "20")),
         ("PUT /v1/blocks/7", .block(UserID(7))),
         ("DELETE /v1/blocks/7", .unblock(UserID(7))),
         ("DELETE /v1/requests/7", .declineRequests(from: UserID(7))),

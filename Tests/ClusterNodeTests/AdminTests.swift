@@ -140,6 +140,22 @@ struct AdminTests {
         #expect(try AdminError.decode(missing.body).code == "not_found")
     }
 
+    @Test("imports an account without an address that has a line break", arguments: [nil, "U1"])
+    func leavesOutAddress(external: String?) throws {
+        var cluster = try Cluster()
+        var account = UserImport(name: "carl", displayName: "Carl", hash: "secret of Carl's")
+        (account.email, account.external) = ("carl@mail.example\r\nBcc: x@mail.example", external)
+        let imported = try UserImported.decode(
+            try cluster.ask(AdminRoutes.importUser(account), at: 1).body)
+        #expect(imported.isEmailLeftOut)
+        let request = TokenRequest(name: "carl", device: "a test")
+        let issued = try IssuedToken.decode(
+            try cluster.ask(AdminRoutes.issueToken(request), at: 1).body)
+        let carl = Person(user: imported.user, token: Bytes(issued.token), home: 0)
+        let own = try cluster.call(.ownUser, by: carl, at: 0)
+        #expect(own.status == 200 && own.body.text?.contains("mail.example") == false)
+    }
+
     @Test("imports accounts and issues tokens that work")
     func importsAccounts() throws {
         var cluster = try Cluster()

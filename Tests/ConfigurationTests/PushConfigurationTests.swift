@@ -118,6 +118,14 @@ import Testing
         #expect(sample.settings.node.push == new.configuration.settings.node.push)
     }
 
+    @Test(arguments: ["single-node", "three-nodes", "five-nodes", "six-nodes-three-zones"])
+    func `a sample has strict accounts, like a new cluster`(name: String) throws {
+        let sample = try ClusterConfiguration.load(ReferenceTests.configurations + name + ".json5")
+        let new = try NewCluster(name: "tea", hosts: ["a"], shardsCount: 1, folder: "/etc")
+        #expect(sample.settings.node.gateway.isStrict)
+        #expect(new.configuration.settings.node.gateway.isStrict)
+    }
+
     @Test func `the reference has the defaults`() throws {
         let bytes = Array(ReferenceText.text().utf8)
         let reference = try ClusterConfiguration.read(bytes, file: "a", folder: "/")

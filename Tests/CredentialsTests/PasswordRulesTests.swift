@@ -113,4 +113,27 @@ struct PasswordRulesTests {
             ])
         }
     }
+
+    @Test(
+        "that the usual rules accept may fail the strict ones",
+        arguments: [
+            ("correct horse", nil), ("üüüäüüüä", nil), ("üüüäüüü", .tooFewCharacters),
+            // Seven characters when composed, eight as typed.
+            ("u\u{308}abcdxy", .tooFewCharacters),
+            ("anna.berg", .equalsName), ("ANNA.berg", .equalsName), ("anna.berg1", nil),
+            ("zo\u{eb}@MAIL.example", .equalsName), ("zo\u{cb}@mail.example", nil),
+            // The last of these ends the list.
+            ("Maverick", .common), ("!QAZ2wsx", .common),
+            ("greyhoun", .common),
+        ] as [(String, PasswordRefusal?)])
+    func strictRules(typed: String, refusal: PasswordRefusal?) throws {
+        let password = try PasswordRules.accept(Bytes(typed))
+        do throws(PasswordRefusal) {
+            try PasswordRules.checkStrictly(
+                password, of: ["Anna.Berg", "", "zoe\u{308}@mail.example"])
+            #expect(refusal == nil)
+        } catch {
+            #expect(error == refusal)
+        }
+    }
 }

@@ -132,6 +132,7 @@ struct SplitAccountsTests {
         let client = rig.connect()
         try rig.request(.get, "/v1/users?q=a", token: Rig.token(ada), on: client)
         let (first, second) = (Profile(user: ada, name: "ada"), Profile(user: bob, name: "abel"))
+        rig.answer(.found(.users([])))
         rig.answer(.found(.directory([first], next: 9)))
         rig.answer(.found(.directory([first, second], next: nil)))
         let response = try #require(try rig.response(on: client))

@@ -78,6 +78,7 @@ expect(try await ben.profile(of: anna.user).about, "Birds")
 // Cleo asks Ben for two chats. He declines both, and then accepts one.
 let cleo = try await RookeryClient.register("cleo", password: "correct horse", options)
 expect(try await cleo.findUsers(startingWith: "Be").map(\.user), [ben.user])
+expect(try await cleo.findUsers(matching: "Be", cursor: nil).users.map(\.user), [ben.user])
 let asked = try await cleo.openChat(with: ben.user)
 let club = try await cleo.createGroup("Club", members: [ben.user])
 expect(try await ben.requests().count { $0.settings.requestedBy == cleo.user }, 2)

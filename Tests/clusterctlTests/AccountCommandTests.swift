@@ -195,6 +195,36 @@ struct AccountCommandTests {
             ])
     }
 
+    @Test("an import leaves out an address with a control character, and says where")
+    func importsWithoutAddress() throws {
+        let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
+        try cluster.write(
+            "accounts",
+            #"{"name":"anna","email":"a@mail.example\r\nBcc: b","hash":"\#(Self.hash)"}"#)
+        let (status, output, errors) = cluster.run(
+            "user", "import", cluster.folder.path(of: "accounts"))
+        #expect(status == .good && output == "line 1: anna imported as u11\n1 imported, 0 failed\n")
+        #expect(errors.contains("line 1: the e-mail address has a control character"))
+        let body = try #require(cluster.responders.first??.requests.first?.body)
+        #expect(try UserImport.decode(body).email == nil)
+    }
+
+    @Test("an import of a history leaves out such an address, too")
+    func importsHistoryWithoutAddress() throws {
+        let cluster = try TestCluster([[:]])
+        try cluster.write(
+            "history.jsonl",
+            #"""
+            {"kind":"user","external":"U1","email":"ida@mail.example"}
+            {"kind":"user","external":"U2","email":"ole@mail.example\nBcc: b"}
+            """#)
+        let file = cluster.folder.path(of: "history.jsonl")
+        let (status, output, errors) = cluster.run("import", file, "--lines")
+        #expect(status == .good && output.contains("ida@mail.example"))
+        #expect(output.contains("U2") && !output.contains("ole@mail.example"))
+        #expect(errors.contains("line 2: the e-mail address of U2 has a control character"))
+    }
+
     @Test("an import prints JSON for each line")
     func importsAsJSON() throws {
         let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])

@@ -62,5 +62,5 @@ configs:
           { id: 3, host: "n3", bindHost: "0.0.0.0", adminHost: "n3", peerPort: 7083,
             clientPort: 8083, adminPort: 9083, clientURL: "http://127.0.0.1:8083" },
         ],
-        accounts: { directory: true },
+        accounts: { directory: true, strict: true },
       }

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 
 /// The people, chats and entries of an export, in one form for all services. A reader fills it.
 public final class OldHistory {
@@ -12,6 +13,8 @@ public final class OldHistory {
     public private(set) var people: [Person] = []
     public internal(set) var chats: [OldChat] = []
     public internal(set) var tally = Tally()
+    /// What was left out of a person, each with its place in the export.
+    public private(set) var warnings: [String] = []
     let options: ExportOptions
     private let spool: EntrySpool
     /// Places in `people` and `chats`, by external id.
@@ -28,6 +31,7 @@ public final class OldHistory {
         try service.read(paths, into: self)
         usedPaths.formUnion(paths)
         try settle()
+        leaveOutUnsafeAddresses()
         guard !people.isEmpty else {
             throw ExportFailure("\(files.name) has no people or messages")
         }
@@ -38,6 +42,17 @@ public final class OldHistory {
     /// - Parameter number: from 0, the oldest first.
     public func entry(_ number: Int, of chat: OldChat) throws(ExportFailure) -> OldEntry {
         try spool.entry(at: chat.places[number])
+    }
+
+    /// A line break in an address would add a header to a mail.
+    private func leaveOutUnsafeAddresses() {
+        for (place, person) in people.enumerated()
+        where EmailAddress.hasControlCharacter(person.email ?? "") {
+            people[place].email = nil
+            warnings.append(
+                "\(person.origin): the e-mail address of \(person.external) has a control"
+                    + " character, and is left out")
+        }
     }
 
     // MARK: For readers

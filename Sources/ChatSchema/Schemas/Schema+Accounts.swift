@@ -41,7 +41,12 @@ extension Schema {
         "UserProfile", extending: shownUser,
         with: ["name?": text, "deleted?": flag, "external?": text.noting("Only for server keys.")])
 
-    public static let usersAnswer: Schema = object("UsersAnswer", ["users": list(userProfile)])
+    public static let usersAnswer: Schema = object(
+        "UsersAnswer",
+        [
+            "users": list(userProfile), "cursor?": cursor,
+            "done?": flag.noting("Only with `q`: whether this is the last page."),
+        ])
 
     private static let choices: Schema = object(
         "Choices",

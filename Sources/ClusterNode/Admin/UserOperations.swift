@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import ClusterRequests
 import Credentials
 import CrossGroup
@@ -122,23 +123,31 @@ struct ImportUser: AdminOperation {
         .userImport(name: input.name)
     }
 
+    /// A line break in an address would add a header to a mail. The account is still created, since
+    /// the `clusterctl` of earlier releases passes such a text on.
+    private var email: String? {
+        input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
+    }
+
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let hash = Bytes(input.hash)
         guard let external = input.external else {
             let command = MembershipCommand.register(
-                name: input.name, displayName: input.displayName, email: input.email ?? "",
+                name: input.name, displayName: input.displayName, email: email ?? "",
                 hash: hash)
             return [.ask(.decide(command))]
         }
         var user = AppUser(external: Bytes(external))
-        user.profile = ProfileChange(displayName: input.displayName, email: input.email)
+        user.profile = ProfileChange(displayName: input.displayName, email: email)
         return [.ask(.decide(.app(.createUser(user, name: input.name, hash: hash))))]
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
         switch response {
         case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
-            return [.audit, respond(UserImported(user: user), status: 201)]
+            var imported = UserImported(user: user)
+            imported.isEmailLeftOut = email != input.email
+            return [.audit, respond(imported, status: 201)]
         case .membership(.app(.user(let user, isNew: false))):
             let message = "the account \(user) has this external id, and stays as it is"
             return [.refuse(409, AdminError(code: "name_taken", message: message))]

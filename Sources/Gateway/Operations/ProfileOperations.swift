@@ -106,50 +106,6 @@ struct ListUsers: Operation {
     }
 }
 
-/// Finds people by the start of a name. Each query reads a part of the accounts.
-struct SearchDirectory: Operation {
-    static let endpoint = Endpoint("GET /v1/users", .user, onBehalf: .needs(.read), requiring: "q")
-    static let contract = Contract(
-        "findUsers", query: ["q?": .text(bytes: textBytes)], answers: [200: .usersAnswer])
-    private static let textBytes = 1...256
-    private let text: String
-    private let viewer: Viewer
-    private let showsExternal: Bool
-    private var found: [UserProfile] = []
-    /// Only used for look-ups.
-    private var seen: Set<UserID> = []
-
-    init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
-        guard request.hasDirectory else {
-            throw ErrorReport(.notAllowed, "this cluster has no directory (accounts.directory)")
-        }
-        let words = try request.query.value(of: "q")?.text?.split(whereSeparator: \.isWhitespace)
-        guard let text = words?.joined(separator: " "), Self.textBytes.contains(text.utf8.count)
-        else { throw .invalidField("q", "must have 1 to 256 bytes of UTF-8") }
-        self.text = text
-        viewer = request.viewer
-        showsExternal = request.seesExternalIDs
-    }
-
-    func start() -> Step { search(from: 0) }
-
-    mutating func next(_ answer: ClusterResponse) -> Step? {
-        guard case .found(.directory(let profiles, let next)) = answer else { return nil }
-        let maximum = MembershipBounds.directoryMatchesMaximum
-        // A split between two queries makes the search read some accounts again.
-        for profile in profiles where found.count < maximum && seen.insert(profile.user).inserted {
-            found.append(UserProfile(profile, withExternal: showsExternal))
-        }
-        if let next, found.count < maximum { return search(from: next) }
-        return .end(.body(status: 200, UsersAnswer(users: found).encoded()))
-    }
-
-    private func search(from position: UInt64) -> Step {
-        .ask(.lookUp(.privacy(.directory(text, position: position, for: viewer))))
-    }
-}
-
 extension UserProfile {
     /// The profile that every user may see.
     init(_ profile: Profile) {

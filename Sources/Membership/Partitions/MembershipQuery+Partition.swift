@@ -34,7 +34,11 @@ extension MembershipQuery {
         case .blocks(let pairs), .privacy(.absencesHidden(let pairs)): .users(pairs.map(\.by))
         case .privacy(.withheld(let signs)): .users(signs.flatMap { $0.audience + [$0.user] })
         case .privacy(.profiles(let query, _)): query.plain.reach
-        case .privacy(.directory(let text, let position, _)):
+        case .privacy(.contacts(let user)): .one(.inAccounts(user))
+        case .privacy(.directoryMatches(_, let users, _)):
+            .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
+        case .privacy(.directory(let text, let position, _)),
+            .privacy(.directoryByWords(let text, let position, _)):
             .one(
                 DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
         case .app, .outbox, .counts, .revocations, .partition: .one(.moderation)
@@ -56,6 +60,8 @@ extension MembershipQuery {
             .privacy(.profiles(.profiles(users), for: viewer))
         case .privacy(.profiles(.people, let viewer)):
             .privacy(.profiles(.people(users), for: viewer))
+        case .privacy(.directoryMatches(let text, _, let viewer)):
+            .privacy(.directoryMatches(text, among: users, for: viewer))
         default: self
         }
     }
@@ -64,7 +70,9 @@ extension MembershipQuery {
     /// not have the viewer's chats yet.
     public var viewerWithoutChats: UserID? {
         switch self {
-        case .privacy(.profiles(_, let viewer)), .privacy(.directory(_, _, let viewer)):
+        case .privacy(.profiles(_, let viewer)), .privacy(.directory(_, _, let viewer)),
+            .privacy(.directoryMatches(_, _, let viewer)),
+            .privacy(.directoryByWords(_, _, let viewer)):
             viewer.needsSharedChat && viewer.chats == nil ? viewer.user : nil
         default: nil
         }
@@ -78,6 +86,12 @@ extension MembershipQuery {
         case .privacy(.directory(let text, let position, var viewer)):
             viewer.chats = chats
             return .privacy(.directory(text, position: position, for: viewer))
+        case .privacy(.directoryMatches(let text, let users, var viewer)):
+            viewer.chats = chats
+            return .privacy(.directoryMatches(text, among: users, for: viewer))
+        case .privacy(.directoryByWords(let text, let position, var viewer)):
+            viewer.chats = chats
+            return .privacy(.directoryByWords(text, position: position, for: viewer))
         default: return self
         }
     }

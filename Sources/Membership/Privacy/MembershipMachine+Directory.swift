@@ -2,17 +2,22 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Finds people by the start of a name. It reads the accounts in order and keeps no index, so a
-// cluster without a directory pays nothing for it.
+// Finds people by their names. It reads the accounts in order and keeps no index, so a cluster
+// without a directory pays nothing for it.
 extension MembershipMachine {
     /// The work of one query. It is about a millisecond, so that other requests do not wait.
     private static let directoryStepsMaximum = 16_384
-    /// What a name counts that is not plain ASCII.
-    private static let foldingSteps = 32
+    /// Enough for a thousand usual names that all match. A contact whom it does not reach is still
+    /// found among the other accounts.
+    private static let contactStepsMaximum = 4 * directoryStepsMaximum
+    /// What it counts to see whether the viewer may find an account that matches.
+    private static let listingSteps = 32
 
     /// The account with exactly this name comes first. Then each group is read in turn.
-    func directory(_ text: String, from position: UInt64, for viewer: Viewer) -> MembershipAnswer {
-        let start = NameStart(text)
+    func directory<Matcher: NameMatcher>(
+        _ text: String, by _: Matcher.Type, from position: UInt64, for viewer: Viewer
+    ) -> MembershipAnswer {
+        var matcher = Matcher(text)
         let name = AccountName(text)
         let exact = name.flatMap(index(named:))
         var found =
@@ -31,15 +36,50 @@ extension MembershipMachine {
         while place < users.count, steps < Self.directoryStepsMaximum,
             found.count < MembershipBounds.directoryMatchesMaximum
         {
-            let displayName = users[place].displayName
-            steps += displayName.utf8.allSatisfy { $0 < 0x80 } ? 1 : Self.foldingSteps
-            if place != exact, start.begins(users[place].name) || start.begins(displayName) {
-                steps += Self.foldingSteps
-                if let profile = listed(place, for: viewer) { found.append(profile) }
+            if place != exact, let profile = match(place, &matcher, for: viewer, steps: &steps) {
+                found.append(profile)
             }
             place += 1
         }
         return .directory(found, next: nextPosition(place))
+    }
+
+    /// Leaves out the users whom she has blocked, and those whose request she has not accepted.
+    func contacts(of index: Int) -> [UserID] {
+        let friends = users[index].friends
+        let isFriend = { (user: UserID) in friends.relations[user] == .friend }
+        var found = Array(
+            friends.relations.keys.filter(isFriend).prefix(MembershipBounds.peopleMaximum))
+        for partner in partners(of: index).sorted()
+        where found.count < MembershipBounds.peopleMaximum {
+            guard !isFriend(partner), !friends.hasBlocked(partner),
+                let chat = directChat(of: index, with: partner),
+                users[index].settings[chat]?.request == nil
+            else { continue }
+            found.append(partner)
+        }
+        return found
+    }
+
+    func directoryMatches(_ text: String, among wanted: [UserID], for viewer: Viewer) -> [UserID] {
+        var (matcher, steps) = (NameWords(text), 0)
+        return wanted.prefix(MembershipBounds.peopleMaximum).filter { user in
+            guard steps < Self.contactStepsMaximum, let index = index(of: user) else {
+                return false
+            }
+            return match(index, &matcher, for: viewer, steps: &steps) != nil
+        }
+    }
+
+    private func match(
+        _ index: Int, _ matcher: inout some NameMatcher, for viewer: Viewer, steps: inout Int
+    ) -> Profile? {
+        let (name, displayName) = (users[index].name, users[index].displayName)
+        guard matcher.matches(name: name, displayName: displayName, steps: &steps) else {
+            return nil
+        }
+        steps += Self.listingSteps
+        return listed(index, for: viewer)
     }
 
     private func nextPosition(_ place: Int) -> UInt64? {
@@ -55,40 +95,6 @@ extension MembershipMachine {
             !users[index].friends.hasBlocked(viewer.user)
         else { return nil }
         return profile(of: user(at: index)).flatMap { shown($0, to: viewer) }
-    }
-}
-
-/// What somebody has typed of a name, without case and accents. Only queries use this, because
-/// Unicode's tables differ between toolchains.
-private struct NameStart {
-    private let bytes: [UInt8]
-
-    init(_ text: String) { bytes = Self.folded(text) }
-
-    /// Whether the name, or one of its words, begins with it.
-    func begins(_ name: String) -> Bool {
-        guard name.utf8.allSatisfy({ $0 < 0x80 }) else { return begins(bytes: Self.folded(name)) }
-        return begins(bytes: name.utf8)
-    }
-
-    private func begins(bytes name: some Collection<UInt8>) -> Bool {
-        var rest = name[...]
-        while !rest.starts(with: bytes, by: { Self.lowercased($0) == $1 }) {
-            guard let space = rest.firstIndex(of: UInt8(ascii: " ")) else { return false }
-            rest = rest[rest.index(after: space)...]
-        }
-        return !bytes.isEmpty
-    }
-
-    private static func lowercased(_ byte: UInt8) -> UInt8 {
-        byte &- UInt8(ascii: "A") < 26 ? byte | 0x20 : byte
-    }
-
-    private static func folded(_ text: String) -> [UInt8] {
-        // Accents and the vowel points of Hebrew and Arabic are the marks below U+0700.
-        text.uppercased().unicodeScalars.flatMap(CanonicalComposition.parts)
-            .filter { $0.value >= 0x700 || $0.properties.generalCategory != .nonspacingMark }
-            .flatMap(\.utf8).map(lowercased)
     }
 }
 

@@ -12,7 +12,12 @@ extension MembershipMachine {
             return .choices(users[index].privacy.choices)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
         case .directory(let text, let position, let viewer):
-            return directory(text, from: position, for: viewer)
+            return directory(text, by: NameStart.self, from: position, for: viewer)
+        case .directoryByWords(let text, let position, let viewer):
+            return directory(text, by: NameWords.self, from: position, for: viewer)
+        case .directoryMatches(let text, let wanted, let viewer):
+            return .users(directoryMatches(text, among: wanted, for: viewer))
+        case .contacts(let user): return .users(index(of: user).map(contacts(of:)) ?? [])
         case .withheld(let signs):
             let readers = signs.filter { $0.kind == .receipt }.flatMap { $0.audience + [$0.user] }
             return .withheld(

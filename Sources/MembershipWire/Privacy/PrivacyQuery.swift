@@ -5,7 +5,8 @@ public enum PrivacyQuery: Hashable, Sendable {
     case choices(of: UserID)
     /// Answered like the plain query, with what the viewer may see.
     case profiles(ProfileQuery, for: Viewer)
-    /// Users with a name that begins with the text, among some accounts from `position` on.
+    /// Users with a name that begins with the text, among some accounts from `position` on. Only a
+    /// cluster of format 3 asks it.
     case directory(String, position: UInt64, for: Viewer)
     /// From whom each sign is withheld.
     case withheld([SignOfLife])
@@ -15,6 +16,15 @@ public enum PrivacyQuery: Hashable, Sendable {
     case blockers(of: UserID, in: ChatID)
     case bans(of: ChatID, for: UserID)
 
+    // Since format 4.
+
+    /// The user's friends, then the partners of her direct chats: `peopleMaximum` at most.
+    case contacts(of: UserID)
+    /// Those of the users whom `directoryByWords` finds, in the same order.
+    case directoryMatches(String, among: [UserID], for: Viewer)
+    /// Like `directory`, but each word of the text must begin some word of either name.
+    case directoryByWords(String, position: UInt64, for: Viewer)
+
     /// What earlier formats know of it; nil if they know nothing, or would tell too much.
     var plain: MembershipQuery? {
         switch self {
@@ -22,7 +32,9 @@ public enum PrivacyQuery: Hashable, Sendable {
         case .withheld(let signs):
             .privateReaders(among: Set(signs.flatMap { $0.audience + [$0.user] }).sorted())
         case .absencesHidden(let pairs): .blocks(among: pairs)
-        case .choices, .directory, .blockers, .bans: nil
+        case .choices, .directory, .blockers, .bans, .contacts, .directoryMatches,
+            .directoryByWords:
+            nil
         }
     }
 }
@@ -103,6 +115,11 @@ extension PrivacyQuery: ByteCodable {
         case .absencesHidden(let pairs): writer.write(tag: 4, pairs)
         case .blockers(let user, let chat): writer.write(tag: 5, user, chat)
         case .bans(let chat, let user): writer.write(tag: 6, chat, user)
+        case .contacts(let user): writer.write(tag: 7, user)
+        case .directoryMatches(let text, let users, let viewer):
+            writer.write(tag: 8, text, users, viewer)
+        case .directoryByWords(let text, let position, let viewer):
+            writer.write(tag: 9, text, position, viewer)
         }
     }
 
@@ -115,6 +132,9 @@ extension PrivacyQuery: ByteCodable {
         case 4: self = .absencesHidden(among: try reader.readList())
         case 5: self = try reader.readCase(Self.blockers)
         case 6: self = try reader.readCase(Self.bans)
+        case 7: self = .contacts(of: try reader.read())
+        case 8: self = try reader.readCase(Self.directoryMatches)
+        case 9: self = try reader.readCase(Self.directoryByWords)
         case let tag: throw reader.unknown("privacy query", tag: tag)
         }
     }

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 /// Gives the search indexes of runs the words of messages and edits.

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 /// Tells whether a text contains all words of a search, in time that is linear in the text.

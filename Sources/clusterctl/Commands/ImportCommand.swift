@@ -43,6 +43,7 @@ struct ImportCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let progress = ImportProgress()
         let history = try read(progress)
+        for warning in history.warnings { console.writeError(Table.printable(warning)) }
         guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
         let isDryRun = arguments.has("--dry-run")
         var limits =

@@ -1,5 +1,6 @@
 import Base
 import ChatExports
+import ChatTypes
 
 /// `clusterctl user import`
 struct UserImportCommand: Command {
@@ -34,7 +35,12 @@ struct UserImportCommand: Command {
             var report = ImportReport(line: line)
             switch row {
             case .failure(let failure): report.problem = failure.description
-            case .success(let account):
+            case .success(var account):
+                if EmailAddress.hasControlCharacter(account.email ?? "") {
+                    account.email = nil
+                    console.writeError(
+                        "line \(line): the e-mail address has a control character, and is left out")
+                }
                 report.name = account.name
                 do throws(ControlFailure) {
                     try create(account, in: &accounts, &report)

@@ -161,6 +161,7 @@ enum LargestSamples {
         .pushRecipients(among: recipients, at: entry.time),
         .filteringRecipients(among: recipients, at: entry.time),
         .privacy(.absencesHidden(among: blocks)),
+        .privacy(.directoryMatches(title, among: recipients, for: Viewer(user))),
         .privacy(
             .withheld(members.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) })),
     ]

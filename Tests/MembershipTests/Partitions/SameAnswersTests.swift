@@ -96,7 +96,7 @@ struct SameAnswersTests {
             let now = WallTime(milliseconds: whole.now)
             let (plain, queries) = try draw { $0.questions(at: now) }
             for (plain, query) in zip(plain, queries) {
-                guard case .privacy(.directory) = query else {
+                guard Self.directory(query, from: 0) != nil else {
                     try expectSame(try whole.ask(plain), try cluster.lookUp(query), after: plain)
                     continue
                 }
@@ -106,15 +106,28 @@ struct SameAnswersTests {
             }
         }
 
+        /// Nil unless the query reads the accounts in turn.
+        private static func directory(
+            _ query: MembershipQuery, from position: UInt64
+        ) -> MembershipQuery? {
+            switch query {
+            case .privacy(.directory(let text, _, let viewer)):
+                .privacy(.directory(text, position: position, for: viewer))
+            case .privacy(.directoryByWords(let text, _, let viewer)):
+                .privacy(.directoryByWords(text, position: position, for: viewer))
+            default: nil
+            }
+        }
+
         /// The names on all pages of a search in the directory.
         private static func search(
             _ query: MembershipQuery, ask: (MembershipQuery) throws -> MembershipAnswer
         ) rethrows -> [String] {
-            guard case .privacy(.directory(let text, _, let viewer)) = query,
-                case .directory(let profiles, let next) = try ask(query)
-            else { return ["refused"] }
-            let rest = try next.map {
-                try search(.privacy(.directory(text, position: $0, for: viewer)), ask: ask)
+            guard case .directory(let profiles, let next) = try ask(query) else {
+                return ["refused"]
+            }
+            let rest = try next.flatMap { directory(query, from: $0) }.map {
+                try search($0, ask: ask)
             }
             return (profiles.map { $0.name.hasPrefix("~") ? "~" : $0.name } + (rest ?? [])).sorted()
         }

@@ -1,20 +1,23 @@
-internal import Base
+import Base
 
-/// A text as search compares it: its words without case and accents, each between single spaces.
+/// A text as search and the directory compare it: its words without case and accents, each between
+/// single spaces.
 ///
 /// A symbol, and a character of a script that does not separate words, counts as a word. So any
 /// part of such a text can be found. Only queries and each node's own indexes use this: Unicode's
 /// tables differ between toolchains. After a change, raise `WordIndexer.rules`.
-struct FoldedText {
-    static let space = UInt8(ascii: " ")
+public struct FoldedText: Sendable {
+    public static let space = UInt8(ascii: " ")
 
     /// Longer than the text, and used again for the next one.
     private var buffer: [UInt8] = []
     private var count = 0
 
-    var bytes: ArraySlice<UInt8> { buffer[..<count] }
+    public init() {}
 
-    mutating func replace(with text: UnsafeRawBufferPointer) {
+    public var bytes: ArraySlice<UInt8> { buffer[..<count] }
+
+    public mutating func replace(with text: UnsafeRawBufferPointer) {
         // No character becomes more than five times as long.
         if buffer.count < 5 * text.count + 2 {
             buffer = Array(repeating: Self.space, count: 10 * text.count + 2)

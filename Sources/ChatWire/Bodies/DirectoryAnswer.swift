@@ -1,0 +1,28 @@
+import Base
+
+/// The answer to `GET /v1/users?q=`.
+public struct DirectoryAnswer: Hashable, Sendable {
+    /// The user with exactly this name, then the caller's contacts, then others.
+    public var users: [UserProfile]
+    /// For the next page; nil after the last one.
+    public var cursor: String?
+
+    public init(users: [UserProfile], cursor: String?) {
+        self.users = users
+        self.cursor = cursor
+    }
+}
+
+extension DirectoryAnswer: JSONBody {
+    func writeMembers(into json: inout JSONWriter) {
+        json.members("users", users)
+        json.member("cursor", ifAny: cursor)
+        json.member("done", cursor == nil)
+    }
+
+    init(from fields: Fields) throws(ErrorReport) {
+        self.init(
+            users: try fields.list("users", UserProfile.init(from:)),
+            cursor: try fields.optionalText("cursor"))
+    }
+}

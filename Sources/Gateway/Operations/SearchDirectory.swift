@@ -1,0 +1,123 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+
+/// Finds people by their names: the user with exactly this name, then the caller's contacts, then
+/// everybody else. Each query reads a part of the accounts.
+///
+/// A cursor is the number of users on the earlier pages, and each page searches from the start. So
+/// no cursor leads beyond `directoryResultsMaximum` users, tells where an account is stored, or
+/// costs more than a search that finds nobody.
+struct SearchDirectory: Operation {
+    private enum Stage { case contacts, matchingContacts, accounts, profiles }
+
+    static let endpoint = Endpoint("GET /v1/users", .user, onBehalf: .needs(.read), requiring: "q")
+    static let contract = Contract(
+        "findUsers", query: ["q?": .text(bytes: textBytes), "cursor?": .cursor],
+        answers: [200: .usersAnswer])
+    private static let textBytes = 1...256
+    private static let pageUsersCount = MembershipBounds.directoryMatchesMaximum
+    private static let usersMaximum = MembershipBounds.directoryResultsMaximum
+
+    private let text: String
+    private let viewer: Viewer
+    private let showsExternal: Bool
+    /// The places of the page in `found`. Nil in format 3, which has one page and no contacts.
+    private let page: Range<Int>?
+    private var stage: Stage
+    /// In the order of the answer.
+    private var found: [UserID] = []
+    /// The profiles that came with the accounts. Only used for look-ups.
+    private var profiles: [UserID: Profile] = [:]
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireThirdFormat(for: Self.endpoint)
+        guard request.hasDirectory else {
+            throw ErrorReport(.notAllowed, "this cluster has no directory (accounts.directory)")
+        }
+        let words = try request.query.value(of: "q")?.text?.split(whereSeparator: \.isWhitespace)
+        guard let text = words?.joined(separator: " "), Self.textBytes.contains(text.utf8.count)
+        else { throw .invalidField("q", "must have 1 to 256 bytes of UTF-8") }
+        self.text = text
+        viewer = request.viewer
+        showsExternal = request.seesExternalIDs
+        page = request.format < .fourth ? nil : try Self.page(at: request.query.value(of: "cursor"))
+        stage = page == nil ? .accounts : .contacts
+    }
+
+    func start() -> Step {
+        stage == .contacts ? ask(.contacts(of: viewer.user)) : readAccounts(from: 0)
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch (stage, answer) {
+        case (.contacts, .found(.users(let contacts))) where !contacts.isEmpty:
+            stage = .matchingContacts
+            return ask(.directoryMatches(text, among: contacts, for: viewer))
+        case (.contacts, .found(.users(let matches))),
+            (.matchingContacts, .found(.users(let matches))):
+            (stage, found) = (.accounts, Array(matches.prefix(Self.usersMaximum)))
+            // The first answer has the exact name, so it is needed even after a page of contacts.
+            return readAccounts(from: 0)
+        case (.accounts, .found(.directory(let matches, let next))):
+            for profile in matches { add(profile) }
+            if let next, found.count < neededCount { return readAccounts(from: next) }
+            let missing = pageUsers.filter { profiles[$0] == nil }
+            stage = .profiles
+            return missing.isEmpty ? end() : ask(.profiles(.profiles(missing), for: viewer))
+        case (.profiles, .found(.profiles(let contacts))):
+            for profile in contacts where !profile.isDeleted { profiles[profile.user] = profile }
+            return end()
+        default: return nil
+        }
+    }
+
+    private static func page(at cursor: Bytes?) throws(ErrorReport) -> Range<Int> {
+        guard let cursor, !cursor.isEmpty else { return 0..<pageUsersCount }
+        guard let number = cursor.decimalNumber, number < usersMaximum,
+            Int(number).isMultiple(of: pageUsersCount)
+        else { throw .invalidField("cursor", "must be that of the previous page of users") }
+        return Int(number)..<Int(number) + pageUsersCount
+    }
+
+    /// One user beyond the page shows that another page follows.
+    private var neededCount: Int {
+        page.map { min($0.upperBound + 1, Self.usersMaximum) } ?? Self.pageUsersCount
+    }
+
+    private var pageUsers: [UserID] {
+        Array(found.dropFirst(page?.lowerBound ?? 0).prefix(Self.pageUsersCount))
+    }
+
+    private func ask(_ query: PrivacyQuery) -> Step { .ask(.lookUp(.privacy(query))) }
+
+    private func readAccounts(from position: UInt64) -> Step {
+        ask(
+            page == nil
+                ? .directory(text, position: position, for: viewer)
+                : .directoryByWords(text, position: position, for: viewer))
+    }
+
+    /// A contact comes again among the accounts. After a split between two queries, others do too.
+    private mutating func add(_ profile: Profile) {
+        profiles[profile.user] = profile
+        if let name = AccountName(text), name == AccountName(profile.name) {
+            found = [profile.user] + found.filter { $0 != profile.user }
+        } else if !found.contains(profile.user) {
+            found.append(profile.user)
+        }
+    }
+
+    private func end() -> Step {
+        let users = pageUsers.compactMap { profiles[$0] }.map {
+            UserProfile($0, withExternal: showsExternal)
+        }
+        guard let page else { return .end(.body(status: 200, UsersAnswer(users: users).encoded())) }
+        let hasMore = page.upperBound < min(found.count, Self.usersMaximum)
+        let answer = DirectoryAnswer(users: users, cursor: hasMore ? "\(page.upperBound)" : nil)
+        return .end(.body(status: 200, answer.encoded()))
+    }
+}

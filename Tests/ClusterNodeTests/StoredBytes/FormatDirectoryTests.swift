@@ -1,0 +1,22 @@
+import Base
+import MembershipWire
+import Testing
+
+@Suite("Bytes of the directory's queries in format 4")
+struct FormatDirectoryTests {
+    @Test("are read and written the same")
+    func queries() throws {
+        let (anna, ben) = (FormatValues.anna, FormatValues.ben)
+        let viewer = Viewer(anna, needsSharedChat: true)
+        var recording = FormatRecording()
+        // The lower tags are those of format 3.
+        recording.tags = 7...255
+        try recording.add(
+            cases: "privacyQuery",
+            [
+                PrivacyQuery.contacts(of: anna), .directoryMatches("be", among: [ben], for: viewer),
+                .directoryByWords("be", position: 62, for: viewer),
+            ])
+        try recording.compare(with: "directory.txt", of: .fourth)
+    }
+}
