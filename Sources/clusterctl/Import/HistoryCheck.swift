@@ -49,7 +49,9 @@ struct HistoryCheck {
             return
         }
         do throws(PasswordRefusal) {
-            _ = try PasswordRules.accept(Bytes(password))
+            let accepted = try PasswordRules.accept(Bytes(password))
+            guard limits.isStrict else { return }
+            try PasswordRules.checkStrictly(accepted, of: [person.name ?? "", person.email ?? ""])
         } catch { throw person.origin.failure("password: \(error.description)") }
     }
 

@@ -9,6 +9,8 @@ struct ImportLimits {
     private(set) var chats = MachineLimits()
     private(set) var attachments = AttachmentSettings()
     private(set) var format = ClusterFormat.third
+    /// The setting `accounts.strict`.
+    private(set) var isStrict = false
     /// Otherwise such a file stops the import before it begins.
     var skipsRefusedFiles = false
     /// When the import began, in milliseconds since 1970.
@@ -38,6 +40,7 @@ struct ImportLimits {
     private mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
         let settings = try options.configuration().settings.node
         (chats, attachments) = (settings.limits, settings.gateway.attachments)
+        isStrict = settings.gateway.isStrict
         let endpoints = try options.endpoints()
         for setting in try endpoints.read(AdminRoutes.settings()).settings {
             if let limit = MachineLimit.named(setting.key) { chats[limit] = setting.value }
