@@ -79,7 +79,7 @@ public enum WorkRequest: Sendable {
     case history(HistoryWork)
     case post(HookPost)
     case push(PushNotice)
-    case check(SignatureCheck)
+    case check(IssuerTask)
 }
 
 public enum WorkResult: Sendable {
@@ -91,7 +91,7 @@ public enum WorkResult: Sendable {
     case history(HistoryResult)
     case posted(HookAnswer)
     case pushed(PushAnswer)
-    case checked(SignatureCheck.Verdict)
+    case checked(IssuerAnswer)
     case failed
 }
 

@@ -23,7 +23,7 @@ extension NodePlan {
             ring: ring, urls: urls, tokens: secrets.signer, settings: settings.gateway,
             random: random, push: push)
         gateway.assertions = AssertionVerifier(keys: secrets.appKeys)
-        gateway.issuers = settings.issuers
+        gateway.issuers = settings.issuers.map { $0.completed(by: secrets) }
         gateway.sendResetCodes(to: settings.hooks)
         return gateway
     }

@@ -1,20 +1,30 @@
-import Base
+public import Base
 public import Settings
 public import SystemIO
 
-/// Where a node gets the keys of one issuer, with the libraries for that.
+/// Where a node gets the keys and the ID tokens of one issuer, with the libraries for that.
 public struct IssuerKeySource: Sendable {
     public enum Place: Sendable {
         case file(String)
         case url(String, Curl)
     }
 
+    /// What a node needs to exchange codes.
+    public struct Client: Sendable {
+        public let id: String
+        public let secret: Bytes?
+        public let web: IssuerSettings.Web
+        public let curl: Curl
+    }
+
     public let name: String
     public let place: Place
     public let library: Cryptography
+    /// Nil if clients exchange their codes themselves.
+    public private(set) var client: Client?
 
     /// A file must have a key now. An address is not asked, since a node starts without it.
-    public init(_ issuer: IssuerSettings) throws(StartFiles.Failure) {
+    public init(_ issuer: IssuerSettings, secrets: NodeSecrets) throws(StartFiles.Failure) {
         var subject = "the keys of the issuer \(issuer.name)"
         var (lack, isMissing): (String?, Bool) = (nil, false)
         name = issuer.name
@@ -31,5 +41,13 @@ public struct IssuerKeySource: Sendable {
             throw StartFiles.Failure(text: "cannot read \(subject): \(error)", isMissing: isMissing)
         }
         if let lack { throw StartFiles.Failure(text: "\(subject): \(lack)", isMissing: false) }
+        guard let web = issuer.completed(by: secrets).web, web.exchangesCodes else { return }
+        do {
+            client = Client(
+                id: issuer.audiences[0], secret: secrets.issuers[name], web: web, curl: try Curl())
+        } catch {
+            throw StartFiles.Failure(
+                text: "cannot exchange the codes of the issuer \(name): \(error)", isMissing: false)
+        }
     }
 }

@@ -38,11 +38,24 @@ enum IssuerListReader {
         let (audiences, keys) = (audiences(&reader), keys(&reader, paths))
         let (demands, web) = (demands(&reader), web(&reader))
         let sharesUsers = reader.flagIfAny("sharesUsers") ?? false
+        let allowsAccessTokens = reader.flagIfAny("accessTokens") ?? false
+        let (subjectClaim, nameClaim) = (
+            claim("subjectClaim", &reader), claim("nameClaim", &reader)
+        )
         guard let name, let identifier, let audiences, let keys else { return nil }
         var issuer = IssuerSettings(
             name: name, identifier: identifier, audiences: audiences, keys: keys)
         (issuer.demands, issuer.web, issuer.sharesUsers) = (demands, web, sharesUsers)
+        issuer.subjectClaim = subjectClaim == "sub" ? nil : subjectClaim
+        (issuer.nameClaim, issuer.allowsAccessTokens) = (nameClaim, allowsAccessTokens)
         return issuer
+    }
+
+    private static func claim(_ key: String, _ reader: inout ObjectReader) -> String? {
+        guard let name = reader.textIfAny(key) else { return nil }
+        if name.utf8.count <= 256 { return name }
+        reader.refuse(key, expected: "the name of a claim, of up to 256 bytes")
+        return nil
     }
 
     private static func audiences(_ reader: inout ObjectReader) -> [String]? {
@@ -95,6 +108,7 @@ enum IssuerListReader {
         let (title, scope) = (reader.text("title"), reader.textIfAny("scope") ?? "openid profile")
         let authorization = address("authorizationEndpoint", &reader)
         let token = address("tokenEndpoint", &reader)
+        let (exchanges, isInBody) = (reader.flagIfAny("exchange"), reader.flagIfAny("secretInBody"))
         if !scope.split(separator: " ").contains("openid") {
             reader.refuse("scope", expected: "words with \"openid\" among them")
         }
@@ -105,8 +119,10 @@ enum IssuerListReader {
         reader.finish()
         issuer.adopt(reader)
         guard let title, let authorization, let token else { return nil }
-        return IssuerSettings.Web(
+        var web = IssuerSettings.Web(
             title: title, scope: scope, authorizationEndpoint: authorization, tokenEndpoint: token)
+        (web.exchangesCodes, web.hasSecretInBody) = (exchanges ?? false, isInBody ?? false)
+        return web
     }
 
     /// Without TLS, anybody on the way could replace the keys and log in as any user.

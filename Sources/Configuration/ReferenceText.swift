@@ -80,8 +80,8 @@ public enum ReferenceText {
         "    // Names of up to 8 keys with which apps sign assertions. Each is the secret",
         "    // \"app-\" and its name, which \"clusterctl secrets create\" makes. Default: [].",
         "    appKeys: [],",
-        "    // Up to 8 servers that sign assertions with RS256, ES256 or EdDSA, such as OpenID",
-        "    // Connect providers. The manual's page on log-ins has all keys. Default: [].",
+        "    // Up to 8 servers that sign assertions with private keys, such as OpenID",
+        "    // Connect providers. The manual's page on issuers has all keys. Default: [].",
         #"    // { name: "work", iss: "https://id.example", aud: "chat", keys: "work.pem" }"#,
         "    issuers: [],",
     ]

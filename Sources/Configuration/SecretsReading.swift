@@ -36,6 +36,10 @@ struct SecretsReading {
         for hook in node.hooks {
             secrets.hooks[hook.name] = read(Secrets.file(ofHook: hook.name), with: Self.digits)
         }
+        for issuer in node.issuers where issuer.web != nil {
+            let name = Secrets.file(ofIssuer: issuer.name)
+            secrets.issuers[issuer.name] = readIfAny(name, with: Self.clientSecret)
+        }
         for name in node.appKeys {
             secrets.appKeys[name] = read(Secrets.file(ofApp: name), with: Self.digits)
         }
@@ -94,6 +98,18 @@ struct SecretsReading {
         let lines = try file.trimmedLines()
         guard !lines.isEmpty else { throw file.failure("is empty") }
         return Bytes(lines.map { $0 + "\n" }.joined())
+    }
+
+    /// Source: RFC 6749 appendix A.2 — a client secret is printable ASCII.
+    private static func clientSecret(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
+        let lines = try file.trimmedLines()
+        guard lines.count == 1, lines[0].utf8.count <= 1_024,
+            lines[0].utf8.allSatisfy({ (0x20...0x7E).contains($0) })
+        else {
+            throw file.failure(
+                "must contain the client secret alone: one line of up to 1024 ASCII characters")
+        }
+        return Bytes(lines[0])
     }
 
     private static func superuser(_ file: SecretFile) throws(SecretsFailure) -> Bytes {

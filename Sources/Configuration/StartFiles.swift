@@ -47,7 +47,7 @@ public struct StartFiles: Sendable {
         for provider in node.push.providers { addCredentials(of: provider, in: configuration) }
         for issuer in node.issuers {
             do throws(Failure) {
-                issuers.append(try IssuerKeySource(issuer))
+                issuers.append(try IssuerKeySource(issuer, secrets: secrets))
             } catch {
                 failures.append(error)
             }

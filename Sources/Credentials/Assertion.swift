@@ -10,6 +10,9 @@ public struct Assertion: Hashable, Sendable {
 
         public var subjectBytesMaximum: Int { self == .app ? 128 : 255 }
 
+        /// Microsoft Entra ID lists up to 200 groups in a token.
+        var textBytesMaximum: Int { self == .app ? 8 << 10 : 16 << 10 }
+
         fileprivate var lifetimeMaximum: (seconds: Double, words: String) {
             self == .app ? (3_600, "one hour") : (86_400, "one day")
         }
@@ -29,10 +32,12 @@ public struct Assertion: Hashable, Sendable {
     public let issued: WallTime?
     public let expires: WallTime
 
-    /// - Parameter claims: with a verified signature.
-    public init(claims: JSONObject, from signer: Signer = .app, at now: WallTime)
-        throws(AssertionFailure)
-    {
+    /// - Parameters:
+    ///   - claims: with a verified signature.
+    ///   - nameClaim: the path of the claim that an issuer prefers for the name.
+    public init(
+        claims: JSONObject, from signer: Signer = .app, nameClaim: String? = nil, at now: WallTime
+    ) throws(AssertionFailure) {
         try Self.checkTimes(of: claims, from: signer, at: Double(now.milliseconds) / 1_000)
         guard let subject = try Self.text("sub", in: claims, bytes: signer.subjectBytesMaximum),
             !subject.isEmpty
@@ -40,13 +45,48 @@ public struct Assertion: Hashable, Sendable {
         self.subject = Bytes(subject)
         issued = claims["iat"]?.double.map(Self.time)
         expires = Self.time(seconds: claims["exp"]?.double ?? 0)
-        let lacksName = signer == .issuer && claims["name"]?.bytes?.isEmpty != false
-        name = try Self.text(
-            lacksName ? "preferred_username" : "name", in: claims, bytes: Self.nameBytesMaximum)
+        guard signer == .app else {
+            (name, avatar) = (
+                Self.name(in: claims, preferring: nameClaim), Self.picture(in: claims)
+            )
+            return
+        }
+        name = try Self.text("name", in: claims, bytes: Self.nameBytesMaximum)
         avatar = try Self.text("avatar", in: claims, bytes: Self.avatarBytesMaximum)
         if let avatar, !avatar.isEmpty, !Self.isAddress(avatar) {
             throw .invalid("avatar must be an https address in ASCII, without a user name")
         }
+    }
+
+    /// Users cannot repair what their provider sends, so a bad name never refuses a log-in. Some
+    /// providers fill these claims with the e-mail address, which other users must not see.
+    private static func name(in claims: JSONObject, preferring path: String?) -> String? {
+        let parts = [claims["given_name"], claims["family_name"]].compactMap { $0?.string }
+        let candidates: [String?] = [
+            path.flatMap { claims.claim(at: $0) }?.string, claims["name"]?.string,
+            parts.joined(separator: " "), claims["preferred_username"]?.string,
+        ]
+        return candidates.compactMap { $0 }.filter { !$0.utf8.contains(UInt8(ascii: "@")) }
+            .map(shortened).first { !$0.isEmpty }
+    }
+
+    /// One line without control characters, cut between two characters.
+    private static func shortened(_ name: String) -> String {
+        let words = name.unicodeScalars.split {
+            $0 == " " || $0.properties.generalCategory == .control
+        }
+        var bytes = 0
+        let kept = words.map { String($0) }.joined(separator: " ").prefix { character in
+            bytes += character.utf8.count
+            return bytes <= nameBytesMaximum
+        }
+        return String(kept)
+    }
+
+    private static func picture(in claims: JSONObject) -> String? {
+        if claims["avatar"]?.string == "" { return "" }
+        return [claims["avatar"], claims["picture"]].compactMap { $0?.string }
+            .first { $0.utf8.count <= avatarBytesMaximum && isAddress($0) }
     }
 
     private static func time(seconds: Double) -> WallTime {

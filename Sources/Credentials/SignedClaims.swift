@@ -2,17 +2,15 @@ public import Base
 
 /// The parts of a JSON Web Token in the compact form of RFC 7515. Nothing in it is verified.
 public struct SignedClaims: Sendable {
-    private static let textBytesMaximum = 8 << 10
-
     public let header: JSONObject
     /// What the signature covers.
     public let signed: Bytes
     public let signature: Bytes
     private let payload: Substring
 
-    public init(_ text: String) throws(AssertionFailure) {
-        guard text.utf8.count <= Self.textBytesMaximum else {
-            throw .invalid("must have \(Self.textBytesMaximum) bytes at most")
+    public init(_ text: String, from signer: Assertion.Signer = .app) throws(AssertionFailure) {
+        guard text.utf8.count <= signer.textBytesMaximum else {
+            throw .invalid("must have \(signer.textBytesMaximum) bytes at most")
         }
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard parts.count == 3, let signature = Base64URL.decode(parts[2]) else {

@@ -7,7 +7,7 @@ public enum GatewayWork: Hashable, Sendable {
     /// Whether `password` matches the crypt(3) string `hash`. Nil means an unknown user, which must
     /// take the same time.
     case verify(password: Bytes, hash: Bytes?)
-    indirect case check(SignatureCheck)
+    indirect case check(IssuerTask)
     /// - Parameter event: a JSON object.
     indirect case post(event: Bytes, to: HookSettings)
 }
@@ -15,7 +15,7 @@ public enum GatewayWork: Hashable, Sendable {
 public enum GatewayWorkResult: Hashable, Sendable {
     case hashed(Bytes)
     case verified(Bool)
-    case checked(SignatureCheck.Verdict)
+    case checked(IssuerAnswer)
     /// Nil if the hook has accepted the event.
     case posted(failure: String?)
     /// The worker failed.

@@ -27,6 +27,10 @@ public struct IssuerSettings: Hashable, Sendable {
         public let scope: String
         public let authorizationEndpoint: String
         public let tokenEndpoint: String
+        /// Whether nodes exchange codes for ID tokens. A client secret turns it on as well.
+        public var exchangesCodes = false
+        /// Whether the client secret goes into the form, and not into `Authorization`.
+        public var hasSecretInBody = false
 
         public init(
             title: String, scope: String, authorizationEndpoint: String, tokenEndpoint: String
@@ -48,6 +52,12 @@ public struct IssuerSettings: Hashable, Sendable {
     public var demands: [Demand] = []
     /// Whether `sub` is the `external` id that server keys and imports use.
     public var sharesUsers = false
+    /// The claim that names the user in place of `sub`.
+    public var subjectClaim: String?
+    /// The claim to try first for the display name.
+    public var nameClaim: String?
+    /// Whether its access tokens log in, also with `accounts.strict`.
+    public var allowsAccessTokens = false
     public var web: Web?
 
     public init(name: String, identifier: String, audiences: [String], keys: Keys) {
@@ -56,5 +66,12 @@ public struct IssuerSettings: Hashable, Sendable {
         self.identifier = identifier
         self.audiences = audiences
         self.keys = keys
+    }
+
+    /// These settings for a node that has read `secrets`.
+    public func completed(by secrets: NodeSecrets) -> Self {
+        var issuer = self
+        if secrets.issuers[name] != nil { issuer.web?.exchangesCodes = true }
+        return issuer
     }
 }

@@ -24,6 +24,8 @@ public struct NodeSecrets: Sendable {
     public var push: SortedMap<String, Bytes> = SortedMap()
     /// The public half of the Web Push key, as an uncompressed point. Browsers subscribe with it.
     public var webPushPublicKey: Bytes?
+    /// The client secrets at OpenID Connect providers, by the issuer's name.
+    public var issuers: SortedMap<String, Bytes> = SortedMap()
     /// What signs the assertions of apps, by its `kid`.
     public var appKeys: SortedMap<String, Bytes> = SortedMap()
 

@@ -156,7 +156,7 @@ struct LogEventTests {
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
         .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
         .nameUnknown(peer, reason: "x"), .seedUnknown(reason: "x"), .hashingFailed(reason: "x"),
-        .keysUnread(issuer: "work", reason: "x"),
+        .keysUnread(issuer: "work", reason: "x"), .codeUnexchanged(issuer: "work", reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
     ]
 
@@ -211,7 +211,8 @@ struct LogEventTests {
                 "history.dropped_index", "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
-                "node.failed_hashing", "node.failed_issuer_keys", "node.failed_lookup",
+                "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
+                "node.failed_lookup",
                 "node.failed_peer_tls",
                 "node.failed_reading_usage", "node.failed_seed_lookup",
                 "node.failed_tls", "node.rejected_connection",
@@ -343,6 +344,7 @@ struct LogEventTests {
         node.failed_decoding error znode reason
         node.failed_decoding_answer error group reason
         node.failed_hashing error reason
+        node.failed_issuer_code warn reason
         node.failed_issuer_keys warn reason
         node.failed_lookup warn peer reason
         node.failed_peer_tls warn reason

@@ -67,12 +67,21 @@ extension Schema {
             "cookie?": flag.noting("Puts the refresh token into a cookie."),
         ])
 
+    public static let authorizationCode: Schema = object(
+        "AuthorizationCode",
+        [
+            "issuer": text(bytes: 1...64).noting("The `name` of a provider with `exchange`."),
+            "code": text(bytes: 1...4_096), "verifier": text(matching: "^[A-Za-z0-9._~-]{43,128}$"),
+            "redirect_uri": text(bytes: 1...2_048), "nonce?": text(bytes: 1...256),
+        ])
+
     public static let logIn: Schema = union(
         "LogIn",
         [
             object(
                 "SessionRequest", extending: logInOptions, with: ["name": text, "password": text]),
             object("AssertionRequest", extending: logInOptions, with: ["assertion": text]),
+            object("CodeRequest", extending: logInOptions, authorizationCode, with: [:]),
         ])
 
     public static let provider: Schema = object(
@@ -80,6 +89,7 @@ extension Schema {
         [
             "name": text, "title": text, "client_id": text, "scope": text,
             "authorization_endpoint": text, "token_endpoint": text,
+            "exchange?": flag.noting("Clients log in with the code, and the node exchanges it."),
         ])
 
     public static let emptyAnswer: Schema = object("EmptyAnswer", [:])

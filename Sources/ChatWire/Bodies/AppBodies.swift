@@ -3,8 +3,9 @@ import ChatTypes
 
 /// What `POST /v1/sessions` has in place of a name and a password.
 public struct AssertionRequest: Hashable, Sendable {
-    /// Nil in a log-in with a password. Nothing else is read then.
+    /// A log-in with a password has neither this nor `code`. Nothing else is read then.
     public var assertion: String?
+    public var code: AuthorizationCode?
     public var device: DeviceID?
     public var wantsCookie = false
 }
@@ -60,13 +61,18 @@ public struct ReportAnswer: Hashable, Sendable {
 extension AssertionRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("assertion", ifAny: assertion)
+        code?.writeMembers(into: &json)
         if let device { json.member("device", device) }
         json.member("cookie", ifTrue: wantsCookie)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         assertion = try fields.optionalText("assertion")
-        guard assertion != nil else { return }
+        // Earlier releases ignored `issuer` beside an assertion or a name.
+        if assertion == nil, fields.optional("name") == nil, fields.optional("issuer") != nil {
+            code = try AuthorizationCode(from: fields)
+        }
+        guard assertion != nil || code != nil else { return }
         device = try fields.optionalIdentifier("device")
         wantsCookie = try fields.optionalFlag("cookie") ?? false
     }

@@ -30,10 +30,12 @@ public struct LogInsAnswer: Hashable, Sendable {
         public var scope: String
         public var authorizationEndpoint: String
         public var tokenEndpoint: String
+        /// Whether clients give the code to the node, and not to the token endpoint.
+        public var isExchangedByNode: Bool
 
         public init(
             name: String, title: String, clientID: String, scope: String,
-            authorizationEndpoint: String, tokenEndpoint: String
+            authorizationEndpoint: String, tokenEndpoint: String, isExchangedByNode: Bool = false
         ) {
             self.name = name
             self.title = title
@@ -41,6 +43,7 @@ public struct LogInsAnswer: Hashable, Sendable {
             self.scope = scope
             self.authorizationEndpoint = authorizationEndpoint
             self.tokenEndpoint = tokenEndpoint
+            self.isExchangedByNode = isExchangedByNode
         }
     }
 
@@ -48,6 +51,10 @@ public struct LogInsAnswer: Hashable, Sendable {
     /// Whether a hook brings users the codes for forgotten passwords.
     public var hasPasswordReset: Bool
     public var providers: [Provider]
+    /// Whether the cluster can send the codes that confirm e-mail addresses.
+    public var hasEmailConfirmation = false
+    /// The setting `accounts.strict`.
+    public var isStrict = false
 
     public init(isRegistrationOpen: Bool, hasPasswordReset: Bool, providers: [Provider]) {
         self.isRegistrationOpen = isRegistrationOpen
@@ -80,6 +87,8 @@ extension LogInsAnswer: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("registration", isRegistrationOpen)
         json.member("password_reset", hasPasswordReset)
+        json.member("email_confirmation", ifTrue: hasEmailConfirmation)
+        json.member("strict", ifTrue: isStrict)
         json.key("providers")
         json.beginArray()
         for provider in providers {
@@ -90,6 +99,7 @@ extension LogInsAnswer: JSONBody {
             json.member("scope", provider.scope)
             json.member("authorization_endpoint", provider.authorizationEndpoint)
             json.member("token_endpoint", provider.tokenEndpoint)
+            json.member("exchange", ifTrue: provider.isExchangedByNode)
             json.endObject()
         }
         json.endArray()
@@ -98,12 +108,15 @@ extension LogInsAnswer: JSONBody {
     init(from fields: Fields) throws(ErrorReport) {
         isRegistrationOpen = try fields.flag("registration")
         hasPasswordReset = try fields.flag("password_reset")
+        hasEmailConfirmation = try fields.optionalFlag("email_confirmation") ?? false
+        isStrict = try fields.optionalFlag("strict") ?? false
         providers = try fields.list("providers") { (fields) throws(ErrorReport) in
             Provider(
                 name: try fields.text("name"), title: try fields.text("title"),
                 clientID: try fields.text("client_id"), scope: try fields.text("scope"),
                 authorizationEndpoint: try fields.text("authorization_endpoint"),
-                tokenEndpoint: try fields.text("token_endpoint"))
+                tokenEndpoint: try fields.text("token_endpoint"),
+                isExchangedByNode: try fields.optionalFlag("exchange") ?? false)
         }
     }
 }

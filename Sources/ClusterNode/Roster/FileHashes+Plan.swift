@@ -17,7 +17,9 @@ extension FileHashes {
                 demand.values.map { JSONValue.array([.text(demand.claim), $0]).encoded() }
             }
             let texts = [issuer.identifier, "\(issuer.sharesUsers)"] + issuer.audiences.sorted()
-            return texts.map { Bytes($0) } + demands.sorted()
+            // Defaults add nothing, so nodes of earlier releases get the same hash.
+            let later = [issuer.subjectClaim, issuer.allowsAccessTokens ? "accessTokens" : nil]
+            return (texts + later.compactMap { $0 }).map { Bytes($0) } + demands.sorted()
         }
         let tokens = [secrets.tokens] + secrets.otherTokens
         self.init(

@@ -5,16 +5,22 @@ import Settings
 
 // Log-ins with assertions: of apps with a shared secret, and of issuers with public keys.
 extension GatewayInstance {
-    /// More than can wait for the keys of all issuers, so unknown keys do not displace known ones.
-    private static let signatureChecksMaximum = 1_024
+    /// More than can wait for the keys and the token endpoints of all issuers, so providers that
+    /// hang do not displace the checks with known keys.
+    private static let signatureChecksMaximum = 2_048
+    /// For one network. Each code costs a request to the provider, in this cluster's name.
+    private static let codesPerSecond = 5
 
-    /// The operation that verifies the request's assertion, and then uses it. Nil if it has none.
+    /// The operation that verifies the request's assertion, or that of its code, and then uses it.
+    /// Nil if the request has neither.
     func verifyingAssertion(
         in request: OperationRequest, for use: any AssertionUse
     ) throws(ErrorReport) -> (any RunningOperation)? {
-        guard let text = try request.body(AssertionRequest.self).assertion else { return nil }
+        let body = try request.body(AssertionRequest.self)
+        if let code = body.code { return try IssuerLogIn(code, for: use, among: issuers, request) }
+        guard let text = body.assertion else { return nil }
         do throws(AssertionFailure) {
-            let token = try SignedClaims(text)
+            let token = try SignedClaims(text, from: issuers.isEmpty ? .app : .issuer)
             if !issuers.isEmpty, !assertions.hasSigned(token),
                 let logIn = try IssuerLogIn(token, for: use, among: issuers, request)
             {
@@ -29,16 +35,32 @@ extension GatewayInstance {
     }
 
     mutating func start(
-        _ check: SignatureCheck, of operation: any RunningOperation, for context: RequestContext
+        _ task: IssuerTask, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
+        if case .code = task {
+            // Nobody waits for the answer any more.
+            guard let client = clients[context.connection] else { return nil }
+            if let report = countCode(from: client) { return .refused(report) }
+        }
         guard signatureChecksCount < Self.signatureChecksMaximum else {
             counters.limited += 1
             let limit = GatewayLimit.signatureChecks(maximum: Self.signatureChecksMaximum)
             return .refused(limit.report(settings))
         }
         signatureChecksCount += 1
-        directives.append(.work(remember(.signature(operation, context)), .check(check)))
+        directives.append(.work(remember(.signature(operation, context)), .check(task)))
         return nil
+    }
+
+    /// Returns the error for a network that has sent too many codes.
+    private mutating func countCode(from client: ClientAddress) -> ErrorReport? {
+        let rate = Self.codesPerSecond
+        let verdict = shared.pass("codes \(client.network)", perSecond: rate, at: now.monotonic)
+        guard verdict != .passed else { return nil }
+        counters.limited += 1
+        var report = verdict.report
+        report.message = "an address may send \(rate) codes of providers a second"
+        return report
     }
 
     var logInsAnswer: LogInsAnswer {
@@ -47,12 +69,14 @@ extension GatewayInstance {
                 LogInsAnswer.Provider(
                     name: issuer.name, title: web.title, clientID: issuer.audiences[0],
                     scope: web.scope, authorizationEndpoint: web.authorizationEndpoint,
-                    tokenEndpoint: web.tokenEndpoint)
+                    tokenEndpoint: web.tokenEndpoint, isExchangedByNode: web.exchangesCodes)
             }
         }
-        return LogInsAnswer(
+        var answer = LogInsAnswer(
             isRegistrationOpen: settings.isRegistrationOpen,
             hasPasswordReset: sendsResetCodes, providers: providers)
+        (answer.hasEmailConfirmation, answer.isStrict) = (sendsConfirmationCodes, settings.isStrict)
+        return answer
     }
 }
 

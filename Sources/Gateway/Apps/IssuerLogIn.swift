@@ -4,19 +4,28 @@ import ClusterRequests
 import Credentials
 import Settings
 
-/// A log-in with an issuer's assertion. Only `iss` is used before a worker has checked the
-/// signature, so strangers do not learn what the other claims must be.
+/// Verifies an issuer's assertion, and then runs the operation that uses it. With a code, it first
+/// gets the assertion from the provider.
+///
+/// Only `iss` is used before a worker has checked the signature, so strangers do not learn what the
+/// other claims must be.
 struct IssuerLogIn: RunningOperation {
-    private static let algorithms = ["RS256", "ES256", "EdDSA"]
-    fileprivate static let externalPrefix = "issuer:"
+    private enum State {
+        case exchanging(AuthorizationCode, IssuerSettings)
+        case checking(IssuerClaims)
+        case using(any RunningOperation)
+    }
 
-    private let issuer: IssuerSettings
-    private let check: SignatureCheck
-    private let claims: JSONObject
+    private static let algorithms = [
+        "RS256", "RS384", "RS512", "PS256", "ES256", "ES384", "ES512", "EdDSA",
+    ]
+
+    private var state: State
     private let use: any AssertionUse
     private let now: WallTime
-    /// The steps after the check.
-    private var rest: (any RunningOperation)?
+    private let isStrict: Bool
+    /// Whether the client sent a code, and so has never seen the assertion.
+    private let beganWithCode: Bool
 
     /// Nil for HS256 without the name of an issuer.
     init?(
@@ -28,85 +37,129 @@ struct IssuerLogIn: RunningOperation {
             if token.algorithm == AssertionVerifier.algorithm { return nil }
             throw .invalid("iss must name one of accounts.issuers, unless alg is HS256")
         }
-        guard Self.algorithms.contains(token.algorithm) else {
-            throw .invalid("alg must be RS256, ES256 or EdDSA for the issuer \(issuer.name)")
-        }
+        try Self.checkHeader(of: token, from: issuer)
         guard request.format >= .third else {
             throw .invalid("alg must be HS256 until the cluster's upgrade is finished")
         }
-        let keyID = token.header["kid"]
-        guard keyID == nil || keyID?.bytes != nil else { throw .invalid("kid must be a string") }
-        (self.issuer, self.claims, self.use, now) = (issuer, claims, use, request.time)
-        check = SignatureCheck(
-            issuer: issuer.name, algorithm: token.algorithm, keyID: keyID?.bytes,
-            signed: token.signed, signature: token.signature)
+        state = .checking(
+            IssuerClaims(issuer: issuer, token: token, claims: claims, isStrict: request.isStrict))
+        (self.use, now, isStrict, beganWithCode) = (use, request.time, request.isStrict, false)
     }
 
-    func start() -> Step { .checkSignature(check) }
+    init(
+        _ code: AuthorizationCode, for use: any AssertionUse, among issuers: [IssuerSettings],
+        _ request: OperationRequest
+    ) throws(ErrorReport) {
+        guard let issuer = issuers.first(where: { $0.name == code.issuer }),
+            issuer.web?.exchangesCodes == true
+        else { throw .invalidField("issuer", "must be the name of a provider that has exchange") }
+        guard request.format >= .third else {
+            throw .invalidField("issuer", "cannot be used until the cluster's upgrade is finished")
+        }
+        state = .exchanging(code, issuer)
+        (self.use, now, isStrict, beganWithCode) = (use, request.time, request.isStrict, true)
+    }
+
+    mutating func start() -> Step {
+        switch state {
+        case .exchanging(let code, _):
+            let exchange = CodeExchange(
+                issuer: code.issuer, code: code.code, verifier: code.verifier,
+                redirectURI: code.redirectURI)
+            return .work(.check(.code(exchange)))
+        case .checking(let claims):
+            let token = claims.token
+            return .checkSignature(
+                SignatureCheck(
+                    issuer: claims.issuer.name, algorithm: token.algorithm,
+                    keyID: token.header["kid"]?.bytes, signed: token.signed,
+                    signature: token.signature))
+        case .using(var operation):
+            defer { state = .using(operation) }
+            return operation.start()
+        }
+    }
 
     mutating func next(_ result: GatewayWorkResult) -> Step? {
-        guard case .checked(let verdict) = result else { return rest?.next(result) }
-        let owner = "the issuer \(issuer.name)"
         do throws(AssertionFailure) {
-            switch verdict {
-            case .valid:
-                rest = use.operation(
-                    for: VerifiedAssertion(
-                        claims: try assertion(), issuer: issuer.name,
-                        fingerprint: SHA256.hash(check.signed)))
-            case .forged: throw .refused("is not signed with a key of \(owner)")
-            case .unknownKey: throw .refused("kid names no key of \(owner)")
-            case .otherAlgorithm(let name):
-                throw .invalid("alg is \(check.algorithm), but the key is for \(name)")
-            case .unavailable:
-                let message = "the present keys of \(owner) cannot be read now"
-                return .end(.refused(ErrorReport(.notReady, message, afterMilliseconds: 5_000)))
+            switch state {
+            case .exchanging(let code, let issuer):
+                guard case .checked(.code(let outcome)) = result else { return nil }
+                return try exchanged(outcome, at: issuer, nonce: code.nonce)
+            case .checking(let claims):
+                guard case .checked(.signature(let verdict)) = result else { return nil }
+                return try checked(verdict, of: claims)
+            case .using: return forward { $0.next(result) }
             }
         } catch {
-            return .end(.refused(ErrorReport(error)))
+            guard beganWithCode else { return .end(.refused(ErrorReport(error))) }
+            var report = ErrorReport.invalidField("code", "its ID token: \(error)")
+            report.code = ErrorReport(error).code
+            return .end(.refused(report))
         }
-        return rest?.start()
     }
 
-    mutating func next(_ answer: ClusterResponse) -> Step? { rest?.next(answer) }
+    mutating func next(_ answer: ClusterResponse) -> Step? { forward { $0.next(answer) } }
 
-    private func assertion() throws(AssertionFailure) -> Assertion {
-        guard has("aud", among: issuer.audiences.map(JSONValue.text)) else {
-            throw .refused("aud is not an audience of the issuer \(issuer.name)")
-        }
-        var assertion = try Assertion(claims: claims, from: .issuer, at: now)
-        if let unmet = issuer.demands.first(where: { !has($0.claim, among: $0.values) }) {
-            throw .refused("the claim \(unmet.claim) lacks the value that this cluster demands")
-        }
-        assertion.subject = try externalID(of: assertion.subject)
-        return assertion
+    private mutating func forward(_ event: (inout any RunningOperation) -> Step?) -> Step? {
+        guard case .using(var operation) = state else { return nil }
+        defer { state = .using(operation) }
+        return event(&operation)
     }
 
-    /// Of a claim that is a list, one element is enough.
-    private func has(_ claim: String, among values: [JSONValue]) -> Bool {
-        guard let value = claims[claim] else { return false }
-        return (value.array ?? [value]).contains(where: values.contains)
+    private static func checkHeader(
+        of token: SignedClaims, from issuer: IssuerSettings
+    ) throws(AssertionFailure) {
+        guard algorithms.contains(token.algorithm) else {
+            let names = algorithms.joined(separator: " or ")
+            throw .invalid("alg must be \(names) for the issuer \(issuer.name)")
+        }
+        let keyID = token.header["kid"]
+        guard keyID == nil || keyID?.bytes != nil else { throw .invalid("kid must be a string") }
     }
 
-    private func externalID(of subject: Bytes) throws(AssertionFailure) -> Bytes {
-        guard issuer.sharesUsers else {
-            // The configuration allows no zero byte in `iss`, so no two pairs give the same bytes.
-            let pair = Bytes(Array(issuer.identifier.utf8) + [0] + subject.array)
-            return Bytes(Self.externalPrefix + HexDigits.encode(SHA256.hash(pair)))
+    private mutating func exchanged(
+        _ outcome: CodeExchange.Outcome, at issuer: IssuerSettings, nonce: String?
+    ) throws(AssertionFailure) -> Step {
+        switch outcome {
+        case .idToken(let text):
+            let token = try SignedClaims(text, from: .issuer)
+            let claims = try token.claims()
+            guard claims["iss"] == .text(issuer.identifier) else {
+                throw .invalid("iss is not that of the issuer \(issuer.name)")
+            }
+            try Self.checkHeader(of: token, from: issuer)
+            state = .checking(
+                IssuerClaims(
+                    issuer: issuer, token: token, claims: claims, isStrict: isStrict, nonce: nonce))
+            return start()
+        case .refused(let reason):
+            var report = ErrorReport.invalidField(
+                "code", "the issuer \(issuer.name) gives no ID token for it: \(reason)")
+            report.code = .wrongCredentials
+            return .end(.refused(report))
+        case .unavailable(let reason):
+            return Self.notReady("the issuer \(issuer.name) cannot take the code now: \(reason)")
         }
-        let maximum = Assertion.Signer.app.subjectBytesMaximum
-        guard subject.count <= maximum, !subject.isIssuersID else {
-            throw .invalid(
-                "with sharesUsers, sub must have \(maximum) bytes at most and not be the id of"
-                    + " another issuer's user")
-        }
-        return subject
     }
-}
 
-extension Bytes {
-    var isIssuersID: Bool {
-        let prefix = IssuerLogIn.externalPrefix.utf8
-        return count == prefix.count + 64 && array.starts(with: prefix)
+    private mutating func checked(
+        _ verdict: SignatureCheck.Verdict, of claims: IssuerClaims
+    ) throws(AssertionFailure) -> Step {
+        let owner = "the issuer \(claims.issuer.name)"
+        switch verdict {
+        case .valid:
+            state = .using(use.operation(for: try claims.verified(at: now)))
+            return start()
+        case .forged: throw .refused("is not signed with a key of \(owner)")
+        case .unknownKey: throw .refused("kid names no key of \(owner)")
+        case .otherAlgorithm(let names):
+            throw .invalid("alg is \(claims.token.algorithm), but the key is for \(names)")
+        case .unavailable: return Self.notReady("the present keys of \(owner) cannot be read now")
+        }
+    }
+
+    private static func notReady(_ message: String) -> Step {
+        .end(.refused(ErrorReport(.notReady, message, afterMilliseconds: 5_000)))
     }
 }

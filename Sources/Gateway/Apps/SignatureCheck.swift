@@ -6,7 +6,7 @@ public struct SignatureCheck: Hashable, Sendable {
         case valid
         case forged
         case unknownKey
-        /// The key that `kid` names is for this algorithm.
+        /// The key that `kid` names is only for these algorithms.
         case otherAlgorithm(String)
         /// No known key fits, and the present keys cannot be read.
         case unavailable

@@ -20,7 +20,10 @@ struct ShowLogIns: Operation {
         answers: [
             200: .object(
                 "LogInsAnswer",
-                ["registration": .flag, "password_reset": .flag, "providers": .list(.provider)])
+                [
+                    "registration": .flag, "password_reset": .flag, "email_confirmation?": .flag,
+                    "strict?": .flag, "providers": .list(.provider),
+                ])
         ])
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -2,10 +2,11 @@
 enum DER {
     /// The contents of an AlgorithmIdentifier. Source: RFC 3279 §2.3.1, RFC 5480 §2, RFC 8410 §3.
     static let rsa: [UInt8] = [6, 9, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 1, 1, 5, 0]
-    static let p256: [UInt8] = [
-        6, 7, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1, 6, 8, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7,
-    ]
+    static let p256: [UInt8] = ellipticCurve + [6, 8, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7]
+    static let p384: [UInt8] = ellipticCurve + [6, 5, 0x2B, 0x81, 4, 0, 0x22]
+    static let p521: [UInt8] = ellipticCurve + [6, 5, 0x2B, 0x81, 4, 0, 0x23]
     static let ed25519: [UInt8] = [6, 3, 0x2B, 0x65, 0x70]
+    private static let ellipticCurve: [UInt8] = [6, 7, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1]
 
     static func publicKey(_ bits: [UInt8], of algorithm: [UInt8]) -> [UInt8] {
         sequence(sequence(algorithm) + value(tag: 3, [0] + bits))

@@ -82,11 +82,9 @@ public struct PublicKeySet: Sendable {
         guard (member["use"]?.string ?? "sig") == "sig",
             member["key_ops"]?.array?.contains(.text("verify")) != false
         else { throw CryptographyFailure("a key is not for signatures") }
-        let key = try PublicKey(der: try der(of: member), id: member["kid"]?.bytes, using: library)
-        guard member["alg"] == nil || member["alg"]?.string == key.algorithm.rawValue else {
-            throw CryptographyFailure("alg of a key must be \(key.algorithm.rawValue)")
-        }
-        return key
+        return try PublicKey(
+            der: try der(of: member), id: member["kid"]?.bytes, onlyFor: member["alg"],
+            using: library)
     }
 
     /// Source: RFC 7518 §6 and RFC 8037 §2.
@@ -98,18 +96,22 @@ public struct PublicKeySet: Sendable {
             else { throw CryptographyFailure("\(name) of a key must be base64url") }
             return bytes.array
         }
+        let unknown = CryptographyFailure("a key must be RSA, P-256, P-384, P-521 or Ed25519")
         switch (member["kty"]?.string, member["crv"]?.string) {
         case ("RSA"?, _):
             let (modulus, exponent) = (DER.integer(try number("n")), DER.integer(try number("e")))
             return DER.publicKey(DER.sequence(modulus + exponent), of: DER.rsa)
-        case ("EC"?, "P-256"?):
+        case ("EC"?, let name):
+            guard let curve = SigningCurve.all.first(where: { $0.name == name }) else {
+                throw unknown
+            }
             // Some libraries leave out leading zeros.
             let point = [try number("x"), try number("y")].flatMap {
-                [UInt8](repeating: 0, count: max(0, 32 - $0.count)) + $0
+                [UInt8](repeating: 0, count: max(0, curve.numberBytes - $0.count)) + $0
             }
-            return DER.publicKey([4] + point, of: DER.p256)
+            return DER.publicKey([4] + point, of: curve.der)
         case ("OKP"?, "Ed25519"?): return DER.publicKey(try number("x"), of: DER.ed25519)
-        default: throw CryptographyFailure("a key must be RSA, P-256 or Ed25519")
+        default: throw unknown
         }
     }
 }

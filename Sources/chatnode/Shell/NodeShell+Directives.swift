@@ -46,7 +46,7 @@ extension NodeShell {
             case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
-            case .check(let check): issuers[check.issuer]?.tasks.post((work, check))
+            case .check(let check): issuers[check.issuer]?.begin(work, check)
             case .push(let notice):
                 guard let worker = pushWorkers[notice.provider.rawValue] else {
                     unreachable("\(notice.provider) is off")

@@ -215,6 +215,9 @@ final class NodeShell {
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         for worker in issuers.values { _ = try WorkerThread.start(name: "issuer", worker) }
+        for worker in issuers.values.compactMap(\.codes) {
+            _ = try WorkerThread.start(name: "codes", worker)
+        }
         // Notifications come in bursts, and sends must not wait for their encryption.
         for (name, worker) in pushWorkers {
             _ = try WorkerThread.start(name: name, urgency: .patient, worker)
@@ -339,6 +342,8 @@ final class NodeShell {
         case .hashingFailed(let work, let failure):
             printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))
             handle(message: .workCompleted(work, .failed))
+        case .codeUnexchanged(let issuer, let reason):
+            printer.print(ShellObservation.codeUnexchanged(issuer: issuer, reason: reason))
         case .keysUnread(let issuer, let reason):
             printer.print(ShellObservation.keysUnread(issuer: issuer, reason: reason))
         case .lookedUp(let endpoint, let result): lookedUp(endpoint, result)

@@ -13,6 +13,7 @@ enum ShellMessage: Sendable {
     case workCompleted(WorkID, WorkResult)
     case hashingFailed(WorkID, SystemCallFailure)
     case keysUnread(issuer: String, reason: String)
+    case codeUnexchanged(issuer: String, reason: String)
     case lookedUp(PeerEndpoint, Result<[SocketAddress], NameFailure>)
     /// Nil if nothing has changed.
     case filesInspected(FileInspection.Report?)

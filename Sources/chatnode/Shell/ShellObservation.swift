@@ -27,6 +27,7 @@ public enum ShellObservation: Loggable, Sendable {
     case seedUnknown(reason: String)
     case hashingFailed(reason: String)
     case keysUnread(issuer: String, reason: String)
+    case codeUnexchanged(issuer: String, reason: String)
     /// The process ends at once.
     case halted(reason: String)
     /// The process starts this program again.
@@ -99,6 +100,11 @@ public enum ShellObservation: Loggable, Sendable {
         case .nameUnknown(let node, let reason):
             .warn(
                 "node.failed_lookup", "cannot find the address of \(node): \(reason)", .peer(node),
+                .reason(reason)
+            ).oncePerMinute
+        case .codeUnexchanged(let issuer, let reason):
+            .warn(
+                "node.failed_issuer_code", "cannot exchange a code at issuer \(issuer): \(reason)",
                 .reason(reason)
             ).oncePerMinute
         case .keysUnread(let issuer, let reason):

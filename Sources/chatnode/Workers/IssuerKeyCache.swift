@@ -72,9 +72,12 @@ public struct IssuerKeyCache {
     private func verdict(on check: SignatureCheck) -> SignatureCheck.Verdict {
         let named = keys.filter { $0.id == nil || check.keyID == nil || $0.id == check.keyID }
         guard let first = named.first else { return .unknownKey }
-        let fitting = named.filter { $0.algorithm.rawValue == check.algorithm }
-        guard !fitting.isEmpty else { return .otherAlgorithm(first.algorithm.rawValue) }
-        let isSigned = fitting.contains { $0.isSignature(check.signature, of: check.signed) }
+        guard let algorithm = PublicKey.Algorithm(rawValue: check.algorithm),
+            named.contains(where: { $0.algorithms.contains(algorithm) })
+        else { return .otherAlgorithm(first.algorithms.map(\.rawValue).joined(separator: " or ")) }
+        let isSigned = named.contains {
+            $0.isSignature(check.signature, of: check.signed, by: algorithm)
+        }
         return isSigned ? .valid : .forged
     }
 }

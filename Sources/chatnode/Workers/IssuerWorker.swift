@@ -8,10 +8,13 @@ import SystemIO
 /// provider hangs.
 final class IssuerWorker: ThreadBody {
     private static let timeout: Duration = .seconds(4)
-    /// The mailbox, libcurl's wake-up, and one connection while it looks for an address.
-    static let descriptorsMaximum = 6
+    /// The mailbox, libcurl's wake-up, and one connection while it looks for an address. Then
+    /// those for codes.
+    static let descriptorsMaximum = 6 + CodeWorker.descriptorsMaximum
 
-    let tasks: Mailbox<(WorkID, SignatureCheck)>
+    /// Has a thread of its own, so that no exchange delays a signature.
+    let codes: CodeWorker?
+    private let tasks: Mailbox<(WorkID, SignatureCheck)>
     private let source: IssuerKeySource
     private let results: Mailbox<ShellMessage>
 
@@ -19,6 +22,19 @@ final class IssuerWorker: ThreadBody {
         tasks = try Mailbox()
         self.source = source
         self.results = results
+        codes = try source.client.map { client throws(SystemCallFailure) in
+            try CodeWorker(issuer: source.name, client, results: results)
+        }
+    }
+
+    /// For the node's thread.
+    func begin(_ work: WorkID, _ task: IssuerTask) {
+        switch task {
+        case .signature(let check): tasks.post((work, check))
+        case .code(let exchange):
+            guard let codes else { unreachable("the issuer \(source.name) exchanges no codes") }
+            codes.tasks.post((work, exchange))
+        }
     }
 
     func run() {
@@ -40,7 +56,7 @@ final class IssuerWorker: ThreadBody {
         tasks.drain(into: &batch)
         for (work, check) in batch { cache.check(check, for: work) }
         for (work, verdict) in cache.takeVerdicts() {
-            results.post(.workCompleted(work, .checked(verdict)))
+            results.post(.workCompleted(work, .checked(.signature(verdict))))
         }
     }
 

@@ -69,7 +69,8 @@ from oauth2_provider.settings import oauth2_settings
 def register(request: HttpRequest) -> HttpResponse:
     Application.objects.create(
         client_id="rookery",
-        client_type="public",
+        client_type="confidential" if "secret" in request.GET else "public",
+        client_secret=request.GET.get("secret", "unused"),
         authorization_grant_type="authorization-code",
         algorithm="RS256",
         skip_authorization=True,

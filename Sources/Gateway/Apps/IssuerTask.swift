@@ -1,0 +1,42 @@
+/// Work for the threads of one issuer. It does not wait behind passwords.
+public enum IssuerTask: Hashable, Sendable {
+    case signature(SignatureCheck)
+    case code(CodeExchange)
+
+    /// Its name in the configuration.
+    public var issuer: String {
+        switch self {
+        case .signature(let check): check.issuer
+        case .code(let exchange): exchange.issuer
+        }
+    }
+}
+
+public enum IssuerAnswer: Hashable, Sendable {
+    case signature(SignatureCheck.Verdict)
+    case code(CodeExchange.Outcome)
+}
+
+/// Asks a provider's token endpoint for the ID token of an authorization code.
+public struct CodeExchange: Hashable, Sendable {
+    /// A reason has no text that the provider or the client chose.
+    public enum Outcome: Hashable, Sendable {
+        /// Nothing in it is verified yet.
+        case idToken(String)
+        case refused(reason: String)
+        /// The provider has not decided, so another attempt may work.
+        case unavailable(reason: String)
+    }
+
+    public let issuer: String
+    public let code: String
+    public let verifier: String
+    public let redirectURI: String
+
+    public init(issuer: String, code: String, verifier: String, redirectURI: String) {
+        self.issuer = issuer
+        self.code = code
+        self.verifier = verifier
+        self.redirectURI = redirectURI
+    }
+}

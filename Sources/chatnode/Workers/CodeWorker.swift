@@ -1,0 +1,73 @@
+import Base
+import ClusterNode
+import Configuration
+import Gateway
+import SystemIO
+
+/// The thread that exchanges authorization codes at one provider's token endpoint.
+final class CodeWorker: ThreadBody {
+    private static let timeout: Duration = .seconds(8)
+    private static let connectionsMaximum = 4
+    /// With those that wait for a connection. Further ones are refused at once.
+    private static let exchangesMaximum = 64
+    /// The mailbox, libcurl's wake-up, and two for each connection while it looks for an address.
+    static let descriptorsMaximum = 3 + 2 * connectionsMaximum
+
+    let tasks: Mailbox<(WorkID, CodeExchange)>
+    private let issuer: String
+    private let endpoint: TokenEndpoint
+    private let curl: Curl
+    private let results: Mailbox<ShellMessage>
+
+    init(
+        issuer: String, _ client: IssuerKeySource.Client, results: Mailbox<ShellMessage>
+    ) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        self.issuer = issuer
+        endpoint = TokenEndpoint(client.web, clientID: client.id, secret: client.secret)
+        curl = client.curl
+        self.results = results
+    }
+
+    func run() {
+        var transfers: HTTPTransfers?
+        while true {
+            var batch = ContiguousArray<(WorkID, CodeExchange)>()
+            tasks.drain(into: &batch)
+            for (work, exchange) in batch { begin(work, exchange, in: &transfers) }
+            guard let transfers else {
+                tasks.wakeUp.wait(timeout: nil)
+                continue
+            }
+            for ended in transfers.wait(until: nil, or: tasks.wakeUp) {
+                end(WorkID(rawValue: ended.id.rawValue), TokenEndpoint.outcome(of: ended.result))
+            }
+        }
+    }
+
+    private func begin(_ work: WorkID, _ exchange: CodeExchange, in pool: inout HTTPTransfers?) {
+        do {
+            let transfers =
+                try pool
+                ?? HTTPTransfers(
+                    curl, timeout: Self.timeout, connectionsMaximum: Self.connectionsMaximum)
+            pool = transfers
+            guard transfers.count < Self.exchangesMaximum else {
+                return end(work, .unavailable(reason: "\(transfers.count) codes wait for it"))
+            }
+            transfers.start(endpoint.transfer(for: exchange, id: .init(rawValue: work.rawValue)))
+        } catch {
+            end(work, .unavailable(reason: "\(error)"))
+        }
+    }
+
+    private func end(_ work: WorkID, _ outcome: CodeExchange.Outcome) {
+        switch outcome {
+        // Anybody can send a wrong code, so that is no news for the operator.
+        case .idToken, .refused(TokenEndpoint.wrongCode): break
+        case .refused(let reason), .unavailable(let reason):
+            results.post(.codeUnexchanged(issuer: issuer, reason: reason))
+        }
+        results.post(.workCompleted(work, .checked(.code(outcome))))
+    }
+}
