@@ -1,5 +1,4 @@
 public import Base
-import ClusterNode
 public import Gateway
 public import Settings
 public import SystemIO
