@@ -154,7 +154,8 @@ let modules: [Module] = [
         servesClients: true, testUses: ["ChatTypes"]),
     Module(
         name: "Configuration", layer: .services, kind: .io,
-        uses: ["PushSender", "Placement", "SystemIO", "Base", "Settings"], optimization: .none),
+        uses: ["PushSender", "Placement", "SystemIO", "ChatTypes", "Base", "Settings"],
+        optimization: .none),
     // Components: parts of a node that read its replicas.
     Module(
         name: "NodeReplicas", layer: .components, kind: .pure,

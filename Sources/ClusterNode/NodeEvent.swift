@@ -79,6 +79,7 @@ public enum WorkRequest: Sendable {
     case history(HistoryWork)
     case post(HookPost)
     case push(PushNotice)
+    case mail(Mail)
     case check(SignatureCheck)
 }
 
@@ -91,6 +92,8 @@ public enum WorkResult: Sendable {
     case history(HistoryResult)
     case posted(HookAnswer)
     case pushed(PushAnswer)
+    /// Nil if the mail server has accepted the mail.
+    case mailed(DeliveryFailure?)
     case checked(SignatureCheck.Verdict)
     case failed
 }

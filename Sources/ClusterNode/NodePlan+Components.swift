@@ -24,7 +24,7 @@ extension NodePlan {
             random: random, push: push)
         gateway.assertions = AssertionVerifier(keys: secrets.appKeys)
         gateway.issuers = settings.issuers
-        gateway.sendResetCodes(to: settings.hooks)
+        gateway.sendNotices(to: settings.hooks, mail: settings.mail)
         return gateway
     }
 

@@ -24,6 +24,7 @@ struct PendingWork: Sendable {
         case backup(BackupWork)
         case hook(RequestID)
         case pushTest(PushTests.Key)
+        case mailTest(ConnectionID)
     }
 
     /// What no longer waits for a disk whose reads hang. Queries are not among it: their routers

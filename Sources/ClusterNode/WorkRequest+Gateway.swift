@@ -8,6 +8,7 @@ extension WorkRequest {
         case .verify(let password, let hash): self = .verify(password: password, hash: hash)
         case .check(let check): self = .check(check)
         case .post(let event, let hook): self = .post(HookPost(documents: [event], to: hook))
+        case .mail(let mail): self = .mail(mail)
         }
     }
 }
@@ -19,7 +20,8 @@ extension GatewayWorkResult {
         case .verified(let isRight): self = .verified(isRight)
         case .checked(let verdict): self = .checked(verdict)
         case .posted(.status(200..<300, _)): self = .posted(failure: nil)
-        case .posted(let answer): self = .posted(failure: "\(answer)")
+        case .posted(let answer): self = .posted(failure: DeliveryFailure(reason: "\(answer)"))
+        case .mailed(let failure): self = .posted(failure: failure)
         case .encoded, .restored, .released, .history, .pushed, .failed: self = .failed
         }
     }

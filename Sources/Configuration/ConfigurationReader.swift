@@ -48,6 +48,7 @@ struct ConfigurationReader {
         for section in SettingTable.sections { readSection(section, into: &settings) }
         settings.node.hooks = HookListReader.read(from: &root)
         settings.node.push = PushSettingsReader.read(from: &root)
+        settings.node.mail = MailSettingsReader.read(from: &root)
         root.finish()
         let configuration = ClusterConfiguration(
             cluster: cluster, stateDirectory: state,

@@ -195,8 +195,16 @@ public enum ReferenceText {
           // Addresses to which events are posted, up to 8. Default: []. For example:
           //   { name: "app", url: "https://app.example/rookery", events: ["message", "notify"] }
           // "events" has kinds of entries, such as "message" and "join", "notify", "unread",
-          // "report" or "password_reset". Requests are signed with the secret "hook-" and the
-          // name, which "clusterctl secrets create" makes.
+          // "report", "password_reset", "email_confirmation" or "account". Requests are signed
+          // with the secret "hook-" and the name, which "clusterctl secrets create" makes.
           hooks: [],
+
+          // With this section nodes send reset codes, confirmations and notices by mail.
+          // mail: {
+          //   // "smtp" needs STARTTLS, except on loopback. "smtps" begins with TLS.
+          //   url: "smtp://mail.example.org:587",
+          //   from: "chat@example.org",
+          //   user: "chat@example.org",  // its password is the secret "mail"; default: no log-in
+          // },
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
 }

@@ -37,7 +37,15 @@ struct SecretFile {
             case .fcm: "the JSON file of a service account of your Firebase project"
             case .apns: "the .p8 file of your key for APNs"
             }
-        guard let source, isMissing else { return nil }
+        return source.flatMap(absence(of:))
+    }
+
+    var absenceOfMailPassword: SecretsFailure? {
+        absence(of: "the password of \"user\" in \"mail\"")
+    }
+
+    private func absence(of source: String) -> SecretsFailure? {
+        guard isMissing else { return nil }
         return SecretsFailure(
             path: path,
             message: "does not exist: copy \(source) there, readable by its owner alone",

@@ -3,8 +3,11 @@ import Settings
 
 /// What a secret directory holds, and everything that is wrong with it.
 struct SecretsReading {
+    private static let passwordBytesMaximum = 1_024
+
     /// Complete only if there is no failure.
     private(set) var secrets = NodeSecrets(cluster: Bytes(), tokens: Bytes(), admin: Bytes())
+    private(set) var mailPassword: String?
     private(set) var failures: [SecretsFailure] = []
     private(set) var warnings: [String] = []
     /// Of all that was read or looked for.
@@ -45,6 +48,17 @@ struct SecretsReading {
                 try Self.pushSecret(file, of: provider)
             }
         }
+        if node.mail?.user != nil { readMailPassword() }
+    }
+
+    private mutating func readMailPassword() {
+        mailPassword = read(Secrets.mailFile, with: Self.password)
+        // `echo` on Windows writes them into the file. They may also belong to the password.
+        guard let first = mailPassword?.first, "\"'".contains(first), mailPassword?.last == first
+        else { return }
+        warnings.append(
+            "\(Path.join(directory, Secrets.mailFile)) has quotation marks that count as part of"
+                + " the password")
     }
 
     private mutating func readTokenKeys() {
@@ -94,6 +108,21 @@ struct SecretsReading {
         let lines = try file.trimmedLines()
         guard !lines.isEmpty else { throw file.failure("is empty") }
         return Bytes(lines.map { $0 + "\n" }.joined())
+    }
+
+    /// Blanks inside it stay, and those around it go.
+    private static func password(_ file: SecretFile) throws(SecretsFailure) -> String {
+        if let absence = file.absenceOfMailPassword { throw absence }
+        let lines = try file.trimmedLines()
+        guard let line = lines.first else { throw file.failure("is empty") }
+        guard lines.count == 1, line.utf8.count <= passwordBytesMaximum else {
+            throw file.failure(
+                "must contain only the password: one line of up to \(passwordBytesMaximum) bytes")
+        }
+        guard !line.unicodeScalars.contains(where: { $0 == "\0" || $0 == "\u{FFFD}" }) else {
+            throw file.failure("has an unknown encoding: save it as UTF-8")
+        }
+        return line
     }
 
     private static func superuser(_ file: SecretFile) throws(SecretsFailure) -> Bytes {

@@ -21,6 +21,8 @@ public struct StartFiles: Sendable {
     public private(set) var hookLibrary: OpenSSL?
     /// One for each push service that is on.
     public private(set) var push: [PushCredentials] = []
+    /// Nil without the section `mail`.
+    public private(set) var mail: MailServer?
     public private(set) var issuers: [IssuerKeySource] = []
     public private(set) var failures: [Failure]
     /// What is probably not meant, but allows a start.
@@ -45,12 +47,24 @@ public struct StartFiles: Sendable {
             failures.append(Failure(text: "\(error)", isMissing: error.isMissing))
         }
         for provider in node.push.providers { addCredentials(of: provider, in: configuration) }
+        if let settings = node.mail { addMailServer(settings, password: reading.mailPassword) }
         for issuer in node.issuers {
             do throws(Failure) {
                 issuers.append(try IssuerKeySource(issuer))
             } catch {
                 failures.append(error)
             }
+        }
+    }
+
+    private mutating func addMailServer(_ settings: MailSettings, password: String?) {
+        // A password that could not be read has its failure already.
+        let logIn = settings.user.map { MailServer.LogIn(user: $0, password: password ?? "") }
+        do throws(CurlFailure) {
+            mail = try MailServer(Curl(), url: settings.url, sender: settings.from, logIn: logIn)
+            mail?.isLoopback = settings.isLoopback
+        } catch {
+            failures.append(Failure(text: "\"mail\" needs libcurl: \(error)", isMissing: false))
         }
     }
 

@@ -9,6 +9,8 @@ public enum GatewayObservation: Hashable, Sendable {
     /// The web client cannot move to this node, whose URL has an IPv6 address.
     case nodeNeedsName(NodeID, url: String)
     case resetCodeUndelivered(UserID, reason: String)
+    /// A code that confirms an address, or a notice.
+    case noticeUndelivered(UserID, kind: String, reason: String)
 }
 
 extension GatewayObservation: Loggable {
@@ -24,6 +26,11 @@ extension GatewayObservation: Loggable {
         case .resetCodeUndelivered(let user, let reason):
             .warn(
                 "gateway.failed_reset_code", "cannot deliver a reset code for \(user): \(reason)",
+                .reason(reason)
+            ).oncePerMinute
+        case .noticeUndelivered(let user, let kind, let reason):
+            .warn(
+                "gateway.failed_notice", "cannot deliver \"\(kind)\" for \(user): \(reason)",
                 .reason(reason)
             ).oncePerMinute
         case .nodeNeedsName(let node, let url):

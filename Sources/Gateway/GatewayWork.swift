@@ -10,14 +10,15 @@ public enum GatewayWork: Hashable, Sendable {
     indirect case check(SignatureCheck)
     /// - Parameter event: a JSON object.
     indirect case post(event: Bytes, to: HookSettings)
+    indirect case mail(Mail)
 }
 
 public enum GatewayWorkResult: Hashable, Sendable {
     case hashed(Bytes)
     case verified(Bool)
     case checked(SignatureCheck.Verdict)
-    /// Nil if the hook has accepted the event.
-    case posted(failure: String?)
+    /// Nil if the hook has accepted the event, or the mail server the mail.
+    case posted(failure: DeliveryFailure?)
     /// The worker failed.
     case failed
 }

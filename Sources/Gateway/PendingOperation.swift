@@ -8,7 +8,7 @@ enum PendingOperation: Sendable {
     indirect case key(KeyCheck)
     /// An operation that waits for an issuer's worker.
     indirect case signature(any RunningOperation, RequestContext)
-    indirect case resetCode(PasswordResets.Notice)
+    indirect case resetCode(NoticeQueue.Notice)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
     /// The same for a deletion or the removal of a reaction, which the audit log may need.

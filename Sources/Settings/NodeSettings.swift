@@ -13,6 +13,8 @@ public struct NodeSettings: Sendable {
     public var delivery = DeliverySettings()
     public var hooks: [HookSettings] = []
     public var push = PushSettings()
+    /// Nil if nodes send no mail.
+    public var mail: MailSettings?
     /// The names of the secrets with which apps sign assertions.
     public var appKeys: [String] = []
     public var issuers: [IssuerSettings] = []

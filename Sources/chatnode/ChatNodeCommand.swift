@@ -86,6 +86,7 @@ enum ChatNodeCommand {
         var settings = shellSettings(node, of: configuration, arguments)
         settings.tls = files.hookLibrary
         settings.push = files.push
+        settings.mail = files.mail
         settings.issuers = files.issuers
         let inspection = FileInspection(
             of: node, in: configuration, configurationFile: arguments.config, files: files,
@@ -161,7 +162,8 @@ enum ChatNodeCommand {
             limit: limit, otherNodes: configuration.nodesCountMinimum - 1,
             hooksCount: configuration.settings.node.hooks.count,
             providersCount: configuration.settings.node.push.providers.count,
-            issuersCount: configuration.settings.node.issuers.count)
+            issuersCount: configuration.settings.node.issuers.count,
+            mailServersCount: configuration.settings.node.mail == nil ? 0 : 1)
         guard budget.clientsMaximum > 0 else {
             refuse(
                 "this process may open only \(limit) descriptors, which leaves none for clients:"

@@ -81,6 +81,7 @@ struct LogEventTests {
         .coordination(.readOnlyEnded),
         .gateway(.logInRejected(account: "anna", from: "203.0.113.7")),
         .gateway(.resetCodeUndelivered(UserID(1), reason: "x")),
+        .gateway(.noticeUndelivered(UserID(1), kind: "account login", reason: "x")),
         .gateway(.nodeNeedsName(NodeID(2), url: "http://[::1]:8081")),
     ]
 
@@ -137,6 +138,7 @@ struct LogEventTests {
             .roster(.called(by: peer)), .roster(.calledTooLate(by: peer)),
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
+            .audit(AuditedChange(.mailTest, .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
             .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
@@ -207,7 +209,7 @@ struct LogEventTests {
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
-                "gateway.failed_reset_code",
+                "gateway.failed_notice", "gateway.failed_reset_code",
                 "history.dropped_index", "history.failed_read", "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
@@ -269,6 +271,7 @@ struct LogEventTests {
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
+        audit.requested_mail_test info actor result
         audit.requested_node_change info actor peer action result
         audit.requested_purge info actor result
         audit.requested_push_test info actor user result
@@ -312,6 +315,7 @@ struct LogEventTests {
         coordination.rejected_connection warn address reason
         coordination.rejected_session warn
         coordination.rejected_write warn reason
+        gateway.failed_notice warn reason
         gateway.failed_reset_code warn reason
         gateway.node_needs_name warn
         gateway.rejected_login warn address account

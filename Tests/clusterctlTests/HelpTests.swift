@@ -7,7 +7,7 @@ struct HelpTests {
         "group add-learner", "group promote", "group demote", "group remove",
         "group recover", "group cancel", "upgrade finish", "shards", "chat", "backup", "restore",
         "user export",
-        "user", "user import", "token", "token void", "push", "push test",
+        "user", "user import", "token", "token void", "push", "push test", "mail", "mail test",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
         "key", "key create", "key list", "key revoke", "reports", "audit",

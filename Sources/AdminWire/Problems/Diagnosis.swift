@@ -55,7 +55,7 @@ public struct Diagnosis {
             seen(code).compactMap { symptom in
                 symptom.node.map { problem(code, "\($0) \(symptom.detail)", on: $0) }
             }
-        case .pushFailing: failingServices
+        case .pushFailing, .mailFailing: failingServices(code)
         case .purgeWaits: waitingPurges
         case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused, .diskStalled, .restartBlocked:
@@ -116,13 +116,13 @@ public struct Diagnosis {
     }
 
     /// One problem for each cause. It names the nodes, since their keys and firewalls may differ.
-    private var failingServices: [Problem] {
+    private func failingServices(_ code: ProblemCode) -> [Problem] {
         var causes = SortedMap<String, [Symptom]>()
-        for symptom in seen(.pushFailing) { causes[symptom.detail, default: []].append(symptom) }
+        for symptom in seen(code) { causes[symptom.detail, default: []].append(symptom) }
         return causes.map { cause, symptoms in
             let nodes = symptoms.compactMap(\.node)
             return problem(
-                .pushFailing, "\(Self.names(nodes)): \(cause)",
+                code, "\(Self.names(nodes)): \(cause)",
                 on: nodes.count == 1 ? nodes.first : nil, seconds: symptoms.map(\.seconds).max())
         }
     }
@@ -422,7 +422,7 @@ extension ProblemCode {
         case .diskSlow, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
-        case .hookParked, .pushFailing, .linkBroken, .otherCluster:
+        case .hookParked, .pushFailing, .mailFailing, .linkBroken, .otherCluster:
             "clusterctl events --level warn"
         case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer, .groupLarge:
             nil

@@ -30,6 +30,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
+    case mailFailing = "mail_failing"
     case purgeWaits = "purge_waits"
     case singlePoint = "single_point"
     case groupLarge = "group_large"
@@ -54,7 +55,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
-            .badlyPlaced:
+            .badlyPlaced, .mailFailing:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
@@ -67,7 +68,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
             .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
-            .otherCluster, .badlyPlaced, .singlePoint:
+            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing:
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -128,6 +129,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .hookParked: "A hook has failed for 10 minutes."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
+        case .mailFailing:
+            "The mail server is out of reach, or has refused a node's last mail within the last hour."
         case .purgeWaits:
             "A group's time has jumped by over a day: most clocks did, or the group stood still."
         case .nodeNotice:
@@ -180,6 +183,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .hookParked: "Its events wait, and its notifications are late."
         case .pushFailing: "Its notifications are late, and those that it rejects are lost."
+        case .mailFailing:
+            "Users get their codes and notices late, and never those that it rejects."
         case .purgeWaits: "Expired messages are hidden, but stay on the disks and in backups."
         case .nodeNotice: "The cluster works, but perhaps not as you expect."
         }
@@ -246,6 +251,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .pushFailing:
             "Check the section `push`, the service's secret, and the node's clock and firewall."
                 + " Then try `clusterctl push test`."
+        case .mailFailing:
+            "Check the section `mail`, its secret and the node's firewall."
+                + " Then try `clusterctl mail test`."
         case .purgeWaits:
             "If the clocks are wrong, set them right. Otherwise run `clusterctl storage purge"
                 + " --accept-time`."

@@ -112,6 +112,9 @@ public enum AdminRoutes {
     /// Sends a notification to each of the user's devices, and waits for the services' answers.
     public static let testPush = AdminRoute<UserReference, PushTestReport>(
         .post, "/admin/v1/push/test/*")
+    /// Sends one mail, and waits for the mail server's answer.
+    public static let testMail = AdminRoute<MailTestRequest, MailTestReport>(
+        .post, "/admin/v1/mail/test")
 
     /// What a reading call of the client API gives the user; 204 if the user would get 404.
     public static let userView = AdminRoute<ViewQuery, Bytes>(.post, "/admin/v1/exports/view")

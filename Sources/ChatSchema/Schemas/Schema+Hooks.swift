@@ -14,7 +14,11 @@ extension Schema {
     static let hookRequest: Schema = object("HookRequest", ["events": list(hookEvent)])
 
     private static let hookEvent: Schema = union(
-        "HookEvent", [entryEvent, notifyEvent, unreadEvent, reportEvent, resetEvent])
+        "HookEvent",
+        [
+            entryEvent, notifyEvent, unreadEvent, reportEvent, resetEvent, confirmationEvent,
+            accountEvent,
+        ])
 
     private static let eventID: Schema = text.noting("A repeat has the same id.")
 
@@ -41,6 +45,22 @@ extension Schema {
         [
             "event": eventID, "kind": word("password_reset"), "user": id, "name": text,
             "email?": text, "code": text, "link": text, "expires": time,
+        ])
+
+    private static let confirmationEvent: Schema = object(
+        "EmailConfirmationEvent",
+        [
+            "event": eventID, "kind": word("email_confirmation"), "user": id, "name": text,
+            "email": text, "code": text, "link": text, "expires": time,
+        ])
+
+    private static let accountEvent: Schema = object(
+        "AccountEvent",
+        [
+            "event": eventID, "kind": word("account"), "user": id, "name": text, "email?": text,
+            "change": text.noting(
+                "`login`, `password`, `email`, `totp`, `identities` or `wrong_otp`. More may come."),
+            "ip?": text,
         ])
 
     private static let reportEvent: Schema = object(

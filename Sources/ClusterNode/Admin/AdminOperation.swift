@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import ClusterRequests
 import HTTPWire
 import ZooKeeperWire
@@ -65,6 +66,7 @@ enum AdminDirective: Sendable {
     case backup(BackupRequest)
     case rebuild(GroupRebuilder.Request)
     case testPush(PushTest)
+    case testMail(to: EmailAddress)
 
     /// Refuses for any response but the expected one.
     init(failing response: ClusterResponse) {

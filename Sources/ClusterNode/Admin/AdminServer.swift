@@ -70,6 +70,7 @@ struct AdminServer: Sendable {
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
     private var lastList = UInt64.max
     var pushTests = PushTests()
+    var mailTest: MailTest?
 
     init(secrets: NodeSecrets) {
         token = secrets.admin
@@ -79,7 +80,10 @@ struct AdminServer: Sendable {
     func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
 
     /// Whether requests or responses wait for the node.
-    var hasWork: Bool { !due.isEmpty || !responses.isEmpty || !ready.isEmpty || pushTests.hasWork }
+    var hasWork: Bool {
+        !due.isEmpty || !responses.isEmpty || !ready.isEmpty || pushTests.hasWork
+            || mailTest?.hasWork == true
+    }
 
     mutating func connected(_ connection: ConnectionID, at now: Instant) {
         connections[connection] = Connection()
@@ -154,6 +158,10 @@ struct AdminServer: Sendable {
         if let first = ready.popLast() { return first }
         if let (connection, test) = pushTests.takeComplete() {
             return (connection, ReportPushTest(test: test))
+        }
+        if case .ended(let failure, let connection) = mailTest {
+            mailTest = nil
+            return (connection, ReportMailTest(failure: failure))
         }
         guard let (connection, arrival) = takeArrival(at: now.monotonic) else { return nil }
         switch arrival {

@@ -19,6 +19,7 @@ public struct AuditedChange: Hashable, Sendable {
         case export(UserID)
         case voidTokens
         case pushTest(UserID)
+        case mailTest
         /// `action` as `clusterctl` names it.
         case account(UserID, action: String)
         case backup
@@ -97,6 +98,7 @@ extension AuditedChange: Loggable {
             case .voidTokens: ("audit.requested_token_voiding", "void all tokens", [])
             case .pushTest(let user):
                 ("audit.requested_push_test", "send a test notification to \(user)", [.user(user)])
+            case .mailTest: ("audit.requested_mail_test", "send a test mail", [])
             case .account(let user, let action):
                 (
                     "audit.requested_account_change", "\(action) \(user)",

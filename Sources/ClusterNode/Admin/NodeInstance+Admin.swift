@@ -12,6 +12,7 @@ extension NodeInstance {
         for (key, notice) in admin.pushTests.takeNotices() {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
+        sendTestMail(at: moment, into: &directives)
         guard
             let (connection, steps) = admin.takeOperation(
                 pages: monitor.pages, at: agreed(moment), into: &directives)
@@ -93,6 +94,7 @@ extension NodeInstance {
             case .rebuild(let request):
                 rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)
             case .testPush(let test): admin.pushTests.begin(test, for: connection)
+            case .testMail(let recipient): admin.mailTest = .unsent(to: recipient, for: connection)
             }
         }
     }

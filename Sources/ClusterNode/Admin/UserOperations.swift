@@ -14,7 +14,7 @@ extension AdminOperations {
     static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
         IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
-        ListAccounts.self, MakeResetLink.self,
+        TestMail.self, ListAccounts.self, MakeResetLink.self,
     ]
 }
 

@@ -25,6 +25,7 @@ struct NodeReadings: Sendable {
     /// Those of the notices that are about parked hooks.
     let parkedHooks: [String]
     let pushServices: [PushServiceState]
+    let mailProblem: String?
     let counters: GatewayCounters
     let traffic: GatewayTraffic
     let requestsWaiting: Int
@@ -60,6 +61,7 @@ struct NodeReadings: Sendable {
         notices = node.tables.problems(with: node.plan.settings) + node.hooks.problems
         parkedHooks = node.hooks.parked
         pushServices = node.hooks.services(at: moment.monotonic)
+        mailProblem = node.gateway.read { $0.mailProblem(at: moment.monotonic) }
         counters = node.gateway.read { $0.counters }
         traffic = node.gateway.read { $0.traffic }
         (requestsWaiting, dropped) = (node.router.waitingCount, node.peers.droppedCounts)

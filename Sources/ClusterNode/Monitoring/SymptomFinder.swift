@@ -89,6 +89,7 @@ struct SymptomFinder {
         var seen = readings.parkedHooks.map { Symptom(.hookParked, detail: $0) }
         if readings.notices.count > seen.count { seen.append(own(.nodeNotice)) }
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
+        if let cause = readings.mailProblem { seen.append(own(.mailFailing, cause)) }
         if readings.isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
         if !readings.isFenced, readings.state != .ready { seen.append(own(.nodeNotReady)) }
         if readings.rosterState != .active {

@@ -7,13 +7,20 @@ public struct CurlFailure: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The calls of the system's libcurl. It is loaded at run time, so programs that call no push
-/// service run without it. Load it before threads use it.
+/// service and send no mail run without it. Load it before threads use it.
 public struct Curl: Sendable {
     typealias Handle = UnsafeMutableRawPointer
 
     /// Source: CURLoption in curl/curl.h.
     enum Option: Int32 {
+        case uploadBytes = 14
+        case upload = 46
         case bodyBytes = 60
+        case verifiesChain = 64
+        case verifiesHost = 81
+        case replySeconds = 112
+        case startTLS = 119
+        case totalMilliseconds = 155
         case tlsVersion = 32
         case freshConnection = 74
         case forbidReuse = 75
@@ -29,12 +36,19 @@ public struct Curl: Sendable {
         case bodyReceiver = 10_001
         case url = 10_002
         case proxy = 10_004
+        case uploadSource = 10_009
         case headers = 10_023
         case headerReceiver = 10_029
         case authoritiesFile = 10_065
         case authoritiesFolder = 10_097
         case body = 10_165
+        case user = 10_173
+        case password = 10_174
+        case mailSender = 10_186
+        case mailRecipients = 10_187
+        case logInOptions = 10_224
         case bodyFunction = 20_011
+        case uploadFunction = 20_012
         case headerFunction = 20_079
         case socketFunction = 20_148
     }
@@ -55,14 +69,28 @@ public struct Curl: Sendable {
         case errorNumber = 0x20_0019
     }
 
+    /// Source: CURLcode in curl/curl.h.
+    enum Code {
+        static let timedOut: Int32 = 28
+        static let unverified: Int32 = 60
+    }
+
+    /// The file with the certificates that replace the system's authorities.
+    static var authoritiesFileOfEnvironment: String? {
+        getenv("SSL_CERT_FILE").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+    }
+
     private static let remedy = "install libcurl 7.66 or newer (the package libcurl4 or libcurl)"
 
     let openSSL: OpenSSL
     /// Like 0x07_58_01 for 7.88.1.
     let version: UInt32
     let hasHTTP2: Bool
+    private let hasSMTP: Bool
     let newTransfer: @convention(c) () -> Handle?
     let freeTransfer: @convention(c) (Handle) -> Void
+    /// Blocks until the transfer has ended.
+    let performAlone: @convention(c) (Handle) -> Int32
     let errorText: @convention(c) (Int32) -> UnsafePointer<CChar>
     let appendLine: @convention(c) (Handle?, UnsafePointer<CChar>) -> Handle?
     let freeLines: @convention(c) (Handle?) -> Void
@@ -94,6 +122,7 @@ public struct Curl: Sendable {
         self.name = name
         newTransfer = try find("curl_easy_init")
         freeTransfer = try find("curl_easy_cleanup")
+        performAlone = try find("curl_easy_perform")
         errorText = try find("curl_easy_strerror")
         appendLine = try find("curl_slist_append")
         freeLines = try find("curl_slist_free_all")
@@ -121,6 +150,36 @@ public struct Curl: Sendable {
         let word = MemoryLayout<Int>.size
         version = describe(0).load(fromByteOffset: 2 * word, as: UInt32.self)
         hasHTTP2 = describe(0).load(fromByteOffset: 4 * word, as: Int32.self) & 1 << 16 != 0
+        let schemes = describe(0).load(
+            fromByteOffset: 8 * word, as: UnsafePointer<UnsafePointer<CChar>?>.self)
+        hasSMTP = (0...).lazy.map { schemes[$0] }.prefix { $0 != nil }
+            .contains { $0.map { String(cString: $0) } == "smtps" }
+    }
+
+    /// Without this, the end of a transfer waits for its lookup, and so do all others of its pool.
+    var canAbandonLookups: Bool { version >= 0x07_57_00 }
+
+    func requireSMTP() throws(CurlFailure) {
+        guard hasSMTP else {
+            throw CurlFailure(
+                description: "\(name) lacks SMTP: install libcurl in place of libcurl-minimal")
+        }
+    }
+
+    /// Why a transfer has failed. libcurl's longer texts may quote the URL, so this uses only its
+    /// fixed ones.
+    func reason(for code: Int32, of transfer: Handle) -> String {
+        if code == Code.timedOut { return "timed out" }
+        if code == Code.unverified {
+            // 0 and 1 mean that the chain was not the cause.
+            let result = fact(.verifyResult, of: transfer)
+            let cause = result > 1 ? openSSL.verifyText(result) : nil
+            return "TLS: "
+                + (cause.map { String(cString: $0) } ?? "the certificate is not valid for the host")
+        }
+        let text = String(cString: errorText(code))
+        let number = Int32(truncatingIfNeeded: fact(.errorNumber, of: transfer))
+        return number == 0 ? text : "\(text): \(String(cString: strerror(number)))"
     }
 
     public func requireHTTP2() throws(CurlFailure) {

@@ -6,12 +6,6 @@ final class CurlTransfer {
     private typealias Receiver =
         @convention(c) (UnsafeRawPointer?, Int, Int, UnsafeRawPointer) -> Int
 
-    /// Source: CURLcode in curl/curl.h.
-    private enum Code {
-        static let timedOut: Int32 = 28
-        static let unverified: Int32 = 60
-    }
-
     /// For the headers, and again for the body.
     private static let answerBytesMaximum = 64 << 10
     /// Apple asks senders to keep their connections for hours.
@@ -62,31 +56,20 @@ final class CurlTransfer {
         guard status < 200 else {
             return .success(.init(status: status, retryAfter: retryAfter, body: body))
         }
-        return .failure(.init(reason: reason(code: code), isTimeout: code == Code.timedOut))
+        return .failure(.init(reason: reason(code: code), isTimeout: code == Curl.Code.timedOut))
     }
 
     /// Gives up. The connection closes if no other transfer uses it, since it may be dead.
     func expire() -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
         let code = curl.set(.forbidReuse, of: handle, to: 1)
         invariant(code == 0, "libcurl refuses an option that it has always had: \(code)")
-        return result(code: Code.timedOut)
+        return result(code: Curl.Code.timedOut)
     }
 
-    /// libcurl's longer texts may quote the URL, so this uses only its fixed ones.
     private func reason(code: Int32) -> String {
         if headerBytes > Self.answerBytesMaximum { return "the answer has over 64 KiB of headers" }
         if code == 0 { return "closed without an answer" }
-        if code == Code.timedOut { return "timed out" }
-        if code == Code.unverified {
-            // 0 and 1 mean that the chain was not the cause.
-            let result = curl.fact(.verifyResult, of: handle)
-            let cause = result > 1 ? curl.openSSL.verifyText(result) : nil
-            return "TLS: "
-                + (cause.map { String(cString: $0) } ?? "the certificate is not valid for the host")
-        }
-        let text = String(cString: curl.errorText(code))
-        let number = Int32(truncatingIfNeeded: curl.fact(.errorNumber, of: handle))
-        return number == 0 ? text : "\(text): \(String(cString: strerror(number)))"
+        return curl.reason(for: code, of: handle)
     }
 
     private func setRequest(_ transfer: HTTPTransfer) throws(HTTPTransfer.Failure) {
@@ -137,8 +120,7 @@ final class CurlTransfer {
         try set(.idleSecondsMaximum, Self.idleSecondsMaximum)
         // libcurl divides this time among the addresses of a host.
         try set(.connectMilliseconds, Int(EventPoll.milliseconds(of: timeout)))
-        // Without this, the end of a transfer waits for its lookup, and so do all others.
-        if curl.version >= 0x07_57_00 { try set(.abandonLookups, 1) }
+        if curl.canAbandonLookups { try set(.abandonLookups, 1) }
         let prepare: @convention(c) (UnsafeRawPointer?, Int32, Int32) -> Int32 = { _, socket, _ in
             var limit = CurlTransfer.silenceMillisecondsMaximum
             let isPrepared =

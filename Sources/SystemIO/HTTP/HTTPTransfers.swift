@@ -37,7 +37,7 @@ public final class HTTPTransfers {
         self.curl = curl
         self.pool = pool
         self.timeout = timeout
-        let file = authoritiesFile ?? getenv("SSL_CERT_FILE").map { String(cString: $0) }
+        let file = authoritiesFile ?? Curl.authoritiesFileOfEnvironment
         self.authoritiesFile = file == "" ? nil : file
         // Source: CURLPIPE_MULTIPLEX in curl/multi.h.
         let options: [(Curl.PoolOption, Int)] = [

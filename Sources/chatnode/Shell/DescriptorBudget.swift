@@ -18,14 +18,16 @@ public struct DescriptorBudget: Hashable, Sendable {
 
     public init(
         limit: Int, otherNodes: Int, hooksCount: Int = 0, providersCount: Int = 0,
-        issuersCount: Int = 0
+        issuersCount: Int = 0, mailServersCount: Int = 0
     ) {
         self.limit = limit
         pushConnectionsMaximum = min(256, max(4, limit / 64))
         // A connection takes two while it looks for an address, or tries IPv6 beside IPv4. The
         // mailbox and libcurl's own wake-up take three.
         let pushing = providersCount * (2 * pushConnectionsMaximum + 3)
-        let posting = hooksCount * HookWorker.descriptorsMaximum
+        let posting =
+            hooksCount * HookWorker.descriptorsMaximum + mailServersCount
+            * MailWorker.descriptorsMaximum
         let checking = issuersCount * IssuerWorker.descriptorsMaximum
         let connections = max(0, limit - Self.processMaximum - pushing - posting - checking)
         peersMaximum = 4 * otherNodes + 8

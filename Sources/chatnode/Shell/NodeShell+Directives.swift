@@ -52,6 +52,9 @@ extension NodeShell {
                     unreachable("\(notice.provider) is off")
                 }
                 worker.tasks.post((work, notice))
+            case .mail(let mail):
+                guard let mailWorker else { unreachable("mail is off") }
+                mailWorker.tasks.post((work, mail))
             }
         case .observe(let observation): printer.print(observation)
         case .halt(let reason):

@@ -92,7 +92,8 @@ extension NodeShell {
         peers.follow(addresses)
         descriptors = DescriptorBudget(
             limit: descriptors.limit, otherNodes: peers.nodesCount - 1, hooksCount: hooks.count,
-            providersCount: pushWorkers.count, issuersCount: issuers.count)
+            providersCount: pushWorkers.count, issuersCount: issuers.count,
+            mailServersCount: mailWorker == nil ? 0 : 1)
     }
 
     /// Without a thread or a descriptor to spare, the names wait for the next turn.

@@ -21,6 +21,7 @@ struct ShellSettings: Sendable {
     var tls: OpenSSL?
     /// Of the providers that are on.
     var push: [PushCredentials] = []
+    var mail: MailServer?
     var issuers: [IssuerKeySource] = []
 }
 
@@ -57,6 +58,7 @@ final class NodeShell {
     var hooks = SortedMap<String, HookWorker>()
     /// By the names of their providers.
     var pushWorkers = SortedMap<String, PushWorker>()
+    var mailWorker: MailWorker?
     /// By the names of their issuers.
     var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile
@@ -130,6 +132,7 @@ final class NodeShell {
                 hooks[hook.name] = try HookWorker(
                     key: key, library: hook.address.usesTLS ? settings.tls : nil, results: messages)
             }
+            if let server = settings.mail { mailWorker = try MailWorker(server, results: messages) }
             for source in settings.issuers {
                 issuers[source.name] = try IssuerWorker(source, results: messages)
             }
@@ -215,6 +218,7 @@ final class NodeShell {
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         for worker in issuers.values { _ = try WorkerThread.start(name: "issuer", worker) }
+        if let mailWorker { _ = try WorkerThread.start(name: "mail", mailWorker) }
         // Notifications come in bursts, and sends must not wait for their encryption.
         for (name, worker) in pushWorkers {
             _ = try WorkerThread.start(name: name, urgency: .patient, worker)

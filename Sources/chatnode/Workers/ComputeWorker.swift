@@ -48,7 +48,7 @@ final class ComputeWorker: ThreadBody {
         case .restore(let restoration), .makeSuccessor(let restoration):
             return .restored(restoration.restore())
         case .release: return .released
-        case .history, .post, .push, .check: unreachable("this work has its own workers")
+        case .history, .post, .push, .mail, .check: unreachable("this work has its own workers")
         }
     }
 }

@@ -25,7 +25,7 @@ enum CommandTable {
         UserListCommand.self, UserExportCommand.self, UserEraseCommand.self,
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,
         UserRevokeCommand.self, UserImportCommand.self, TokenIssueCommand.self,
-        TokenVoidCommand.self, PushTestCommand.self,
+        TokenVoidCommand.self, PushTestCommand.self, MailTestCommand.self,
         RingCommand.self, RingOwnerCommand.self, PlacementCommand.self,
         KeyCreateCommand.self, KeyListCommand.self, KeyRevokeCommand.self, ReportsCommand.self,
         AuditCommand.self,

@@ -13,7 +13,7 @@ struct SecretsCreateCommand: Command {
         details: """
             Keeps existing secrets. Only the user who runs this command can read the directory and
             its files, so the nodes must run as the same user. A new "tokens" ends a rotation, and
-            voids all tokens. Google and Apple issue "push-fcm" and "push-apns": if the configuration
+            voids all tokens. You supply "push-fcm", "push-apns" and "mail": if the configuration
             needs them, this command says where to put them. JSON: {directory, made, to_supply}.
             """)
 
@@ -38,7 +38,7 @@ struct SecretsCreateCommand: Command {
         } catch {
             throw .bad("\(error)")
         }
-        let lacking = Secrets.toSupply(in: directory, for: node.push)
+        let lacking = Secrets.toSupply(in: directory, for: node)
         if options.printsJSON {
             console.write(json(directory, created, lacking))
         } else if lacking.isEmpty || !created.isEmpty {

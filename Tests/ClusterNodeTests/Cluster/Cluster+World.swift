@@ -56,6 +56,7 @@ extension Cluster {
         case .history(let work): .history(nodes[node].perform(work))
         case .post(let post): hook.receive(post).map { .posted($0) }
         case .push(let notice): hook.receive(notice).map { .pushed($0) }
+        case .mail: .mailed(nil)
         case .check: .failed
         }
     }

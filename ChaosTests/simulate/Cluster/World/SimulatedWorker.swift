@@ -13,6 +13,7 @@ enum SimulatedWorker {
         case .restore(let restoration), .makeSuccessor(let restoration):
             .restored(restoration.restore())
         case .release: .released
+        case .mail: unreachable("no simulated cluster has a mail server")
         case .check: unreachable("no simulated cluster has an issuer")
         case .history: unreachable("a node's `HistoryWorker` reads its disk")
         case .post, .push: unreachable("`SimulatedReceivers` answers for hooks and push services")

@@ -1,0 +1,59 @@
+public import Base
+public import ChatTypes
+
+/// The body of `POST /admin/v1/mail/test`.
+public struct MailTestRequest: AdminShape, AdminInput {
+    public let recipient: EmailAddress
+
+    public init(to recipient: EmailAddress) { self.recipient = recipient }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("to", recipient.text)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        guard let address = EmailAddress(try AdminFields(value, of: "request").text("to")) else {
+            throw .invalidField("to", expected: "an e-mail address")
+        }
+        recipient = address
+    }
+}
+
+/// What the mail server has made of a test mail.
+public struct MailTestReport: AdminShape {
+    public enum Outcome: String, Sendable {
+        case accepted
+        /// Status 5xx: a repeat would fail too.
+        case rejected
+        case failed
+    }
+
+    public var node: NodeID
+    /// An `Outcome`, or one that a later version adds.
+    public var outcome: String
+    /// Nil if the mail was accepted.
+    public var reason: String?
+
+    public init(node: NodeID, _ outcome: Outcome, reason: String? = nil) {
+        self.node = node
+        self.outcome = outcome.rawValue
+        self.reason = reason
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("node", numbered: node)
+        json.member("outcome", outcome)
+        json.member("reason", ifAny: reason)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        node = try fields.numbered("node")
+        outcome = try fields.text("outcome")
+        reason = try fields.textIfAny("reason")
+    }
+}

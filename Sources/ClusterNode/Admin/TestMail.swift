@@ -1,0 +1,64 @@
+import AdminWire
+import Base
+import ChatTypes
+import Gateway
+import Settings
+
+/// Sends one mail. `ReportMailTest` responds when the mail server has answered.
+struct TestMail: AdminOperation {
+    static let route = AdminRoutes.testMail
+    let input: MailTestRequest
+
+    var change: AuditedChange.Request? { .mailTest }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.plan.settings.mail != nil else {
+            return [.refusing("\(node.plan.node) was started without the section \"mail\"")]
+        }
+        // A test outlasts its connection, so the number of connections does not bound them.
+        guard node.admin.mailTest == nil else {
+            let message = "a mail test is running on this node"
+            return [.refuse(503, AdminError(code: "overloaded", message: message))]
+        }
+        return [.audit, .testMail(to: input.recipient)]
+    }
+}
+
+/// How far a node is with its one test mail.
+enum MailTest: Sendable {
+    case unsent(to: EmailAddress, for: ConnectionID)
+    case running
+    case ended(DeliveryFailure?, for: ConnectionID)
+
+    var hasWork: Bool { if case .running = self { false } else { true } }
+}
+
+/// The last step of `TestMail`.
+struct ReportMailTest: AdminSteps {
+    let failure: DeliveryFailure?
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        let outcome: MailTestReport.Outcome =
+            failure.map { $0.isFinal ? .rejected : .failed } ?? .accepted
+        let report = MailTestReport(node: node.plan.node, outcome, reason: failure?.reason)
+        return [.respond(AdminAnswer(status: 200, body: report.encoded()))]
+    }
+}
+
+extension NodeInstance {
+    mutating func sendTestMail(at moment: Moment, into directives: inout [NodeDirective]) {
+        guard case .unsent(let recipient, let connection) = admin.mailTest else { return }
+        var mail: Mail?
+        gateway.call { gateway, _ in mail = gateway.testMail(to: recipient, at: moment.wall) }
+        guard let mail else { unreachable("a mail test on a node without a mail server") }
+        admin.mailTest = .running
+        startWork(.mail(mail), for: .mailTest(connection), into: &directives)
+    }
+
+    mutating func testMailEnded(
+        with failure: DeliveryFailure?, for connection: ConnectionID, at now: Instant
+    ) {
+        gateway.call { gateway, _ in gateway.testMailEnded(with: failure, at: now) }
+        admin.mailTest = .ended(failure, for: connection)
+    }
+}

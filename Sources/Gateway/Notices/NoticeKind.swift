@@ -1,0 +1,45 @@
+import Base
+package import ChatTypes
+import Settings
+
+/// What an `AccountMessage` is about. Each kind has its own rates, so none crowds out another.
+package enum NoticeKind: Hashable, Sendable {
+    case passwordReset
+    case emailConfirmation
+    case account(AccountEvent)
+
+    static let ranksCount = 4
+
+    init(_ content: AccountMessage.Content) {
+        switch content {
+        case .passwordReset: self = .passwordReset
+        case .emailConfirmation: self = .emailConfirmation
+        case .notice(let event, _, _): self = .account(event)
+        }
+    }
+
+    /// As hooks list it in `events`.
+    var hookEvent: String {
+        switch self {
+        case .passwordReset: HookSettings.passwordReset
+        case .emailConfirmation: HookSettings.emailConfirmation
+        case .account: HookSettings.account
+        }
+    }
+
+    var name: String {
+        if case .account(let event) = self { "\(hookEvent) \(event.jsonName)" } else { hookEvent }
+    }
+
+    /// Lower ranks leave first. Anybody who may register can cause many of the last two.
+    var rank: Int {
+        switch self {
+        case .passwordReset: 0
+        case .account(let event): event == .logIn ? 3 : 1
+        case .emailConfirmation: 2
+        }
+    }
+
+    /// How long a node tries to deliver it.
+    var lifetime: Duration { self == .passwordReset ? NoticeQueue.lifetime : .seconds(3_600) }
+}

@@ -1,0 +1,120 @@
+package import Base
+import ChatWire
+package import Settings
+
+typealias PasswordResets = NoticeQueue
+
+/// Keeps each code and notice until its hook or the mail server has accepted it.
+///
+/// Codes are secrets and expire soon, so they wait in this node's memory and enter no log. Each
+/// destination has its own room and its own requests, so one that hangs delays no other.
+package struct NoticeQueue: Sendable {
+    /// A code or a notice on its way to one destination.
+    package struct Notice: Sendable {
+        package let work: GatewayWork
+        package let kind: NoticeKind
+        package let user: UserID
+        fileprivate let destination: Int
+        fileprivate let expires: Instant
+        fileprivate var due: Instant
+        fileprivate var delay: Duration = .seconds(1)
+    }
+
+    private struct Destination: Sendable {
+        /// Nil for the mail server.
+        let hook: HookSettings?
+        /// By the ranks of their kinds.
+        var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
+        var runningCount = 0
+
+        /// A hook's other events keep most of its connections.
+        var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
+    }
+
+    /// Of a reset code.
+    static let lifetime: Duration = .seconds(15 * 60)
+    /// For each destination and rank.
+    package static let waitingMaximum = 1_024
+    private static let delayMaximum: Duration = .seconds(60)
+
+    var rates: NoticeRates
+    var mailHealth = MailHealth()
+    private(set) var mail: MailSettings?
+    private var destinations: [Destination] = []
+    private var serial = 0
+    package private(set) var nextDeadline: Instant?
+
+    /// - Parameter seed: for `NoticeRates`.
+    package init(seed: UInt64) { rates = NoticeRates(seed: seed) }
+
+    /// Call it before the first notice.
+    package mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
+        self.mail = mail
+        destinations = hooks.filter {
+            $0.events.contains(where: HookSettings.accountKinds.contains)
+        }
+        .map { Destination(hook: $0) }
+        if mail != nil { destinations.append(Destination(hook: nil)) }
+    }
+
+    func hooks(for kind: NoticeKind) -> [HookSettings] {
+        destinations.compactMap(\.hook).filter { $0.events.contains(kind.hookEvent) }
+    }
+
+    mutating func count(from client: ClientAddress, at now: Instant) -> ErrorReport? {
+        rates.count(from: client, at: now)
+    }
+
+    /// Tells notices of the same millisecond apart. It wraps, so that no mail shows their number.
+    mutating func takeSerial() -> Int {
+        serial = (serial + 1) % 1_000
+        return serial
+    }
+
+    /// Returns false if too many of its rank wait for its destination.
+    ///
+    /// - Parameter work: a mail, or a post to one of the hooks.
+    package mutating func add(
+        _ work: GatewayWork, _ kind: NoticeKind, for user: UserID, at now: Instant
+    ) -> Bool {
+        let name: String? = if case .post(_, let hook) = work { hook.name } else { nil }
+        guard let index = destinations.firstIndex(where: { $0.hook?.name == name }) else {
+            unreachable("a notice for \(name ?? "the mail server"), which takes none")
+        }
+        guard destinations[index].waiting[kind.rank].count < Self.waitingMaximum else {
+            return false
+        }
+        destinations[index].waiting[kind.rank].append(
+            Notice(
+                work: work, kind: kind, user: user, destination: index,
+                expires: now + kind.lifetime, due: now))
+        return true
+    }
+
+    /// The next notice to send. Call it until it returns nil, and `end` for each notice.
+    package mutating func takeDue(at now: Instant) -> Notice? {
+        nextDeadline = nil
+        for index in destinations.indices where !destinations[index].isBusy {
+            for rank in 0..<NoticeKind.ranksCount {
+                destinations[index].waiting[rank].removeAll { $0.expires <= now }
+                let times = destinations[index].waiting[rank].map(\.due)
+                guard let due = times.min(), let first = times.firstIndex(of: due) else { continue }
+                if due <= now {
+                    destinations[index].runningCount += 1
+                    return destinations[index].waiting[rank].remove(at: first)
+                }
+                nextDeadline = Instant.earliest(nextDeadline, due)
+            }
+        }
+        return nil
+    }
+
+    /// After a failure that is not final, the notice waits for its next attempt.
+    package mutating func end(_ notice: Notice, with failure: DeliveryFailure?, at now: Instant) {
+        destinations[notice.destination].runningCount -= 1
+        guard let failure, !failure.isFinal else { return }
+        var notice = notice
+        (notice.due, notice.delay) = (now + notice.delay, min(notice.delay * 2, Self.delayMaximum))
+        destinations[notice.destination].waiting[notice.kind.rank].append(notice)
+    }
+}

@@ -1,0 +1,57 @@
+package import Base
+package import ChatTypes
+import ChatWire
+
+/// Limits codes and notices, since each becomes a mail to somebody who may not have asked for it.
+package struct NoticeRates: Sendable {
+    /// So many at once, and then one in so many seconds.
+    private typealias Rate = (burst: Int, seconds: Int)
+
+    private static let networkRate: Rate = (burst: 20, seconds: 10)
+
+    private let seed: UInt64
+    /// When each subject has its whole burst again.
+    private var rested = ForgettingTable<Instant>(countMaximum: 100_000)
+
+    /// - Parameter seed: a secret, so that clients cannot choose where they are counted.
+    package init(seed: UInt64) { self.seed = seed }
+
+    /// Counts a request for a reset code, or returns the error for a network that has made too many.
+    mutating func count(from client: ClientAddress, at now: Instant) -> ErrorReport? {
+        let rate = Self.networkRate
+        guard let wait = wait(of: Bytes("net \(client.network)"), rate, at: now) else { return nil }
+        return ErrorReport(
+            .rateLimited,
+            "an address may ask for \(rate.burst) reset codes at once, and then for one in"
+                + " \(rate.seconds) seconds",
+            afterMilliseconds: Int(wait.nanoseconds / 1_000_000) + 1)
+    }
+
+    package mutating func admits(_ kind: NoticeKind, for user: UserID, at now: Instant) -> Bool {
+        wait(of: Bytes("\(kind.name) for \(user)"), Self.rate(of: kind), at: now) == nil
+    }
+
+    package mutating func admits(_ kind: NoticeKind, to recipient: EmailAddress, at now: Instant)
+        -> Bool
+    {
+        let subject = Bytes(Array("\(kind.name) to ".utf8) + recipient.comparedBytes)
+        return wait(of: subject, Self.rate(of: kind), at: now) == nil
+    }
+
+    private static func rate(of kind: NoticeKind) -> Rate {
+        switch kind {
+        case .passwordReset: (burst: 3, seconds: 300)
+        case .emailConfirmation: (burst: 5, seconds: 900)
+        case .account: (burst: 10, seconds: 300)
+        }
+    }
+
+    private mutating func wait(of subject: Bytes, _ rate: Rate, at now: Instant) -> Duration? {
+        let key = XXH64.hash(subject, seed: seed)
+        let end = max(rested[key] ?? now, now) + .seconds(rate.seconds)
+        let excess = (end - now) - .seconds(rate.seconds * rate.burst)
+        guard excess <= .zero else { return excess }
+        rested.keep(end, for: key, until: end, at: now)
+        return nil
+    }
+}

@@ -1,0 +1,62 @@
+public import Base
+
+/// An SMTP server that takes mails for delivery, one on each connection.
+public struct MailServer: Sendable {
+    /// Why the server has not accepted a mail.
+    public struct Failure: Error, Hashable, Sendable {
+        /// Printable ASCII, without the password, the recipient and the mail's secret.
+        public let reason: String
+        /// The server's status was 5xx, so a repeat would fail too.
+        public var isFinal = false
+        /// The server blames the recipient's address or mailbox, so other mails may pass.
+        public var concernsRecipient = false
+    }
+
+    public struct LogIn: Sendable {
+        let user: String
+        let password: String
+
+        public init(user: String, password: String) {
+            (self.user, self.password) = (user, password)
+        }
+
+        /// The password, also as the mechanisms LOGIN and PLAIN send it.
+        var secrets: [Bytes] {
+            [Bytes(password)]
+                + [password, "\0\(user)\0\(password)"].map { Base64.encode(Bytes($0)) }
+        }
+    }
+
+    /// For the whole mail. The wait for the reply to `QUIT` may take as long again.
+    public var timeout: Duration = .seconds(20)
+    /// Lets `smtp` go on without STARTTLS, and accept any certificate: local relays usually have
+    /// one that they signed themselves. It changes nothing for `smtps`.
+    public var isLoopback = false
+    let curl: Curl
+    let url: String
+    let sender: String
+    let logIn: LogIn?
+    let authoritiesFile = Curl.authoritiesFileOfEnvironment
+
+    /// - Parameter url: `smtp://HOST:PORT` for STARTTLS, or `smtps://HOST:PORT`.
+    public init(_ curl: Curl, url: String, sender: String, logIn: LogIn?) throws(CurlFailure) {
+        try curl.requireSMTP()
+        self.curl = curl
+        self.url = url
+        self.sender = sender
+        self.logIn = logIn
+    }
+
+    /// Blocks this thread, since libcurl waits for some replies of SMTP even in a pool.
+    ///
+    /// - Parameters:
+    ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.
+    ///   - secret: a part of `text` that a failure must not repeat. Empty for none.
+    public func send(_ text: Bytes, to recipient: String, hiding secret: String) throws(Failure) {
+        guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
+            throw Failure(reason: "an address would end its command of SMTP", isFinal: true)
+        }
+        let secrets = (logIn?.secrets ?? []) + [Bytes(recipient), Bytes(secret)]
+        try MailTransfer(text, to: recipient, through: self).perform(hiding: secrets)
+    }
+}

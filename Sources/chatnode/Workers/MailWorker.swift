@@ -1,0 +1,62 @@
+import Base
+import ClusterNode
+import Gateway
+import SystemIO
+
+/// The thread that starts a thread for each mail, so that a mail server that hangs costs only its
+/// mails. The node bounds their number, and does not wait for them when it stops.
+final class MailWorker: ThreadBody {
+    /// The mailbox, and for each mail and an operator's test: two sockets, libcurl's wake-ups for
+    /// the transfer and for its look-up, and the file of the authorities.
+    static let descriptorsMaximum = 1 + 7 * (Mail.runningMaximum + 1)
+
+    let tasks: Mailbox<(WorkID, Mail)>
+    private let server: MailServer
+    private let results: Mailbox<ShellMessage>
+
+    init(_ server: MailServer, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        self.server = server
+        self.results = results
+    }
+
+    func run() {
+        var batch = ContiguousArray<(WorkID, Mail)>()
+        while true {
+            tasks.receive(into: &batch)
+            for (work, mail) in batch {
+                do throws(SystemCallFailure) {
+                    _ = try WorkerThread.start(
+                        name: "mail transfer", Transfer(work, mail, by: self))
+                } catch {
+                    results.post(.workCompleted(work, .mailed(DeliveryFailure(reason: "\(error)"))))
+                }
+            }
+            batch.removeAll(keepingCapacity: true)
+        }
+    }
+
+    private final class Transfer: ThreadBody {
+        private let work: WorkID
+        private let mail: Mail
+        private let worker: MailWorker
+
+        init(_ work: WorkID, _ mail: Mail, by worker: MailWorker) {
+            self.work = work
+            self.mail = mail
+            self.worker = worker
+        }
+
+        func run() {
+            var failure: DeliveryFailure?
+            do throws(MailServer.Failure) {
+                try worker.server.send(mail.text, to: mail.recipient, hiding: mail.secret)
+            } catch {
+                failure = DeliveryFailure(
+                    reason: error.reason, isFinal: error.isFinal,
+                    concernsRecipient: error.concernsRecipient)
+            }
+            worker.results.post(.workCompleted(work, .mailed(failure)))
+        }
+    }
+}

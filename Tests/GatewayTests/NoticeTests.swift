@@ -1,0 +1,120 @@
+import Base
+import ChatTypes
+import Gateway
+import Settings
+import Testing
+
+@Suite("Codes and notices for hooks and the mail server")
+struct NoticeTests {
+    private let start = Instant(nanoseconds: 1_000_000_000)
+    private let time = WallTime(milliseconds: 1_700_000_000_000)
+    private let user = UserID(1)
+    private let address: EmailAddress
+    private let hook: HookSettings
+    private var queue = NoticeQueue(seed: 1)
+
+    init() throws {
+        address = try #require(EmailAddress("Jörg@app.example"))
+        let url = try #require(HookAddress("http://127.0.0.1:1/"))
+        hook = HookSettings(name: "app", address: url, events: HookSettings.accountKinds)
+        queue.deliver(to: [hook], mail: MailSettings(url: "smtps://a:465", from: "chat@a.example"))
+    }
+
+    private func mail(_ text: MailText) -> Mail {
+        Mail(text, from: "chat@a.example", to: address, id: "7-1-1", at: time)
+    }
+
+    private mutating func addMail(_ kind: NoticeKind) -> Bool {
+        queue.add(
+            .mail(mail(.notice(.logIn, of: "a", ip: "", at: time))), kind, for: user, at: start)
+    }
+
+    private mutating func take(after seconds: Int = 0) -> NoticeQueue.Notice? {
+        queue.takeDue(at: start + .seconds(seconds))
+    }
+
+    @Test func `a mail has its headers, and its link and code on lines of their own`() throws {
+        let made = mail(
+            .reset(of: "anna", code: "CODE", link: "https://a/#reset=CODE", until: time))
+        let lines = try #require(made.text.text).split(separator: "\r\n").map(String.init)
+        #expect(
+            lines.prefix(6) == [
+                "Date: Tue, 14 Nov 2023 22:13:20 +0000", "From: chat@a.example",
+                "To: Jörg@app.example", "Subject: Reset your password",
+                "Message-ID: <7-1-1@a.example>", "MIME-Version: 1.0",
+            ])
+        #expect(lines.contains("CODE") && lines.contains("https://a/#reset=CODE"))
+        #expect(made.secret == "CODE" && made.text.array.suffix(2) == [0x0D, 0x0A])
+    }
+
+    @Test(arguments: AccountEvent.allCases)
+    func `a name cannot begin a line`(event: AccountEvent) throws {
+        let made = mail(.notice(event, of: "a\r\n.\r\nBcc: b@c", ip: "203.0.113.7", at: time))
+        let lines = try #require(made.text.text).split(separator: "\r\n")
+        #expect(lines.contains("Account: a??.??Bcc: b@c"))
+        #expect(lines.contains("IP address: 203.0.113.7"))
+        #expect(lines.allSatisfy { $0.count <= 78 && !$0.contains(where: \.isNewline) })
+    }
+
+    @Test func `each kind has its own rate, for an account and for a recipient`() throws {
+        var rates = NoticeRates(seed: 1)
+        let spellings = [address, try #require(EmailAddress("jörg@APP.example"))]
+        let kinds: [NoticeKind] = [
+            .emailConfirmation, .account(.logIn), .passwordReset, .account(.password),
+        ]
+        let forUser = kinds.map { kind in
+            (0..<20).count { _ in rates.admits(kind, for: user, at: start) }
+        }
+        let toRecipient = kinds.map { kind in
+            (0..<20).count { rates.admits(kind, to: spellings[$0 % 2], at: start) }
+        }
+        #expect(forUser == [5, 10, 3, 10] && toRecipient == forUser)
+        let later = [299, 300, 300].map {
+            rates.admits(.passwordReset, for: user, at: start + .seconds($0))
+        }
+        #expect(later == [false, true, false])
+    }
+
+    @Test mutating func `a mail server that hangs leaves hooks and urgent mails their room`() {
+        let added = (0...NoticeQueue.waitingMaximum).count { _ in addMail(.account(.logIn)) }
+        #expect(added == NoticeQueue.waitingMaximum)
+        let post = GatewayWork.post(event: "{}", to: hook)
+        let further = [
+            addMail(.account(.email)), addMail(.passwordReset),
+            queue.add(post, .account(.logIn), for: user, at: start),
+        ]
+        #expect(further == [true, true, true])
+        let taken = [take(), take(), take(), take()]
+        #expect(
+            taken.map { $0?.kind } == [.account(.logIn), .passwordReset, .account(.email), nil])
+        #expect(taken[0]?.work == post && queue.nextDeadline == nil)
+    }
+
+    @Test mutating func `a failure is tried again until the code ends, and a refusal is not`()
+        throws
+    {
+        _ = [addMail(.passwordReset), addMail(.passwordReset)]
+        let taken = [take(), take()].compactMap { $0 }
+        try #require(taken.count == 2)
+        queue.end(taken[0], with: DeliveryFailure(reason: "550", isFinal: true), at: start)
+        queue.end(taken[1], with: DeliveryFailure(reason: "451"), at: start)
+        let early = take()
+        #expect(early == nil && queue.nextDeadline == start + .seconds(1))
+        let again = [take(after: 1), take(after: 1)].compactMap { $0 }
+        try #require(again.count == 1)
+        queue.end(again[0], with: DeliveryFailure(reason: "451"), at: start + .seconds(1))
+        let late = take(after: 900)
+        #expect(late == nil && queue.nextDeadline == nil)
+    }
+
+    @Test func `a failure is a problem until a mail passes, unless the address is to blame`() {
+        var health = MailHealth()
+        health.note(DeliveryFailure(reason: "no such user", concernsRecipient: true), at: start)
+        #expect(health.problem(at: start) == nil)
+        health.note(DeliveryFailure(reason: "timed out"), at: start)
+        #expect(health.problem(at: start) == "the mail server takes no mail: timed out")
+        #expect(health.problem(at: start + .seconds(3_600)) == nil)
+        health.note(nil, at: start)
+        #expect(health.problem(at: start) == nil)
+    }
+}
