@@ -118,7 +118,8 @@ let modules: [Module] = [
         uses: ["ZooKeeperWire", "Base", "Settings"]),
     Module(
         name: "Membership", layer: .stateMachines, kind: .pure,
-        uses: ["MembershipWire", "ChatTypes", "Base", "Settings"], testUses: ["CrossGroup"]),
+        uses: ["MembershipWire", "Credentials", "ChatTypes", "Base", "Settings"],
+        testUses: ["CrossGroup"]),
     Module(
         name: "Messages", layer: .stateMachines, kind: .pure,
         uses: ["MessageWire", "Placement", "ChatTypes", "Base", "Settings"]),

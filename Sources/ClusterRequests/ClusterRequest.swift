@@ -77,6 +77,8 @@ public struct ListedChats: Hashable, Sendable {
     public var totals: UnreadTotals?
     /// A count for each of the user's devices that have stored some.
     public var keyPackages: [KeyPackageCount] = []
+    /// See `AccessStatus.version`.
+    public var accountVersion: UInt64 = 0
 
     public init(
         user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [ChatHead], isDone: Bool

@@ -77,6 +77,7 @@ struct ChatList: Sendable {
         // Later pages are of the same moment as the first one.
         if !isContinued { page.changes = found.updates.map(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
+        if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
         return (Page(rows: rows.take(), rest: page), people.sortedKeys())
     }
 

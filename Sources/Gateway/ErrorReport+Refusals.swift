@@ -132,6 +132,7 @@ extension ErrorReport {
         case .versionConflict(let version):
             self.init(.versionConflict, "another version is stored")
             self.version = version
+        case .access(let refusal): self.init(refusal)
         case .tooLarge: self.init(.tooLarge, RefusedCommand.valueLimit.description)
         case .undecodable:
             self = .unexpectedAnswer

@@ -1,4 +1,5 @@
 import Base
+import Credentials
 import MessageWire
 
 /// What continues when the answer to a request arrives.
@@ -19,6 +20,8 @@ enum PendingOperation: Sendable {
     indirect case deleted(Post)
     indirect case download(Download, RequestContext)
     indirect case part(PendingPart, since: Instant)
+    /// The account that is to get a code. The caller has its answer already.
+    case code(AccountCode.Purpose)
     /// Nobody waits for the answer.
     case unanswered
 

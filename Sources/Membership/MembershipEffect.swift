@@ -11,6 +11,8 @@ public enum MembershipEffect: Hashable, Sendable {
     case listChanged(user: UserID, chat: ChatID, isAdded: Bool)
     /// All devices of the user are told.
     case updated(UserID, UserUpdate)
+    /// The user's connected log-ins are told, except the one that has caused it.
+    case accountChanged(UserID, AccountEvent, except: LogInID?)
     /// Tokens are invalid. All nodes must know it before the caller is answered.
     case revoked(Revocation)
     /// The same for all tokens.

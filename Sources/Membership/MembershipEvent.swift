@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 public import MembershipWire
 
 /// What the leader of the membership group streams to other nodes.
@@ -13,12 +14,15 @@ public enum MembershipEvent: Hashable, Sendable {
     /// For the nodes on which one of the listed users has a socket. They check again whether these
     /// may see the presence of the first one. Since format 3.
     case audienceChanged(of: UserID, [UserID])
+    /// For the nodes on which the user has a socket. Since format 4.
+    case accountChanged(UserID, AccountEvent, except: LogInID?)
 
     /// Roughly the number of bytes that `encode(into:)` writes.
     public var encodedBytesEstimate: Int {
         switch self {
-        case .updated, .tokensVoided: 128
-        case .revoked(let revocation): 64 + revocation.valid.count * 12
+        case .updated, .tokensVoided, .accountChanged: 128
+        case .revoked(let revocation):
+            64 + (revocation.valid.count + revocation.living.count) * 12
         case .audienceChanged(_, let watchers): 32 + watchers.count * 8
         }
     }
@@ -38,6 +42,8 @@ extension MembershipMachine {
         case .audienceChanged(let user, let watchers):
             watchers.contains(where: isHere)
                 ? .audienceChanged(of: user, watchers.filter(isHere)) : nil
+        case .accountChanged(let user, let event, let logIn):
+            isHere(user) ? .accountChanged(user, event, except: logIn) : nil
         case .outbox, .listChanged, .noted: nil
         }
     }
@@ -59,6 +65,8 @@ extension MembershipEvent: ByteCodable {
         case .revoked(let revocation): writer.write(tag: 1, revocation)
         case .tokensVoided: writer.write(tag: 96)
         case .audienceChanged(let user, let watchers): writer.write(tag: 97, user, watchers)
+        case .accountChanged(let user, let event, let logIn):
+            writer.write(tag: 98, user, event, logIn)
         }
     }
 
@@ -68,6 +76,7 @@ extension MembershipEvent: ByteCodable {
         case 1: self = .revoked(try reader.read())
         case 96: self = .tokensVoided
         case 97: self = try reader.readCase(Self.audienceChanged)
+        case 98: self = try reader.readCase(Self.accountChanged)
         case let tag: throw reader.unknown("membership event", tag: tag)
         }
     }

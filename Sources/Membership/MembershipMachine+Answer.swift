@@ -44,6 +44,7 @@ extension MembershipMachine {
         case .devices(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .devices(descriptions(of: users[index].devices))
+        case .logIns(let user): return logIns(of: user)
         case .friends(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             let relations = users[index].friends.relations
@@ -97,6 +98,7 @@ extension MembershipMachine {
         list.timeline = restores.timeline?.cursorID ?? .unnamed
         list.lastRecovery = restores.lastRecovery
         list.keyPackages = users[index].keyPackages?.stocks.map(\.count) ?? []
+        list.accountVersion = users[index].access?.version ?? 0
         return .chatList(list)
     }
 
@@ -125,7 +127,7 @@ extension MembershipMachine {
         profile.about = state.about
         profile.status = state.status
         profile.isDeleted = state.isDeleted
-        profile.app = apps.profile(of: user)
+        profile.app = appProfile(of: index)
         return profile
     }
 
@@ -155,11 +157,22 @@ extension MembershipMachine {
     }
 
     private func account(named text: String) -> MembershipAnswer {
+        if let address = EmailAddress(text) { return account(at: UniqueKey(address)) }
         let name = AccountName(text)
         guard let index = name.flatMap(index(named:)) ?? index(unnamed: text) else {
             return name.map { answerElsewhere(UniqueKey($0)) } ?? .refused(.notFound)
         }
         return users[index].isDeleted ? .refused(.notFound) : account(of: user(at: index))
+    }
+
+    /// The time of an answer must not tell whether an address has an account. So the query for an
+    /// unknown one is sent on to another group, as a pointer would send it.
+    private func account(at address: UniqueKey) -> MembershipAnswer {
+        if let owner = owner(of: address) { return account(of: UserID(owner)) }
+        let decoy = PartitionID.inAccounts(id: XXH64.hash(address.bytes))
+        guard ownerElsewhere(of: address) == nil, decides(address), !partitions.contains(decoy)
+        else { return answerElsewhere(address) }
+        return .partition(.referred(decoy))
     }
 
     private func account(of user: UserID) -> MembershipAnswer {
@@ -173,7 +186,8 @@ extension MembershipMachine {
         account.isDisabled = state.isDisabled
         account.isDeleted = state.isDeleted
         account.sharesReads = state.sharesReads
-        account.app = apps.profile(of: user)
+        account.app = appProfile(of: index)
+        account.storedAccess = accessStatus(of: index)
         return .account(account)
     }
 

@@ -6,6 +6,8 @@ internal import MembershipWire
 //
 // - Each account is found by its id and its name, each chat by its id, and a direct chat by its
 //   pair of users. From format 3 on, each push token leads to the one device that has it.
+// - Each outside identity and each confirmed address leads to the one account that has it.
+// - The log-ins of a device have different generations, all below the next one.
 // - A group chat with members has one owner, and a direct chat has two members.
 // - No member is banned, and no admin or owner is silenced.
 // - The list and the count of pending changes agree with the outboxes of the chats.
@@ -31,12 +33,21 @@ extension MembershipMachine {
         }
         invariant(account.chats.isAscending, "the chat list of \(id) is not in order")
         invariant(account.friends.blocked.isAscending, "the blocks of \(id) are not in order")
+        forEachKey(of: place) { key, _ in
+            guard key.kind == .externalUser || key.kind == .address else { return }
+            invariant(owner(of: key) == id.rawValue, "a key of kind \(key.kind) misses \(id)")
+        }
         let devices = account.devices.all
         invariant(
             devices.count <= MembershipBounds.devicesMaximum, "\(id) has \(devices.count) devices")
         invariant(devices.map(\.id).sorted().isAscending, "\(id) has a device twice")
         for (number, device) in devices.enumerated() {
             invariant(device.id.rawValue <= devicesCreated, "\(device.id) was never created")
+            if let next = device.logIns?.next {
+                invariant(
+                    (device.generations.sorted() + [next]).isAscending,
+                    "\(device.id) has the generations \(device.generations) before \(next)")
+            }
             guard restores.isUpgraded, let identity = device.push?.identity else { continue }
             let found = owner(of: identity)
             invariant(

@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// A snapshot leaves out what follows from the rest: names, pairs, the owners of push tokens, chat
-// lists, the pending chats.
+// A snapshot leaves out what follows from the rest: names, pairs, the owners of push tokens, of
+// addresses and of linked identities, chat lists, the pending chats.
 extension MembershipMachine {
     mutating func restoreUser(
         from reader: inout ByteReader, isFirst: Bool
@@ -19,7 +19,7 @@ extension MembershipMachine {
     }
 
     /// Appends an account that has its id already. Returns false if its name is invalid or taken.
-    mutating func enter(_ state: consuming UserState) -> Bool {
+    mutating func enter(_ state: UserState) -> Bool {
         if let name = AccountName(state.name) {
             guard reserve(name) else { return false }
         } else {
@@ -28,6 +28,7 @@ extension MembershipMachine {
         }
         users.append(state)
         restorePushOwner(users.count - 1)
+        restoreAccessOwner(users.count - 1)
         return true
     }
 

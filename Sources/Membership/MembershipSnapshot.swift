@@ -18,7 +18,7 @@ struct MembershipSnapshot: MachineSnapshot {
     func encode(into writer: inout ByteWriter) {
         // More than most states need: pages that stay unused cost nothing, and growing copies all.
         writer.expect(1 << 16 + 512 * (users.count + chats.count))
-        writer.write(apps.isUsed ? version | AppState.snapshotFlag : version)
+        writer.write(version | apps.snapshotFlags)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))
         if version != Self.firstVersion {
             writer.write(accountsAge, latestTime)

@@ -44,6 +44,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// Only an `AccountCall` gets it.
     indirect case partition(PartitionAnswer)
     case timeline(Timeline?)
+    /// The one that was used last is the first. Since format 4.
+    case logIns([ListedLogIn])
 }
 
 /// What the membership group knows of a user's chat list.
@@ -64,6 +66,8 @@ public struct UserChatList: Hashable, Sendable {
     public var lastRecovery = LogIndex.zero
     /// A count for each of the user's devices that have stored some.
     public var keyPackages: [KeyPackageCount] = []
+    /// See `AccessStatus.version`.
+    public var accountVersion: UInt64 = 0
 
     public init(
         position: UInt64, count: UInt64, partitions: [PartitionID], settings: [ChatID] = [],
@@ -121,34 +125,6 @@ public struct OwnValue: Hashable, Sendable {
     }
 }
 
-public struct Account: Hashable, Sendable {
-    public var user: UserID
-    public var name: String
-    public var displayName: String
-    public var email: String
-    /// A crypt(3) string. It never leaves the node that checks the password.
-    public var hash: Bytes
-    public var devices: [DeviceID]
-    public var about = ""
-    public var status: UserStatus?
-    public var isDisabled = false
-    public var isDeleted = false
-    public var sharesReads = true
-    public var app = AppProfile()
-
-    public init(
-        user: UserID, name: String, displayName: String, email: String, hash: Bytes,
-        devices: [DeviceID]
-    ) {
-        self.user = user
-        self.name = name
-        self.displayName = displayName
-        self.email = email
-        self.hash = hash
-        self.devices = devices
-    }
-}
-
 /// A chat in a user's chat list.
 public struct ListedChat: Hashable, Sendable {
     public var chat: ChatID
@@ -182,6 +158,9 @@ extension MembershipAnswer: ByteCodable {
             writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
         case .refused(let refusal): writer.write(tag: 5, refusal)
+        case .chatList(let list) where list.accountVersion > 0:
+            writer.write(tag: 106, list, list.timeline, list.lastRecovery, list.keyPackages)
+            writer.write(list.accountVersion)
         case .chatList(let list) where !list.keyPackages.isEmpty:
             writer.write(tag: 105, list, list.timeline, list.lastRecovery, list.keyPackages)
         case .chatList(let list) where list.timeline != .unnamed || list.lastRecovery > .zero:
@@ -211,6 +190,7 @@ extension MembershipAnswer: ByteCodable {
         case .bans(let bans): writer.write(tag: 102, bans)
         case .partition(let answer): writer.write(tag: 103, answer)
         case .timeline(let timeline): writer.write(tag: 104, timeline)
+        case .logIns(let logIns): writer.write(tag: 121, logIns)
         }
     }
 
@@ -234,10 +214,11 @@ extension MembershipAnswer: ByteCodable {
         case 4: self = try reader.readCase(Self.counts)
         case 5: self = .refused(try reader.read())
         case 6: self = .chatList(try reader.read())
-        case let tag where tag == 96 || tag == 105:
+        case let tag where tag == 96 || tag == 105 || tag == 106:
             var list: UserChatList = try reader.read()
             (list.timeline, list.lastRecovery) = try reader.readFields()
-            if tag == 105 { list.keyPackages = try reader.readList() }
+            if tag >= 105 { list.keyPackages = try reader.readList() }
+            if tag == 106 { list.accountVersion = try reader.read() }
             self = .chatList(list)
         case 7: self = try reader.readCase(Self.revocations)
         case 97: self = try reader.readCase(Self.lastRevocations)
@@ -260,20 +241,9 @@ extension MembershipAnswer: ByteCodable {
         case 102: self = .bans(try reader.read())
         case 103: self = .partition(try reader.read())
         case 104: self = .timeline(try reader.readOptional())
+        case 121: self = .logIns(try reader.readList())
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
-    }
-}
-
-extension Account: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user, name, displayName, email, hash, devices)
-        writer.write(about, status, isDisabled, isDeleted, sharesReads, app)
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (user, name, displayName, email, hash, devices) = try reader.readFields()
-        (about, status, isDisabled, isDeleted, sharesReads, app) = try reader.readFields()
     }
 }
 

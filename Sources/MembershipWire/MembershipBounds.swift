@@ -7,8 +7,7 @@ public enum MembershipBounds {
     /// The length of an account's name. A longer one is refused with `invalid_field`.
     static let nameBytesMaximum = 64
     public static let displayNameBytesMaximum = 256
-    /// RFC 5321 §4.5.3.1.3, without the angle brackets.
-    public static let emailBytesMaximum = 254
+    public static let emailBytesMaximum = EmailAddress.bytesMaximum
     static let aboutBytesMaximum = 1_024
     static let emojiBytesMaximum = 64
     static let statusBytesMaximum = 256
@@ -27,7 +26,7 @@ public enum MembershipBounds {
     public static let logInDays: Int64 = 30
     /// Devices of one user. One more replaces the one that was not used for the longest time.
     public static let devicesMaximum = 32
-    /// Log-ins of one device, with known refresh tokens.
+    /// Log-ins of one device. One more ends the one that was not used for the longest time.
     public static let logInsMaximum = 8
     /// How long the refresh token that was used last is accepted again, before format 3.
     public static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000

@@ -4,6 +4,9 @@ public import Base
 extension MembershipCommand {
     /// The command in a format that all nodes read; nil if they cannot read it.
     public func command(in format: ClusterFormat) -> MembershipCommand? {
+        if format < .fourth, case .access(let command) = self {
+            return command.earlier?.command(in: format)
+        }
         guard format < .third else { return self }
         if case .privacy(let command) = self { return command.withoutRequest }
         if isOfThirdFormat { return nil }
@@ -18,7 +21,7 @@ extension MembershipCommand {
 
     private var isOfThirdFormat: Bool {
         switch self {
-        case .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages: true
+        case .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages, .access: true
         case .group(let command): if case .unban = command.change { true } else { false }
         case .account(let command):
             switch command.change {
@@ -40,6 +43,7 @@ extension MembershipCommand {
         switch self {
         case .app(let command): command.isRepeatable
         case .partition(let command): command.isRepeatable
+        case .access(let command): command.isRepeatable
         case .createDirect, .delivered, .answered, .awaitChanges: true
         case .privacy(let command): command.withoutRequest?.isRepeatable ?? false
         // A late repeat would end log-ins that were made since.

@@ -33,6 +33,8 @@ public enum MembershipCommand: Hashable, Sendable {
     case awaitChanges(by: UserID, after: ChatID, through: ChatID)
     indirect case partition(PartitionCommand)
     indirect case keyPackages(KeyPackageCommand)
+    /// Since format 4.
+    indirect case access(AccessCommand)
 }
 
 public struct CreateGroup: Hashable, Sendable {
@@ -93,6 +95,7 @@ extension MembershipCommand: ByteCodable {
         case .awaitChanges(let user, let first, let last): writer.write(tag: 99, user, first, last)
         case .partition(let command): writer.write(tag: Self.partitionTag, command)
         case .keyPackages(let command): writer.write(tag: 101, command)
+        case .access(let command): writer.write(tag: 102, command)
         }
     }
 
@@ -115,6 +118,7 @@ extension MembershipCommand: ByteCodable {
         case 99: self = try reader.readCase(Self.awaitChanges)
         case Self.partitionTag: self = .partition(try reader.read())
         case 101: self = .keyPackages(try reader.read())
+        case 102: self = .access(try reader.read())
         case let tag: throw reader.unknown("membership command", tag: tag)
         }
     }

@@ -3,6 +3,7 @@ public import Base
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
     case app(AppQuery)
+    /// From format 4 on, a confirmed address serves as a name.
     case account(name: String)
     case user(UserID)
     /// The newest chats of `user`, as programs of format 1 ask for all of them.
@@ -37,6 +38,8 @@ public enum MembershipQuery: Hashable, Sendable {
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
     indirect case partition(PartitionQuery)
+    /// Since format 4.
+    case logIns(of: UserID)
 }
 
 extension MembershipQuery: ByteCodable {
@@ -67,6 +70,7 @@ extension MembershipQuery: ByteCodable {
         case .pushRecipients(let users, let time): writer.write(tag: 19, users, time)
         case .privacy(let query): writer.write(tag: 96, query)
         case .partition(let query): writer.write(tag: 97, query)
+        case .logIns(let user): writer.write(tag: 121, user)
         }
     }
 
@@ -97,6 +101,7 @@ extension MembershipQuery: ByteCodable {
         case 19: self = try reader.readCase(Self.pushRecipients)
         case 96: self = .privacy(try reader.read())
         case 97: self = .partition(try reader.read())
+        case 121: self = .logIns(of: try reader.read())
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

@@ -31,6 +31,10 @@ public enum MembershipReply: Hashable, Sendable {
     case keyPackagesLeft(KeyPackageCount)
     /// Ascending by user and device.
     case keyPackages([GivenKeyPackage])
+    /// A log-in or a refresh. Since format 4, like the case below.
+    indirect case opened(OpenedLogIn)
+    /// The caller's node sends the notice, and the caller gets the reply.
+    indirect case noticed(AccountNotice, MembershipReply)
 
     /// The revocation of which all nodes must know before the caller is answered.
     public var revocation: LogIndex? {
@@ -38,7 +42,8 @@ public enum MembershipReply: Hashable, Sendable {
         case .app(let reply): reply.revocation
         case .revoked(let index): index
         case .loggedIn(_, _, let index): index
-        case .partition(.after(_, let reply)): reply.revocation
+        case .opened(let logIn): logIn.revokedAt
+        case .partition(.after(_, let reply)), .noticed(_, let reply): reply.revocation
         case .invited, .partition, .restated, .keyPackagesLeft, .keyPackages: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
@@ -76,10 +81,13 @@ public enum MembershipRefusal: Hashable, Sendable {
     case keyConflict
     /// Since format 3.
     case tooManyRequests(to: UserID, RequestBound)
+    /// Since format 4.
+    case access(AccessRefusal)
 }
 
 extension MembershipReply: ByteCodable {
     static let partitionTag: UInt8 = 96
+    private static let noticedTag: UInt8 = 101
 
     public func encode(into writer: inout ByteWriter) {
         switch self {
@@ -102,6 +110,8 @@ extension MembershipReply: ByteCodable {
         case .restated(let next): writer.write(tag: 97, next)
         case .keyPackagesLeft(let count): writer.write(tag: 98, count)
         case .keyPackages(let given): writer.write(tag: 99, given)
+        case .opened(let logIn): writer.write(tag: 100, logIn)
+        case .noticed(let notice, let reply): writer.write(tag: Self.noticedTag, notice, reply)
         }
     }
 
@@ -124,6 +134,11 @@ extension MembershipReply: ByteCodable {
         case 97: self = .restated(next: try UInt64?(from: &reader))
         case 98: self = .keyPackagesLeft(try reader.read())
         case 99: self = .keyPackages(try reader.readList())
+        case 100: self = .opened(try reader.read())
+        case Self.noticedTag:
+            let notice: AccountNotice = try reader.read()
+            for tag in [Self.noticedTag, Self.partitionTag] { try reader.refuseNesting(of: tag) }
+            self = .noticed(notice, try reader.read())
         case let tag: throw reader.unknown("membership reply", tag: tag)
         }
     }
@@ -150,6 +165,7 @@ extension MembershipRefusal: ByteCodable {
         case .tooLarge: writer.write(tag: 13)
         case .keyConflict: writer.write(tag: 14)
         case .tooManyRequests(let user, let bound): writer.write(tag: 96, user, bound)
+        case .access(let refusal): writer.write(tag: 97, refusal)
         }
     }
 
@@ -173,6 +189,7 @@ extension MembershipRefusal: ByteCodable {
         case 13: self = .tooLarge
         case 14: self = .keyConflict
         case 96: self = try reader.readCase(Self.tooManyRequests)
+        case 97: self = .access(try reader.read())
         case let tag: throw reader.unknown("membership refusal", tag: tag)
         }
     }

@@ -21,7 +21,7 @@ public struct RefusedCommand: Sendable {
             case .privacy(let asking): asking.withoutRequest ?? command
             case .app, .register, .openDevice, .createDirect, .createGroup, .setMember,
                 .removeMember, .group, .delivered, .account, .seen, .timeline, .answered,
-                .awaitChanges, .partition, .keyPackages:
+                .awaitChanges, .partition, .keyPackages, .access:
                 command
             }
         self.limits = limits
@@ -71,9 +71,12 @@ public struct RefusedCommand: Sendable {
         case .app(.report):
             let count = AppBounds.userReportsMaximum
             return ([ReachedLimit(of: .caller, count, "reports in 24 hours")], nil)
+        case .access(.change(_, .link, _)):
+            let count = AccessBounds.identitiesMaximum
+            return ([ReachedLimit(of: .caller, count, "outside identities")], nil)
         case .privacy(.accept): return ([Self.chats(of: .caller)], nil)
         case .app, .register, .openDevice, .removeMember, .delivered, .seen, .timeline, .privacy,
-            .answered, .awaitChanges, .partition, .keyPackages:
+            .answered, .awaitChanges, .partition, .keyPackages, .access:
             return ([Self.sizeLimit], nil)
         }
     }
@@ -188,7 +191,7 @@ public struct RefusedCommand: Sendable {
         case .privacy(.findDirect): return "only the app creates chats"
         case .privacy(.setMember): return "only the app adds members, and the owner changes roles"
         case .createDirect, .createGroup, .setMember, .app, .register, .openDevice, .delivered,
-            .seen, .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages:
+            .seen, .timeline, .privacy, .answered, .awaitChanges, .partition, .keyPackages, .access:
             return nil
         }
     }

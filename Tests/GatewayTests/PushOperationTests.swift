@@ -72,7 +72,7 @@ struct PushOperationTests {
         let token = Self.subscription("https://a.push.example/1")
         #expect(try put(token, &rig) == nil)
         let target = PushTarget(provider: "webpush", token: token)
-        let logIn = Revocation.Valid(device: DeviceID(5), generation: 0)
+        let logIn = LogInID(device: DeviceID(5), generation: 0)
         let change: AccountCommand.Change =
             isUpgraded
             ? .registerPush(DeviceID(6), target, by: logIn) : .setPush(DeviceID(6), target)

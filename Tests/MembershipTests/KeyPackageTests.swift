@@ -54,7 +54,7 @@ struct KeyPackageTests {
         ) throws -> MembershipReply {
             let (user, device) = other ?? phone
             let command = KeyPackageCommand.store(
-                of: user, by: Revocation.Valid(device: device, generation: 0),
+                of: user, by: LogInID(device: device, generation: 0),
                 oneTime: numbers.map { Bytes(String($0)) }, lastResort: lastResort)
             return try cluster.decide(.keyPackages(command))
         }

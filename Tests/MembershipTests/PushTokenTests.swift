@@ -25,7 +25,7 @@ struct PushTokenTests {
 
     /// User 1 registers a token for one device with the log-in of another.
     private mutating func register(on device: UInt64, by other: UInt64) throws -> MembershipReply {
-        let logIn = Revocation.Valid(device: DeviceID(other), generation: 0)
+        let logIn = LogInID(device: DeviceID(other), generation: 0)
         return try registry.change(1, .registerPush(DeviceID(device), Self.phone, by: logIn))
     }
 

@@ -94,7 +94,7 @@ struct RandomValues {
         case 21:
             .registerPush(
                 device(), PushTarget(provider: text(), token: text()),
-                by: Revocation.Valid(device: device(), generation: short()))
+                by: LogInID(device: device(), generation: short()))
         case 0: .logIn(optional { $0.device() }, PasswordMark(random.chance(0.8) ? "x" : "y"))
         case 1:
             .refresh(
@@ -182,7 +182,7 @@ struct RandomValues {
     mutating func revocation() -> Revocation {
         Revocation(
             user: user(), index: index(), newestDevice: device(),
-            valid: list { Revocation.Valid(device: $0.device(), generation: $0.short()) },
+            valid: list { LogInID(device: $0.device(), generation: $0.short()) },
             isDisabled: flag(), lastIssued: WallTime(milliseconds: Int64(short())))
     }
 

@@ -56,10 +56,11 @@ extension Schema {
         ])
 
     public static let ownUserAnswer: Schema = object(
-        "OwnUserAnswer", extending: shownUser, choices, with: ["name": text, "email?": text])
+        "OwnUserAnswer", extending: shownUser, choices, accessStatus,
+        with: ["name": text, "email?": text])
 
     public static let profileRequest: Schema = object(
-        "ProfileRequest", extending: contact, choices,
+        "ProfileRequest", extending: contact, choices, proof,
         with: [
             "about?": text(bytes: 0...1_024), "status?": status, "avatar?": pictureID,
             "disabled?": flag.noting("Only for server keys."),
@@ -84,7 +85,8 @@ extension Schema {
         "LogIn",
         [
             object(
-                "SessionRequest", extending: logInOptions, with: ["name": text, "password": text]),
+                "SessionRequest", extending: logInOptions,
+                with: ["name": text, "password": text, "otp?": oneTimeCode]),
             object("AssertionRequest", extending: logInOptions, with: ["assertion": text]),
             object("CodeRequest", extending: logInOptions, authorizationCode, with: [:]),
         ])

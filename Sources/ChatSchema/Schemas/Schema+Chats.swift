@@ -73,6 +73,7 @@ extension Schema {
         [
             "chats": list(conversationHead), "changes?": list(union("UserChange", userChanges)),
             "people?": list(userProfile), "unread_total?": number, "unread_chats?": number,
+            "account_version?": number,
             "reset?": flag.noting("Discard all stored chats and entries."), "cursor": cursor,
             "done": flag,
         ])

@@ -142,6 +142,7 @@ extension Schema {
         object("PresenceNotice", ["op": word("presence"), "users": list(presence)]),
         object("TypingNotice", extending: typingFrame, with: ["user": id]),
         object("SignalNotice", extending: signal, with: ["from": id, "device": id]),
+        accountFrame,
         object(
             "Goaway",
             [

@@ -27,6 +27,8 @@ public struct SessionRequest: Hashable, Sendable {
     public var device: DeviceID?
     /// The refresh token goes into a cookie that scripts cannot read.
     public var wantsCookie = false
+    /// For an account with a second factor.
+    public var otp: String?
 
     public init(name: String, password: Bytes, device: DeviceID? = nil) {
         self.name = name
@@ -106,6 +108,7 @@ extension SessionRequest: JSONBody {
         json.member("password", password)
         if let device { json.member("device", device) }
         json.member("cookie", ifTrue: wantsCookie)
+        json.member("otp", ifAny: otp)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -113,6 +116,7 @@ extension SessionRequest: JSONBody {
             name: try fields.text("name"), password: try fields.bytes("password"),
             device: try fields.optionalIdentifier("device"))
         wantsCookie = try fields.optionalFlag("cookie") ?? false
+        otp = try fields.oneTimeCode()
     }
 }
 

@@ -55,6 +55,8 @@ public struct ConversationPage: Hashable, Sendable {
     /// Nil if they are not known.
     public var unreadTotal: UInt64?
     public var unreadChats: UInt64?
+    /// Rises with each `AccountEvent`; nil before the first one.
+    public var accountVersion: UInt64?
 
     public init(chats: [ConversationHead], cursor: Bytes, isDone: Bool) {
         self.chats = chats
@@ -165,6 +167,7 @@ extension ConversationPage: JSONBody {
         if !people.isEmpty { json.members("people", people) }
         json.member("unread_total", ifAny: unreadTotal)
         json.member("unread_chats", ifAny: unreadChats)
+        json.member("account_version", ifAny: accountVersion)
         json.member("reset", ifTrue: isReset)
         json.member("cursor", cursor)
         json.member("done", isDone)
@@ -182,6 +185,7 @@ extension ConversationPage: JSONBody {
         }
         unreadTotal = try fields.optionalNumber("unread_total")
         unreadChats = try fields.optionalNumber("unread_chats")
+        accountVersion = try fields.optionalNumber("account_version")
         guard fields.optional("changes") != nil else { return }
         changes = try fields.list("changes") { change throws(ErrorReport) in
             try UserChange(try change.bytes("op"), change)

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// The body of `POST /v1/passwords`.
 public struct ResetCodeRequest: Hashable, Sendable {
@@ -123,6 +124,6 @@ extension LogInsAnswer: JSONBody {
 
 extension Fields {
     fileprivate func accountName() throws(ErrorReport) -> String {
-        try require("name", try optionalText("name", bytes: 1...64))
+        try require("name", try optionalText("name", bytes: 1...EmailAddress.bytesMaximum))
     }
 }

@@ -13,6 +13,17 @@ public struct OwnUserAnswer: Hashable, Sendable {
     public var avatar: String?
     public var isBot = false
     public var privacy = PrivacyChoices()
+    /// Where reset codes and notices go.
+    public var recoveryEmail: String?
+    /// Whether `email` is the recovery address, and confirmed.
+    public var isEmailConfirmed = false
+    /// The address that the user can confirm with a code.
+    public var unconfirmedEmail: String?
+    public var hasPassword = true
+    /// Nil while the second factor is off.
+    public var recoveryCodesCount: Int?
+    /// Rises with each `AccountEvent`.
+    public var accountVersion: UInt64 = 0
 
     public init(user: UserID, name: String, displayName: String? = nil, email: String? = nil) {
         self.user = user
@@ -36,6 +47,13 @@ extension OwnUserAnswer: JSONBody {
         if privacy.reach != .everybody { json.member("reach", privacy.reach.jsonName) }
         if privacy.presence != .contacts { json.member("presence", privacy.presence.jsonName) }
         if !privacy.isInDirectory { json.member("directory", false) }
+        json.member("recovery_email", ifAny: recoveryEmail)
+        json.member("email_confirmed", ifTrue: isEmailConfirmed)
+        json.member("unconfirmed_email", ifAny: unconfirmedEmail)
+        if !hasPassword { json.member("password", false) }
+        json.member("totp", ifTrue: recoveryCodesCount != nil)
+        json.member("recovery_codes_left", ifAny: recoveryCodesCount.map(Int64.init))
+        if accountVersion > 0 { json.member("account_version", accountVersion) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -51,5 +69,11 @@ extension OwnUserAnswer: JSONBody {
         let known = fields.ignoringUnknown(type(of: privacy.reach), in: "reach")
             .ignoringUnknown(type(of: privacy.presence), in: "presence")
         privacy.apply(try PrivacyChange(known))
+        recoveryEmail = try fields.optionalText("recovery_email")
+        isEmailConfirmed = try fields.optionalFlag("email_confirmed") ?? false
+        unconfirmedEmail = try fields.optionalText("unconfirmed_email")
+        hasPassword = try fields.optionalFlag("password") ?? true
+        recoveryCodesCount = try fields.optionalCount("recovery_codes_left")
+        accountVersion = try fields.optionalNumber("account_version") ?? 0
     }
 }

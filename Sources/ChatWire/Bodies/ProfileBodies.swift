@@ -64,6 +64,8 @@ public struct ProfileRequest: Hashable, Sendable {
 public struct PasswordRequest: Hashable, Sendable {
     public var old: Bytes
     public var new: Bytes
+    /// For an account with a second factor.
+    public var otp: String?
 
     public init(old: Bytes, new: Bytes) {
         self.old = old
@@ -170,9 +172,11 @@ extension PasswordRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("old", old)
         json.member("new", new)
+        json.member("otp", ifAny: otp)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(old: try fields.bytes("old"), new: try fields.bytes("new"))
+        otp = try fields.oneTimeCode()
     }
 }

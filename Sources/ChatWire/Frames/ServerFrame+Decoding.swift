@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 extension ServerFrame {
     /// Reads one text message of a server.
@@ -40,6 +41,11 @@ extension ServerFrame {
             return .signal(
                 try Signal(fields), from: try fields.identifier("from"),
                 device: try fields.identifier("device"))
+        }
+        if operation.equals("account"),
+            let event = AccountEvent(jsonName: try fields.text("change"))
+        {
+            return .account(event)
         }
         if operation.equals("goaway") { return .goaway(try Goaway(fields)) }
         let push = try fields.optionalNumber("push")

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 extension ServerFrame {
     /// Appends the frame as a text message.
@@ -68,6 +69,9 @@ extension ServerFrame {
                 $0.member("from", user)
                 $0.member("device", device)
             }
+        case .account(let event):
+            json.member("op", "account")
+            json.member("change", event.jsonName)
         case .goaway(let goaway): goaway.write(into: &json)
         case .pong(let time):
             json.member("op", "pong")

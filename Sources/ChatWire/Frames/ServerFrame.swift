@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 import ChatTypes
 
 /// A frame that the server sends over a WebSocket: one JSON object, with `op` first, then `push` if
@@ -16,6 +17,8 @@ public enum ServerFrame: Hashable, Sendable {
     case presence([Presence])
     case typing(chat: ChatID, user: UserID, isOn: Bool)
     case signal(Signal, from: UserID, device: DeviceID)
+    /// Another log-in of the user has caused it, or the operator.
+    case account(AccountEvent)
     case goaway(Goaway)
     case pong(time: WallTime)
     /// An unknown `op`. Clients ignore it, but acknowledge its `push`.
@@ -36,7 +39,8 @@ public enum ServerFrame: Hashable, Sendable {
         switch self {
         case .entry(let push, _), .gap(let push, _, _), .change(let push, _): push
         case .unknown(_, let push): push
-        case .welcome, .ok, .error, .receipt, .presence, .typing, .signal, .goaway, .pong: nil
+        case .welcome, .ok, .error, .receipt, .presence, .typing, .signal, .account, .goaway, .pong:
+            nil
         }
     }
 }

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterRequests
+import Gateway
 import HistoryStorage
 import Placement
 
@@ -31,6 +32,8 @@ extension NodeInstance {
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
+        var response = response
+        gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard var steps = admin.takeWaiting(of: connection) else { return }
         let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
         // If the operator has left, the operation ends. What it has changed is still audited.

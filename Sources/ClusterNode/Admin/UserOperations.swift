@@ -106,7 +106,7 @@ struct ChangeUser: AdminOperation {
         let show = ShowUser(input: .id(user))
         return switch response {
         case .found(.account), .membership(.unfinished):
-            [.ask(.decide(.account(AccountCommand(user, AccountCommand.Change(input.body)))))]
+            [.ask(.decide(.access(.change(user, AccessChange(input.body), by: .trusted))))]
         case .membership(.revoked) where input.body.action == .erase:
             [.run(TellEveryGroup(.erase(user), as: change, then: show))]
         case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
@@ -180,17 +180,13 @@ struct IssueToken: AdminOperation {
         switch (response, user) {
         case (.found(.account(let account)), _):
             user = account.user
-            let logIn = AccountCommand.Change.logIn(nil, PasswordMark(account.hash))
-            return [.ask(.decide(.account(AccountCommand(account.user, logIn))))]
+            return [.ask(.decide(.access(.issueToken(account.user, PasswordMark(account.hash)))))]
         case (.membership(.deviceOpened(let device)), let user?):
             return [.audit, .issueToken(user, device, .first)]
         case (.membership(.loggedIn(let device, _, _)), let user?):
-            // The list of devices shows the operator's name for this one.
-            let client = ClientDescription(name: input.device, version: "")
-            let naming = AccountCommand(user, .describeDevice(device, client))
-            self.device = device
-            let group = node.tables.accounts.accountsGroup(of: user)
-            return [.tell(.record(.account(naming))), askEpoch(of: group)]
+            return name(device, of: user, on: node)
+        case (.membership(.opened(let logIn)), let user?):
+            return name(logIn.id.device, of: user, on: node)
         case (.failed(.groupEnded), let user?) where asked != nil:
             let successor = node.tables.accounts.accountsGroup(of: user)
             return successor == asked ? nil : [askEpoch(of: successor)]
@@ -199,6 +195,17 @@ struct IssueToken: AdminOperation {
             return [.audit, .issueToken(user, device, epoch)]
         default: return nil
         }
+    }
+
+    /// The list of devices shows the operator's name for the new one.
+    private mutating func name(_ device: DeviceID, of user: UserID, on node: borrowing NodeInstance)
+        -> [AdminDirective]
+    {
+        let client = ClientDescription(name: input.device, version: "")
+        let naming = AccountCommand(user, .describeDevice(device, client))
+        self.device = device
+        let group = node.tables.accounts.accountsGroup(of: user)
+        return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
     /// Each membership group has its own epoch of tokens.
@@ -234,16 +241,17 @@ extension IssuedToken {
     }
 }
 
-extension AccountCommand.Change {
+extension AccessChange {
     fileprivate init(_ change: AccountChange) {
-        switch change.action {
-        case .disable: self = .setDisabled(true)
-        case .enable: self = .setDisabled(false)
-        case .resetPassword:
-            self = .setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil)
-        case .erase: self = .erase
-        case .revoke: self = change.device.map { .removeDevice($0) } ?? .removeDevices
-        }
+        self =
+            switch change.action {
+            case .disable: .account(.setDisabled(true))
+            case .enable: .account(.setDisabled(false))
+            case .resetPassword:
+                .account(.setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil))
+            case .erase: .account(.erase)
+            case .revoke: .account(change.device.map { .removeDevice($0) } ?? .removeDevices)
+            }
     }
 }
 

@@ -377,6 +377,7 @@ extension ChatRequests.PendingList {
                     timeline: account.timeline))
             if unanswered.isEmpty { page.totals = totals }
             (page.updates, page.keyPackages) = (account.updates.updates, account.keyPackages)
+            page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)
             for (chat, settings) in zip(account.settings, account.values) {

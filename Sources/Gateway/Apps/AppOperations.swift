@@ -3,7 +3,6 @@ import ChatSchema
 import ChatTypes
 import ChatWire
 import ClusterRequests
-import Credentials
 import MembershipWire
 import Settings
 
@@ -37,7 +36,9 @@ extension GatewayInstance {
     private func appOperation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> (any RunningOperation)? {
-        guard type.endpoint.access == .anyone else { return nil }
+        if type is LinkIdentity.Type {
+            return try verifyingAssertion(in: request, for: try LinkIdentity.Use(request))
+        }
         if type is OpenSession.Type {
             return try verifyingAssertion(in: request, for: try AssertedLogIn.Use(request))
         }
@@ -47,42 +48,7 @@ extension GatewayInstance {
         }
         guard let external = try request.body(ExternalRequest.self).external else { return nil }
         try request.require(.users)
-        return try CreateAppUser(external, try request.body(AppUserRequest.self))
-    }
-}
-
-/// Opens a device of the user whom the app has named, and creates the account if it is new.
-struct AssertedLogIn: RunningOperation {
-    struct Use: AssertionUse {
-        let body: AssertionRequest
-
-        init(_ request: OperationRequest) throws(ErrorReport) {
-            body = try request.body(AssertionRequest.self)
-        }
-
-        func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
-            AssertedLogIn(assertion.claims, body)
-        }
-    }
-
-    private let command: AppCommand
-    private let wantsCookie: Bool
-
-    init(_ assertion: Assertion, _ body: AssertionRequest) {
-        var user = AppUser(external: assertion.subject)
-        user.profile.displayName = assertion.name
-        user.avatar = assertion.avatar.map { Bytes($0) }
-        command = .logIn(user, body.device)
-        wantsCookie = body.wantsCookie
-    }
-
-    func start() -> Step { .ask(.decide(.app(command))) }
-
-    func next(_ answer: ClusterResponse) -> Step? {
-        guard case .membership(.app(.loggedIn(let user, let device, let generation, _))) = answer
-        else { return nil }
-        let identity = Identity(user: user, device: device, generation: generation)
-        return .openSession(name: "", NewLogIn(identity: identity, wantsCookie: wantsCookie))
+        return try CreateAppUser(external, request)
     }
 }
 
@@ -90,23 +56,23 @@ struct AssertedLogIn: RunningOperation {
 private struct CreateAppUser: RunningOperation {
     private let user: AppUser
     private let name: String
-    private let password: Bytes?
+    private let password: NewPassword?
 
-    init(_ external: Bytes, _ body: AppUserRequest) throws(ErrorReport) {
+    init(_ external: Bytes, _ request: OperationRequest) throws(ErrorReport) {
+        let body = try request.body(AppUserRequest.self)
+        try request.check(email: body.email)
         var user = AppUser(external: external)
         user.profile = ProfileChange(displayName: body.displayName, email: body.email)
         self.user = user
         name = body.name ?? ""
-        do throws(PasswordRefusal) {
-            password = try body.password.map { typed throws(PasswordRefusal) in
-                try PasswordRules.accept(typed)
-            }
-        } catch {
-            throw .invalidField("password", error.description)
+        password = try body.password.map { typed throws(ErrorReport) in
+            try NewPassword(typed, in: "password", of: request)
         }
     }
 
-    func start() -> Step { password.map { .work(.hash(password: $0)) } ?? create(hash: Bytes()) }
+    func start() -> Step {
+        password?.hash(unlike: [name, user.profile.email ?? ""]) ?? create(hash: Bytes())
+    }
 
     func next(_ result: GatewayWorkResult) -> Step? {
         guard case .hashed(let hash) = result else { return nil }

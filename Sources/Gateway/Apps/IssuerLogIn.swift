@@ -69,11 +69,11 @@ struct IssuerLogIn: RunningOperation {
             return .work(.check(.code(exchange)))
         case .checking(let claims):
             let token = claims.token
-            return .checkSignature(
-                SignatureCheck(
-                    issuer: claims.issuer.name, algorithm: token.algorithm,
-                    keyID: token.header["kid"]?.bytes, signed: token.signed,
-                    signature: token.signature))
+            let check = SignatureCheck(
+                issuer: claims.issuer.name, algorithm: token.algorithm,
+                keyID: token.header["kid"]?.bytes, signed: token.signed,
+                signature: token.signature)
+            return .work(.check(.signature(check)))
         case .using(var operation):
             defer { state = .using(operation) }
             return operation.start()

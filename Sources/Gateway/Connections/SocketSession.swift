@@ -53,6 +53,8 @@ struct SocketSession: Sendable {
     var closesAt: Instant?
     var closeCode = ClientCloseCode.restart
     var relocation = Relocation.none
+    /// When the token of `hello` expires; nil for a server key.
+    var tokenExpiresAt: Instant?
 
     init(on node: NodeID, _ settings: GatewaySettings, at now: Instant) {
         home = node
@@ -84,13 +86,20 @@ struct SocketSession: Sendable {
         lastReceivedAt + (isPolled ? PollSession.timeout : settings.heartbeat * 5 / 2)
     }
 
+    /// A socket outlives its token, unless log-ins have an age limit. No token outlives its log-in.
+    func endsAt(_ settings: GatewaySettings) -> Instant? {
+        settings.logInLifetime > .zero ? tokenExpiresAt : nil
+    }
+
     func deadline(_ settings: GatewaySettings) -> Instant? {
         switch stage {
         case .greeting(let until): min(until, closesAt ?? until)
         case .joining(let joining):
             Instant.earliest(
                 silentAt(settings), closesAt, joining.since + settings.announcementTimeout)
-        case .open: Instant.earliest(silentAt(settings), closesAt, relocationDueAt)
+        case .open:
+            Instant.earliest(
+                silentAt(settings), Instant.earliest(closesAt, endsAt(settings)), relocationDueAt)
         }
     }
 

@@ -161,7 +161,10 @@ extension GatewayInstance {
             if joining.since + settings.announcementTimeout <= now {
                 return welcomeAnyway(connection)
             }
-        case .open: break
+        case .open:
+            if let end = socket.endsAt(settings), end <= now {
+                return closeSocket(connection, .authenticationFailed, after: .tokenExpired)
+            }
         }
         if socket.silentAt(settings) <= now {
             suspendSession(of: connection)

@@ -6,10 +6,12 @@ import MembershipWire
 struct Identity: Hashable, Sendable {
     let user: UserID
     let device: DeviceID
-    /// Tokens of a device lose their validity when its generation rises.
+    /// Tells the log-ins of a device apart.
     var generation: UInt32 = 0
     /// Of the token; nil for a server key.
     var epoch: TokenEpoch?
+
+    var logIn: LogInID { LogInID(device: device, generation: generation) }
 
     /// For operations that are open to anyone.
     static let nobody = Identity(user: UserID(0), device: DeviceID(0))

@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import ChatTypes
 import MembershipWire
 
 /// Makes clients wait who guess passwords, and nobody else.
@@ -84,9 +85,11 @@ struct LogInDelays: Sendable {
 
     init(seed: UInt64) { self.seed = seed }
 
-    /// - Parameter name: nil for a name that no account can have.
-    func attempt(at name: AccountName?, from client: ClientAddress) -> Attempt {
-        let account = XXH64.hash(Bytes(name?.text ?? ""), seed: seed)
+    /// An address has a count of its own. If it shared that of its account, a delay would tell a
+    /// guesser whose address it is. An account has one address, so that only doubles the guesses.
+    func attempt(at name: String, from client: ClientAddress) -> Attempt {
+        let compared = AccountName(name)?.bytes ?? EmailAddress(name)?.comparedBytes ?? []
+        let account = XXH64.hash(Bytes(compared), seed: seed)
         let network = XXH64.hash(Bytes(client.network), seed: ~seed)
         return Attempt(
             account: account, network: network, pair: XXH64.hash(account, seed: network))

@@ -34,7 +34,7 @@ struct LogIns: Sendable {
         logInTo name: String, from client: ClientAddress, at now: Instant,
         random: inout SeededRandom
     ) -> ErrorReport? {
-        let attempt = delays.attempt(at: AccountName(name), from: client)
+        let attempt = delays.attempt(at: name, from: client)
         guard let wait = delays.begin(attempt, at: now) else { return nil }
         var report = ErrorReport(.rateLimited, "\(LogInDelays.limit)")
         // Clients that wait for the same moment should not return together.
@@ -47,12 +47,12 @@ struct LogIns: Sendable {
         for name: String, from client: ClientAddress, at now: Instant
     ) -> GatewayObservation {
         let account = AccountName(name)
-        delays.guessedWrong(delays.attempt(at: account, from: client), at: now)
+        delays.guessedWrong(delays.attempt(at: name, from: client), at: now)
         return .logInRejected(account: account?.text, from: client.host)
     }
 
     mutating func loggedIn(to name: String, from client: ClientAddress, at now: Instant) {
-        delays.loggedIn(delays.attempt(at: AccountName(name), from: client), at: now)
+        delays.loggedIn(delays.attempt(at: name, from: client), at: now)
     }
 
     // MARK: - Hashing
@@ -91,49 +91,44 @@ struct LogIns: Sendable {
 
     /// The answer to a log-in, with new tokens.
     func openSession(
-        _ logIn: NewLogIn, home: HomeNodeAnswer, _ settings: GatewaySettings, at now: WallTime,
-        random: inout SeededRandom
+        _ logIn: OpenedLogIn, asCookie: Bool, home: HomeNodeAnswer, _ settings: GatewaySettings,
+        at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
-        var identity = logIn.identity
-        identity.epoch = identity.epoch ?? revoked.epoch(of: identity.user)
-        guard identity.epoch != nil else { return .refused(.listUnread) }
+        guard let epoch = revoked.epoch(of: logIn.user) else { return .refused(.listUnread) }
         let (access, refresh) = issueTokens(
-            to: identity, logIn: random.next(), serial: 0, settings, at: now, random: &random)
+            to: logIn, chain: random.next(), in: epoch, settings, at: now, random: &random)
         let answer = SessionAnswer(
-            token: access.text, refresh: logIn.wantsCookie ? nil : refresh,
-            user: logIn.identity.user, device: logIn.identity.device, expires: access.expires,
-            gateway: home)
-        return .signedIn(status: 201, answer.encoded(), cookie: logIn.wantsCookie ? refresh : nil)
+            token: access.text, refresh: asCookie ? nil : refresh, user: logIn.user,
+            device: logIn.id.device, expires: access.expires, gateway: home)
+        return .signedIn(status: 201, answer.encoded(), cookie: asCookie ? refresh : nil)
     }
 
     /// The answer to a refresh token, with the next pair.
     func renewSession(
-        _ used: RefreshToken, serial: UInt32, asCookie: Bool, _ settings: GatewaySettings,
+        _ used: RefreshToken, _ logIn: OpenedLogIn, asCookie: Bool, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
         // If all tokens were voided since this one was verified, the next pair is void too.
-        let identity = Identity(
-            user: used.user, device: used.device, generation: used.generation, epoch: used.epoch)
         let (access, refresh) = issueTokens(
-            to: identity, logIn: used.logIn, serial: serial, settings, at: now, random: &random)
+            to: logIn, chain: used.logIn, in: used.epoch, settings, at: now, random: &random)
         let answer = RefreshAnswer(
             token: access.text, refresh: asCookie ? nil : refresh, expires: access.expires)
         return .signedIn(status: 200, answer.encoded(), cookie: asCookie ? refresh : nil)
     }
 
     private func issueTokens(
-        to identity: Identity, logIn: UInt64, serial: UInt32, _ settings: GatewaySettings,
+        to logIn: OpenedLogIn, chain: UInt64, in epoch: TokenEpoch, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> (access: (text: Bytes, expires: WallTime), refresh: Bytes) {
-        let epoch = identity.epoch ?? revoked.epoch(of: identity.user) ?? .first
+        let (id, usualEnd) = (logIn.id, now.advanced(by: settings.tokenLifetime))
         let access = AccessToken(
-            user: identity.user, device: identity.device, generation: identity.generation,
-            issued: now, expires: now.advanced(by: settings.tokenLifetime),
+            user: logIn.user, device: id.device, generation: id.generation, issued: now,
+            expires: min(usualEnd, logIn.ends ?? usualEnd),
             nonce: TokenNonce(high: random.next(), low: random.next()), epoch: epoch)
         let refresh = RefreshToken(
-            user: identity.user, device: identity.device, generation: identity.generation,
-            logIn: logIn, serial: serial, issued: now,
-            expires: now.advanced(by: settings.refreshLifetime), epoch: epoch)
+            user: logIn.user, device: id.device, generation: id.generation, logIn: chain,
+            serial: logIn.serial, issued: now, expires: now.advanced(by: settings.refreshLifetime),
+            epoch: epoch)
         return ((Bytes(tokens.issue(access)), access.expires), Bytes(tokens.issue(refresh)))
     }
 
@@ -163,7 +158,7 @@ struct LogIns: Sendable {
             return accepts(Identity(token)) ? .success(token) : .failure(.tokenRevoked)
         } catch {
             switch error {
-            case .expired: return .failure(ErrorReport(.tokenExpired, "the token has expired"))
+            case .expired: return .failure(.tokenExpired)
             case .malformed, .forged: return .failure(.tokenRequired)
             }
         }
@@ -228,15 +223,9 @@ struct LogIns: Sendable {
     }
 }
 
-/// A log-in that the membership group has accepted.
-struct NewLogIn: Sendable {
-    let identity: Identity
-    /// Put the refresh token into a cookie.
-    let wantsCookie: Bool
-}
-
 extension ErrorReport {
     static let tokenRequired = ErrorReport(.unauthenticated, "valid token required")
+    static let tokenExpired = ErrorReport(.tokenExpired, "the token has expired")
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
     static let listUnread = ErrorReport(
         .notReady, "the server has not reached this account's group yet", afterMilliseconds: 500)

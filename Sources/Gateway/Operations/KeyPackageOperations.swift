@@ -26,7 +26,7 @@ struct StoreKeyPackages: Operation {
                 .notAllowed, "a device stores only its own key packages; this is device \(own)")
         }
         command = .store(
-            of: caller.user, by: Revocation.Valid(device: device, generation: caller.generation),
+            of: caller.user, by: LogInID(device: device, generation: caller.generation),
             oneTime: body.packages, lastResort: body.lastResort)
     }
 

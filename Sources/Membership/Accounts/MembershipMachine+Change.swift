@@ -18,7 +18,7 @@ extension MembershipMachine {
         switch command.change {
         case .logIn(let device, let mark):
             return logIn(index, device, mark, into: &effects)
-        case .refresh(let use): return refresh(index, use, into: &effects)
+        case .refresh(let use): return refresh(index, use, nil, into: &effects)
         case .describeDevice(let device, let client): return describe(device, client, of: index)
         case .logOut(let device):
             removeDevice(device, of: index)
@@ -149,6 +149,7 @@ extension MembershipMachine {
         }
         let wasDeleted = users[index].isDeleted
         removeDevices(of: index)
+        eraseAccess(of: index, into: &effects)
         users[index].erase()
         if isThirdFormat, !wasDeleted { closeDirectChats(of: index, into: &effects) }
         let external = apps.externalUsers[user]

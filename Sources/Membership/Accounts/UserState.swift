@@ -34,6 +34,8 @@ struct UserState: Sendable {
     /// See `LastSeen`.
     var lastSeenMinute: UInt32 = 0
     var devices = DeviceList()
+    /// Change it with `MembershipMachine.changeAccess`.
+    @Indirect var access: AccountAccess?
     /// One element. All users share the same until they change it.
     private var extras = UserExtras.unused
     /// Ascending.
@@ -115,7 +117,9 @@ extension UserState {
         writer.write(addition: extras[0].privacy == UserPrivacy() ? nil : extras[0].privacy)
         writer.write(isDisabled)
         writer.write(addition: extras[0].keyPackages)
-        writer.write(isDeleted, sharesReads, lastSeenMinute)
+        writer.write(isDeleted)
+        writer.write(addition: access)
+        writer.write(sharesReads, lastSeenMinute)
         devices.encodeRest(into: &writer)
         let isUnused = extras.withUnsafeBufferPointer { own in
             UserExtras.unused.withUnsafeBufferPointer { $0.baseAddress == own.baseAddress }
@@ -149,7 +153,9 @@ extension UserState {
         let privacy: UserPrivacy? = try reader.readAddition()
         isDisabled = try reader.readBool()
         let keyPackages: UserKeyPackages? = try reader.readAddition()
-        (isDeleted, sharesReads, lastSeenMinute) = try reader.readFields()
+        isDeleted = try reader.readBool()
+        access = try reader.readAddition()
+        (sharesReads, lastSeenMinute) = try reader.readFields()
         try devices.readRest(from: &reader)
         var rest = reader
         let unused = UserExtras.unusedBytes

@@ -10,6 +10,8 @@ struct AppState: Sendable {
 
     /// In the version byte of a snapshot that has this state.
     static let snapshotFlag: UInt8 = 0x80
+    /// In the version byte of a snapshot that has `endedIdentities`. Since format 4.
+    static let endedFlag: UInt8 = 0x40
 
     /// Whether an `AppCommand` was applied. Until then snapshots leave this state out.
     var isUsed = false
@@ -22,6 +24,12 @@ struct AppState: Sendable {
     var keys: [Key] = []
     var reports = ReportLog()
     var audit = AuditLog()
+    var endedIdentities = EndedIdentities()
+
+    /// What the version byte of a snapshot says of this state.
+    var snapshotFlags: UInt8 {
+        (isUsed ? Self.snapshotFlag : 0) | (endedIdentities.isEmpty ? 0 : Self.endedFlag)
+    }
 
     func isBot(_ user: UserID) -> Bool {
         let place = bots.indices.lowerBound { bots[$0] < user }
@@ -61,6 +69,7 @@ struct AppState: Sendable {
         kept.bots = bots.filter { partitions.contains(.inAccounts($0)) }
         kept.keys = keys.filter { partitions.contains(.inAccounts($0.key.bot)) }
         if partitions.contains(.moderation) { (kept.reports, kept.audit) = (reports, audit) }
+        kept.endedIdentities = endedIdentities.kept(by: partitions)
         return kept
     }
 
@@ -72,12 +81,14 @@ struct AppState: Sendable {
         writer.write(list: bots)
         writer.writeList(keys) { $0.write($1.hash, $1.key) }
         writer.write(reports, audit)
+        if !endedIdentities.isEmpty { writer.write(endedIdentities) }
     }
 
     mutating func restore(
-        from reader: inout ByteReader, nextUser: UserID, nextChat: ChatID
+        from reader: inout ByteReader, flags: UInt8, nextUser: UserID, nextChat: ChatID
     ) throws(DecodeFailure) {
-        guard isUsed else { return }
+        isUsed = flags & Self.snapshotFlag != 0
+        guard isUsed else { return try reader.expect(flags == 0, "flags of a snapshot") }
         try externalUsers.restore(from: &reader, below: nextUser)
         try externalChats.restore(from: &reader, below: nextChat)
         try avatars.restore(from: &reader, below: nextUser)
@@ -87,5 +98,6 @@ struct AppState: Sendable {
             Key(hash: try reader.readCounted().detached(), key: try reader.read())
         }
         (reports, audit) = try reader.readFields()
+        if flags & Self.endedFlag != 0 { endedIdentities = try reader.read() }
     }
 }

@@ -38,10 +38,9 @@ extension MembershipMachine {
     func answer(app query: AppQuery) -> MembershipAnswer {
         switch query {
         case .user(let external):
-            guard let user = apps.externalUsers.id(of: external) else {
-                return answerElsewhere(UniqueKey(.externalUser, external))
-            }
-            return answer(MembershipQuery.user(user))
+            let key = UniqueKey(.externalUser, external)
+            return owner(of: key).map { answer(MembershipQuery.user(UserID($0))) }
+                ?? answerElsewhere(key)
         case .key(let hash, let user): return key(with: hash, for: user)
         case .keys: return .app(.keys(validKeys.map(\.key)))
         case .accounts(let end, let limit):
@@ -71,15 +70,18 @@ extension MembershipMachine {
         guard case .app(.user(let user, _)) = created, let index = index(of: user) else {
             return created
         }
-        let reply = logIn(index, device, PasswordMark(users[index].hash), into: &effects)
-        guard case .loggedIn(let opened, let generation, let revocation) = reply else {
-            return reply
+        guard !users[index].isDisabled else { return .refused(.disabled) }
+        guard let opened = openLogIn(of: index, on: device, nil, into: &effects) else {
+            return .refused(.limitReached)
         }
         _ = edit(user, asserted.profile, avatar: asserted.avatar, into: &effects)
-        return .app(.loggedIn(user, opened, generation: generation, revokedAt: revocation))
+        return .app(
+            .loggedIn(
+                user, opened.id.device, generation: opened.id.generation,
+                revokedAt: opened.revokedAt))
     }
 
-    private mutating func create(_ new: AppUser, name: String, hash: Bytes) -> MembershipReply {
+    mutating func create(_ new: AppUser, name: String, hash: Bytes) -> MembershipReply {
         guard Self.isValid(external: new.external) else {
             return .refused(.invalidField("external"))
         }
@@ -87,9 +89,10 @@ extension MembershipMachine {
             return .refused(.invalidField("avatar"))
         }
         if let field = new.profile.refusedField { return .refused(.invalidField(field)) }
-        if let known = apps.externalUsers.id(of: new.external) {
-            return .app(.user(known, isNew: false))
+        if let known = owner(of: UniqueKey(.externalUser, new.external)) {
+            return .app(.user(UserID(known), isNew: false))
         }
+        apps.isUsed = true
         let user = user(at: users.count)
         let (displayName, email) = (new.profile.displayName ?? "", new.profile.email ?? "")
         if name.isEmpty, hash.isEmpty {
@@ -118,7 +121,7 @@ extension MembershipMachine {
         return reply
     }
 
-    private static func isValid(external: Bytes) -> Bool {
+    static func isValid(external: Bytes) -> Bool {
         (1...AppBounds.externalBytesMaximum).contains(external.count)
     }
 

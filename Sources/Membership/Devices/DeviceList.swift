@@ -45,8 +45,15 @@ struct DeviceList: Sendable {
     mutating func removeAll(except kept: DeviceID?) { all.removeAll { $0.id != kept } }
 
     /// Whether this log-in has not ended.
-    func accepts(_ logIn: Revocation.Valid) -> Bool {
-        index(of: logIn.device).map { logIn.generation >= all[$0].generation } ?? false
+    func accepts(_ logIn: LogInID) -> Bool {
+        index(of: logIn.device).map { all[$0].accepts(logIn.generation) } ?? false
+    }
+
+    /// Nil if it has ended, or is from before format 4.
+    func logIn(_ id: LogInID) -> LogIn? {
+        index(of: id.device).flatMap {
+            all[$0].logIns?.all.first { $0.generation == id.generation }
+        }
     }
 
     var hasPush: Bool { all.contains { $0.push != nil } }
@@ -66,10 +73,17 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// Those whose tokens are valid, ascending.
-    var valid: [Revocation.Valid] {
-        all.map { Revocation.Valid(device: $0.id, generation: $0.generation) }
+    /// For `Revocation.valid`.
+    var valid: [LogInID] {
+        all.map { LogInID(device: $0.id, generation: $0.logIns?.next ?? $0.generation) }
             .sorted { $0.device < $1.device }
+    }
+
+    /// For `Revocation.living`.
+    var living: [LogInID] {
+        all.filter { $0.logIns != nil }.flatMap { device in
+            device.generations.map { LogInID(device: device.id, generation: $0) }
+        }
     }
 }
 

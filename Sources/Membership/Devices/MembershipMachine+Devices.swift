@@ -1,54 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// Log-ins, devices, and the revocation of tokens.
+// Devices, and the revocation of tokens.
 extension MembershipMachine {
-    mutating func logIn(
-        _ index: Int, _ device: DeviceID?, _ mark: PasswordMark,
-        into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard !users[index].isDisabled else { return .refused(.disabled) }
-        guard PasswordMark(users[index].hash) == mark else { return .refused(.wrongPassword) }
-        if let device, let place = users[index].devices.index(of: device) {
-            let generation = users[index].devices.all[place].generation
-            // The push token of an expired log-in must not come back with the new one.
-            if users[index].devices.all[place].isExpired(at: applied.time) {
-                endPush(with: device, of: index)
-            }
-            users[index].devices.use(at: place, applied.time)
-            return .loggedIn(device, generation: generation, revokedAt: nil)
-        }
-        guard let new = newDevice() else { return .refused(.limitReached) }
-        let isRevoking = changeDevices(of: index) { $0.makeRoom() }
-        users[index].devices.add(new, label: "")
-        users[index].devices.use(at: users[index].devices.all.count - 1, applied.time)
-        let reply = isRevoking ? revoke(index, into: &effects) : nil
-        return .loggedIn(new, generation: 0, revokedAt: reply?.revocation)
-    }
-
-    mutating func refresh(
-        _ index: Int, _ use: RefreshUse, into effects: inout [MembershipEffect]
-    ) -> MembershipReply {
-        guard !users[index].isDisabled else { return .refused(.disabled) }
-        guard let place = users[index].devices.index(of: use.device) else {
-            return .refused(.tokenRevoked)
-        }
-        let now = applied.time
-        let format: ClusterFormat = isThirdFormat ? .third : .rules
-        switch users[index].devices.update(place, { $0.refresh(use, at: now, in: format) }) {
-        case .renewed(let serial):
-            users[index].devices.use(at: place, now)
-            return .refreshed(serial: serial)
-        case .unknown: return .refused(.tokenRevoked)
-        case .reused:
-            // The token may have been stolen, so everybody who has one of this device must log in.
-            users[index].devices.update(place) { $0.endLogIns() }
-            endPush(with: use.device, of: index)
-            dropKeyPackages(on: use.device, of: index)
-            return revoke(index, into: &effects)
-        }
-    }
-
     mutating func describe(
         _ device: DeviceID, _ client: ClientDescription, of index: Int
     ) -> MembershipReply {
@@ -89,7 +43,7 @@ extension MembershipMachine {
 
     // MARK: Revocation
 
-    /// From now on, only tokens of the user's present devices are valid.
+    /// From now on, only tokens of the user's present log-ins are valid.
     mutating func revoke(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -115,11 +69,13 @@ extension MembershipMachine {
 
     private func revocation(of index: Int) -> Revocation? {
         guard let revoked = users[index].revoked else { return nil }
-        return Revocation(
+        var revocation = Revocation(
             user: user(at: index), index: revoked.index, newestDevice: DeviceID(devicesCreated),
             valid: users[index].devices.valid,
             isDisabled: users[index].isDisabled || users[index].isDeleted,
             lastIssued: revoked.lastIssued)
+        revocation.living = users[index].devices.living
+        return revocation
     }
 
     /// The revocations after a log index, as far as they fit one answer.

@@ -6,7 +6,7 @@ internal import Settings
 extension MembershipMachine {
     /// - Parameter logIn: the one that asks; nil for a server key on behalf of the user.
     mutating func setPush(
-        _ device: DeviceID, _ target: PushTarget?, by logIn: Revocation.Valid?, of index: Int
+        _ device: DeviceID, _ target: PushTarget?, by logIn: LogInID?, of index: Int
     ) -> MembershipReply {
         guard target?.isValid(inThirdFormat: isThirdFormat) ?? true else {
             return .refused(.invalidField("token"))
@@ -18,7 +18,18 @@ extension MembershipMachine {
         if let logIn, !users[index].devices.accepts(logIn) { return .refused(.tokenRevoked) }
         if let target, !isPlanted(.tokenKeepsTwoOwners) { takeFromOwner(target.identity) }
         let registrar = logIn?.device == device ? nil : logIn?.device
-        changeDevices(of: index) { $0.update(place) { $0.setPush(target, by: registrar) } }
+        // A server key has no log-in, so its token goes with the one that was used last.
+        let owner =
+            logIn.map(users[index].devices.logIn)
+            ?? users[index].devices.all[place].logIns?.all.last
+        changeDevices(of: index) { devices in
+            devices.update(place) { device in
+                device.setPush(target, by: registrar)
+                if owner != nil || device.logIns != nil {
+                    device.listedLogIns.pushGeneration = owner?.generation
+                }
+            }
+        }
         return .recorded
     }
 
@@ -32,10 +43,22 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// The log-ins of this device have ended, but the device stays.
-    mutating func endPush(with device: DeviceID, of index: Int) {
+    /// Removes the tokens that ended log-ins of this device have registered. The device stays.
+    ///
+    /// - Parameter lives: takes a `LogInList.pushGeneration`. By default all log-ins have ended.
+    mutating func endPush(
+        with id: DeviceID, of index: Int, unless lives: (UInt32?) -> Bool = { _ in false }
+    ) {
         guard isThirdFormat, !isPlanted(.tokenOutlivesLogIn) else { return }
-        changeDevices(of: index) { $0.removePush { $0.id == device || $0.registrar == device } }
+        changeDevices(of: index) { devices in
+            devices.removePush { device in
+                guard (device.registrar ?? device.id) == id else {
+                    // A token from another device is of no use once this one has no log-in.
+                    return device.id == id && !device.generations.contains(where: lives)
+                }
+                return !lives(device.logIns?.pushGeneration)
+            }
+        }
     }
 
     /// All log-ins have ended. Server keys stay valid, and so do their push tokens.
@@ -51,8 +74,13 @@ extension MembershipMachine {
     func push(of device: Device, among devices: DeviceList, at now: WallTime) -> PushTarget? {
         guard restores.isUpgraded, !isPlanted(.tokenOutlivesLogIn) else { return device.push }
         let registrar = device.registrar.flatMap(devices.index(of:)).map { devices.all[$0] }
-        return device.isExpired(at: now) || registrar?.isExpired(at: now) == true
-            ? nil : device.push
+        let owner = device.logIns?.pushGeneration.flatMap {
+            devices.logIn(LogInID(device: device.registrar ?? device.id, generation: $0))
+        }
+        let hasExpired =
+            device.isExpired(at: now) || registrar?.isExpired(at: now) == true
+            || owner?.hasEnded(at: now) == true
+        return hasExpired ? nil : device.push
     }
 
     // MARK: The owners of tokens

@@ -12,7 +12,7 @@ extension MembershipMachine {
             guard let index = living(user), users[index].devices.accepts(logIn) else {
                 return .refused(.tokenRevoked)
             }
-            return store(oneTime, lastResort: lastResort, on: logIn.device, of: index)
+            return store(oneTime, lastResort: lastResort, by: logIn, of: index)
         case .claim(let claim):
             guard claim.users.count <= KeyPackageBounds.usersMaximum else {
                 return .refused(.invalidField("users"))
@@ -23,8 +23,9 @@ extension MembershipMachine {
     }
 
     private mutating func store(
-        _ oneTime: [Bytes], lastResort: Bytes?, on device: DeviceID, of index: Int
+        _ oneTime: [Bytes], lastResort: Bytes?, by logIn: LogInID, of index: Int
     ) -> MembershipReply {
+        let device = logIn.device
         let sizes = 1...KeyPackageBounds.bytesMaximum
         guard oneTime.count <= KeyPackageBounds.oneTimeMaximum,
             oneTime.allSatisfy({ sizes.contains($0.count) })
@@ -32,12 +33,19 @@ extension MembershipMachine {
         var all = users[index].keyPackages ?? UserKeyPackages()
         var stock = all[device] ?? KeyPackageStock(of: device)
         guard !oneTime.isEmpty || lastResort != nil else { return .keyPackagesLeft(stock.count) }
+        let wasEmpty = stock.count == KeyPackageStock(of: device).count
         stock.add(oneTime, lastResort: lastResort)
         if let lastResort, !sizes.contains(lastResort.count) || stock.knows(lastResort) {
             return .refused(.invalidField("last_resort"))
         }
         all.store(stock)
         users[index].keyPackages = all
+        if let place = users[index].devices.index(of: device) {
+            users[index].devices.update(place) {
+                let isAlone = wasEmpty || $0.logIns?.packagesGeneration == logIn.generation
+                $0.logIns?.packagesGeneration = isAlone ? logIn.generation : nil
+            }
+        }
         return .keyPackagesLeft(stock.count)
     }
 

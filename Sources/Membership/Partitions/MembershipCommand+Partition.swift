@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 public import MembershipWire
 
 // Where a command begins, and which users it must know of.
@@ -7,7 +8,12 @@ extension MembershipCommand {
     /// to a group that its sender names.
     public var partition: PartitionID? {
         switch self {
-        case .register(let name, _, _, _): Self.partition(ofName: name)
+        case .register(let name, _, _, _), .access(.register(let name, _, _, _)):
+            Self.partition(ofName: name)
+        case .access(.logIn(let user, _, _, _)), .access(.issueToken(let user, _)),
+            .access(.refresh(let user, _, _)), .access(.change(let user, _, _)):
+            uniqueKey?.partition ?? .inAccounts(user)
+        case .access(.assert): uniqueKey?.partition
         case .openDevice(let user, _, _): .inAccounts(user)
         case .createDirect(let actor, let other): DirectPair(actor, other).partition
         case .createGroup(let group):
@@ -64,7 +70,7 @@ extension MembershipCommand {
         case .app(.report(let report)): Self.questions(between: report.from, report.user)
         case .privacy(let command): command.withoutRequest?.questions ?? []
         case .register, .openDevice, .delivered, .seen, .app, .timeline, .answered, .awaitChanges,
-            .partition, .keyPackages:
+            .partition, .keyPackages, .access:
             []
         }
     }
@@ -85,7 +91,11 @@ extension MembershipCommand {
     }
 
     public var isErasure: Bool {
-        if case .account(let command) = self { command.change == .erase } else { false }
+        switch self {
+        case .account(let command): command.change == .erase
+        case .access(.change(_, let change, _)): change == .account(.erase)
+        default: false
+        }
     }
 
     /// Nil for a command that creates no group chat.

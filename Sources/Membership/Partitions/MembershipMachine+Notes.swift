@@ -199,6 +199,9 @@ extension MembershipMachine {
         case .take(let key, let pointer): handOver(key, to: pointer)
         case .release(let key, let id): release(key, by: id)
         case .dropClaim(let key): if pointers[key] == .claim { pointers[key] = nil }
+        case .identityEnded(let key, _):
+            apps.isUsed = true
+            apps.endedIdentities.add(key, at: applied.time)
         case .claimed(let command, let context):
             return carryOut(claimed: command, in: context, into: &effects)
         case .dropPush(let key, let pointer): dropPush(key, of: pointer)

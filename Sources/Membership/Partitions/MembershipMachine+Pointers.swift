@@ -1,7 +1,8 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
-// Keeps names, external ids, push tokens and server keys unique across groups.
+// Keeps names, external ids, addresses, push tokens and server keys unique across groups.
 extension MembershipMachine {
     /// Whether this group decides who has the key.
     func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }
@@ -13,12 +14,18 @@ extension MembershipMachine {
             key.bytes.text.flatMap(AccountName.init).flatMap(index(named:)).map {
                 user(at: $0).rawValue
             }
-        case .externalUser: apps.externalUsers.id(of: key.bytes)?.rawValue
+        case .externalUser: apps.externalUsers.id(of: key.bytes)?.rawValue ?? accessOwner(of: key)
+        case .address: accessOwner(of: key)
         case .externalChat: apps.externalChats.id(of: key.bytes)?.rawValue
         case .pushToken:
             key.pushIdentity.flatMap { owner(of: $0) }.map { user(at: $0.index).rawValue }
         case .serverKey: validKeys.first { $0.hash == key.bytes }?.key.bot.rawValue
         }
+    }
+
+    private func accessOwner(of key: UniqueKey) -> UInt64? {
+        accessOwners.place(of: key, where: { users[$0].access?.keys.contains(key) == true })
+            .map { user(at: $0).rawValue }
     }
 
     /// The user or chat of another group that has the key.
@@ -67,6 +74,7 @@ extension MembershipMachine {
         if let name = AccountName(users[index].name) { body(UniqueKey(name), pointer) }
         let external = apps.externalUsers[user]
         if !external.isEmpty { body(UniqueKey(.externalUser, external), pointer) }
+        for key in users[index].access?.keys ?? [] { body(key, pointer) }
         for device in users[index].devices.all {
             guard let identity = device.push?.identity else { continue }
             body(UniqueKey(identity), Pointer(to: user.rawValue, ticket: device.pushTicket))
@@ -79,12 +87,12 @@ extension MembershipMachine {
 
     // MARK: Claims
 
-    /// A command of an app begins at the partition of its key. If another partition must create the
-    /// key's owner, this one claims the key and sends the command there in a note.
+    /// A command with a key begins at the partition of that key. If another partition has or must
+    /// create the key's owner, this one claims the key and sends the command there in a note.
     mutating func carryOut(
-        _ command: AppCommand, under key: UniqueKey, into effects: inout [MembershipEffect]
+        _ command: MembershipCommand, under key: UniqueKey, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard owner(of: key) == nil else { return carryOut(command, into: &effects) }
+        guard owner(of: key) == nil else { return carryOut(keyed: command, into: &effects) }
         guard decides(key) else {
             // The release is on its way, or a recovery has lost the owner.
             if let id = context.referral?.id { enqueue(.release(key, by: id)) }
@@ -93,19 +101,20 @@ extension MembershipMachine {
         if let pointer = pointers[key] {
             return .partition(pointer == .claim ? .again : .referred(Referral(id: pointer.id)))
         }
-        let reply = carryOut(command, into: &effects)
+        let reply = carryOut(keyed: command, into: &effects)
         guard case .partition(.referred(let referral)) = reply else { return reply }
         pointers[key] = .claim
         return forward(command, by: referral)
     }
 
     mutating func carryOut(
-        claimed command: AppCommand, in context: CallContext, into effects: inout [MembershipEffect]
+        claimed command: MembershipCommand, in context: CallContext,
+        into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let key = command.uniqueKey else { return .refused(.undecodable) }
         self.context = context
         defer { self.context = CallContext() }
-        let reply = checkingFacts(of: .app(command), carryOut(command, into: &effects))
+        let reply = checkingFacts(of: command, carryOut(keyed: command, into: &effects))
         if case .partition(.referred(let referral)) = reply {
             return forward(command, by: referral)
         }
@@ -113,11 +122,35 @@ extension MembershipMachine {
         return reply
     }
 
-    private mutating func forward(_ command: AppCommand, by referral: Referral) -> MembershipReply {
+    private mutating func forward(_ command: MembershipCommand, by referral: Referral)
+        -> MembershipReply
+    {
         var next = context
         next.referral = referral
         enqueue(.claimed(command, next))
         return .partition(.claimed)
+    }
+}
+
+extension MembershipCommand {
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .app(let command): command.uniqueKey
+        case .access(.assert(let asserted, _, _)): UniqueKey(.externalUser, asserted.user.external)
+        case .access(.change(_, let change, _)): change.uniqueKey
+        default: nil
+        }
+    }
+}
+
+extension AccessChange {
+    /// The key that the account gains.
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .link(let external, _, _): UniqueKey(.externalUser, external)
+        case .confirmEmail(let text, _): EmailAddress(text).map(UniqueKey.init)
+        default: nil
+        }
     }
 }
 

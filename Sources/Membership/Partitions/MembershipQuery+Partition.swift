@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 public import MembershipWire
 
 // Which groups answer a query, and how their answers become one.
@@ -12,11 +13,14 @@ extension MembershipQuery {
 
     public var reach: Reach {
         switch self {
-        case .account(let name): .one(MembershipCommand.partition(ofName: name))
+        case .account(let name):
+            .one(
+                EmailAddress(name).map { UniqueKey($0).partition }
+                    ?? MembershipCommand.partition(ofName: name))
         case .user(let user), .chats(let user), .chatList(let user, _), .devices(let user),
             .friends(let user), .blocked(let user), .data(let user, _), .updates(let user, _),
             .settings(let user, _), .privacy(.choices(let user)), .partition(.chats(let user)),
-            .partition(.subject(let user, _)):
+            .partition(.subject(let user, _)), .logIns(let user):
             .one(.inAccounts(user))
         case .chat(let chat), .privacy(.blockers(_, let chat)), .privacy(.bans(let chat, _)):
             .one(.inAccounts(chat))

@@ -52,11 +52,13 @@ enum Note: Hashable, Sendable {
     case release(UniqueKey, by: UInt64)
     /// The claim has created nothing.
     case dropClaim(UniqueKey)
+    /// The account was deleted, see `EndedIdentities`. Since format 4.
+    case identityEnded(UniqueKey, of: UserID)
 
     // From the partition of a key.
 
     /// The key is claimed for this command, which goes on where `context.referral` says.
-    indirect case claimed(AppCommand, CallContext)
+    indirect case claimed(MembershipCommand, CallContext)
     /// Another user has registered the push token.
     case dropPush(UniqueKey, Pointer)
     /// Asks whether this user or chat still has the key. If not, the pointer is released, and
@@ -88,6 +90,7 @@ enum Note: Hashable, Sendable {
         case .point(let key, let pointer), .take(let key, let pointer):
             (.inAccounts(id: pointer.id), key.partition)
         case .release(let key, let id): (.inAccounts(id: id), key.partition)
+        case .identityEnded(let key, let user): (.inAccounts(user), key.partition)
         case .dropClaim(let key): (nil, key.partition)
         case .claimed(_, let context): (nil, context.referral?.partition ?? .moderation)
         case .dropPush(let key, let pointer): (key.partition, .inAccounts(id: pointer.id))
@@ -160,7 +163,9 @@ extension Note: ByteCodable {
         case .take(let key, let pointer): writer.write(tag: 14, key, pointer)
         case .release(let key, let id): writer.write(tag: 15, key, id)
         case .dropClaim(let key): writer.write(tag: 16, key)
-        case .claimed(let command, let context): writer.write(tag: 17, command, context)
+        case .claimed(.app(let command), let context): writer.write(tag: 17, command, context)
+        case .claimed(let command, let context): writer.write(tag: 22, command, context)
+        case .identityEnded(let key, let user): writer.write(tag: 23, key, user)
         case .dropPush(let key, let pointer): writer.write(tag: 18, key, pointer)
         case .checkKey(let key, let id, let rival): writer.write(tag: 19, key, id, rival)
         case .created(let user, let key, let chat): writer.write(tag: 20, user, key, chat)
@@ -187,11 +192,13 @@ extension Note: ByteCodable {
         case 14: self = try reader.readCase(Self.take)
         case 15: self = try reader.readCase(Self.release)
         case 16: self = .dropClaim(try reader.read())
-        case 17: self = try reader.readCase(Self.claimed)
+        case 17: self = .claimed(.app(try reader.read()), try reader.read())
         case 18: self = try reader.readCase(Self.dropPush)
         case 19: self = try reader.readCase(Self.checkKey)
         case 20: self = try reader.readCase(Self.created)
         case 21: self = .erased(try reader.read())
+        case 22: self = try reader.readCase(Self.claimed)
+        case 23: self = try reader.readCase(Self.identityEnded)
         case let tag: throw reader.unknown("note", tag: tag)
         }
     }

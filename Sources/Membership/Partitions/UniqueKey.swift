@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
 /// Bytes that belong to one user or chat at most. The key's partition decides to which.
@@ -10,6 +11,8 @@ struct UniqueKey: Hashable, Sendable {
         case pushToken = 3
         /// The hash of a server key. It belongs to the key's bot.
         case serverKey = 4
+        /// A confirmed e-mail address. Since format 4.
+        case address = 5
     }
 
     let kind: Kind
@@ -21,6 +24,8 @@ struct UniqueKey: Hashable, Sendable {
     }
 
     init(_ name: AccountName) { self.init(.name, Bytes(name.bytes)) }
+
+    init(_ address: EmailAddress) { self.init(.address, Bytes(address.comparedBytes)) }
 
     init(_ identity: PushIdentity) {
         // Different providers and addresses give different bytes, because the length comes first.

@@ -15,7 +15,7 @@ public struct AccountCommand: Hashable, Sendable {
         /// Nil turns push notifications off.
         case setPush(DeviceID, PushTarget?)
         /// Like `setPush`, but the token ends with the log-in that asks. Since format 3.
-        case registerPush(DeviceID, PushTarget, by: Revocation.Valid)
+        case registerPush(DeviceID, PushTarget, by: LogInID)
         /// Removes a token that its receiver calls dead, unless the device has another one by now.
         /// Since format 3.
         case dropPush(DeviceID, PushTarget)
@@ -148,7 +148,7 @@ extension AccountCommand.Change: ByteCodable {
         case 97:
             self = .registerPush(
                 try reader.read(), try reader.read(),
-                by: Revocation.Valid(device: try reader.read(), generation: try reader.read()))
+                by: LogInID(device: try reader.read(), generation: try reader.read()))
         case let tag: throw reader.unknown("change of an account", tag: tag)
         }
     }

@@ -3,31 +3,22 @@ public import Base
 /// The devices whose tokens are valid, as a list for one user. It names no others, so it has a
 /// bound, and a later one of the same user replaces it.
 public struct Revocation: Hashable, Sendable {
-    public struct Valid: Hashable, Sendable {
-        public var device: DeviceID
-        /// Tokens of earlier generations are revoked.
-        public var generation: UInt32
-
-        public init(device: DeviceID, generation: UInt32) {
-            self.device = device
-            self.generation = generation
-        }
-    }
-
     public var user: UserID
     /// The log index of the membership group at which the tokens were revoked.
     public var index: LogIndex
     /// Later devices are valid, too.
     public var newestDevice: DeviceID
-    /// Ascending by device.
-    public var valid: [Valid]
+    /// For each device, the generation from which on all are valid. Ascending by device.
+    public var valid: [LogInID]
+    /// The earlier log-ins that have not ended. Since format 4.
+    public var living: [LogInID] = []
     public var isDisabled: Bool
     /// None of the revoked tokens was issued later. That may be far ahead of the present time, if
     /// the clocks were.
     public var lastIssued: WallTime
 
     public init(
-        user: UserID, index: LogIndex, newestDevice: DeviceID, valid: [Valid], isDisabled: Bool,
+        user: UserID, index: LogIndex, newestDevice: DeviceID, valid: [LogInID], isDisabled: Bool,
         lastIssued: WallTime
     ) {
         self.user = user
@@ -52,28 +43,22 @@ public struct Revocation: Hashable, Sendable {
         guard !isDisabled else { return false }
         if device > newestDevice { return true }
         let place = valid.indices.lowerBound { valid[$0].device < device }
-        return place < valid.count && valid[place].device == device
-            && generation >= valid[place].generation
+        guard place < valid.count, valid[place].device == device else { return false }
+        return generation >= valid[place].generation
+            || living.contains(LogInID(device: device, generation: generation))
     }
 }
 
 extension Revocation: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user, index, newestDevice, valid, isDisabled, lastIssued)
+        writer.write(user, index, newestDevice, valid)
+        writer.write(addition: living.isEmpty ? nil : living)
+        writer.write(isDisabled, lastIssued)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            user: try reader.read(), index: try reader.read(), newestDevice: try reader.read(),
-            valid: try reader.readList(), isDisabled: try reader.readBool(),
-            lastIssued: try reader.read())
-    }
-}
-
-extension Revocation.Valid: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(device, generation) }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (device, generation) = try reader.readFields()
+        (user, index, newestDevice, valid) = try reader.readFields()
+        living = try reader.readAddition() ?? []
+        (isDisabled, lastIssued) = try reader.readFields()
     }
 }

@@ -3,7 +3,7 @@ public import Base
 /// Stores or gives out the key packages of MLS, which the cluster does not read. Since format 3.
 public enum KeyPackageCommand: Hashable, Sendable {
     /// Adds to the stock of the log-in's device. Without `lastResort`, the stored one stays.
-    case store(of: UserID, by: Revocation.Valid, oneTime: [Bytes], lastResort: Bytes?)
+    case store(of: UserID, by: LogInID, oneTime: [Bytes], lastResort: Bytes?)
     case claim(KeyPackageClaim)
 }
 

@@ -44,7 +44,7 @@ extension NoteBatch: ByteCodable {
 }
 
 extension ByteReader {
-    mutating func readPartition() throws(DecodeFailure) -> PartitionID {
+    public mutating func readPartition() throws(DecodeFailure) -> PartitionID {
         let partition: PartitionID = try read()
         try expect(PartitionRange.allPartitions.contains(partition), "partition \(partition)")
         return partition

@@ -112,7 +112,7 @@ extension PartitionReply: ByteCodable {
 
 extension ByteReader {
     /// Bounds the depth of a value that contains another of its type.
-    fileprivate func refuseNesting(of tag: UInt8) throws(DecodeFailure) {
+    func refuseNesting(of tag: UInt8) throws(DecodeFailure) {
         var ahead = self
         try expect(try ahead.read(UInt8.self) != tag, "a nested value")
     }

@@ -10,7 +10,7 @@ extension FormatValues {
     static let keyPackageCommands: [MembershipCommand] = [
         .keyPackages(
             .store(
-                of: ben, by: Revocation.Valid(device: DeviceID(1), generation: 69),
+                of: ben, by: LogInID(device: DeviceID(1), generation: 69),
                 oneTime: ["one", "two"], lastResort: "last")),
         .keyPackages(
             .claim(

@@ -52,7 +52,7 @@ extension FormatValues {
         id: device, bot: cleo, name: "bot", rights: [.read, .users], created: time)
     private static let revocation = Revocation(
         user: anna, index: index, newestDevice: device,
-        valid: [Revocation.Valid(device: DeviceID(19), generation: 20)], isDisabled: true,
+        valid: [LogInID(device: DeviceID(19), generation: 20)], isDisabled: true,
         lastIssued: time)
     private static let appProfile = with(AppProfile()) {
         ($0.external, $0.avatar, $0.isBot) = ("4711", "avatar", true)

@@ -24,7 +24,7 @@ extension FormatValues {
 
     static let pushChanges: [AccountCommand.Change] = [
         .dropPush(device, push),
-        .registerPush(device, push, by: Revocation.Valid(device: DeviceID(64), generation: 65)),
+        .registerPush(device, push, by: LogInID(device: DeviceID(64), generation: 65)),
     ]
 
     static let consentQueries: [MembershipQuery] =

@@ -70,7 +70,7 @@ enum LargestSamples {
         user: user, device: DeviceID(.max), bytes: bytes(KeyPackageBounds.bytesMaximum),
         isLastResort: true)
     private static let storedKeyPackages = KeyPackageCommand.store(
-        of: user, by: Revocation.Valid(device: DeviceID(.max), generation: .max),
+        of: user, by: LogInID(device: DeviceID(.max), generation: .max),
         oneTime: [Bytes](repeating: keyPackage.bytes, count: KeyPackageBounds.oneTimeMaximum),
         lastResort: keyPackage.bytes)
 
@@ -220,7 +220,7 @@ enum LargestSamples {
                 repeating: Revocation(
                     user: user, index: LogIndex(.max), newestDevice: DeviceID(.max),
                     valid: (1...32).map {
-                        Revocation.Valid(device: DeviceID($0), generation: .max)
+                        LogInID(device: DeviceID($0), generation: .max)
                     }, isDisabled: true, lastIssued: WallTime(milliseconds: .max)), count: 512)),
         .devices(
             [DeviceDescription](

@@ -1,22 +1,29 @@
 public import Base
 
-/// Lets its holder set the password of one account.
+/// A code that reaches a user by mail: it resets the password, or confirms an address.
 ///
-/// Its text is the base64url of `expires 8 | HMAC-SHA256 16`. The HMAC also covers the state of the
-/// account, with the hash of its password. So a code works once, and nothing is stored.
-public struct ResetCode: Sendable {
+/// Its text is the base64url of `expires 8 | HMAC-SHA256 16`. The HMAC also covers the purpose and
+/// the state of the account that using the code changes. So a code works once, and nothing is
+/// stored.
+public struct AccountCode: Sendable {
+    /// The first byte of these texts is no kind of token, so a proof signs none.
+    public enum Purpose: String, Sendable {
+        case passwordReset = "rookery password reset"
+        case emailConfirmation = "rookery email confirmation"
+    }
+
     private static let timeBytes = 8
     private static let proofBytes = 16
     private static let textBytes = 32
-    /// Its first byte is no kind of token, so a proof signs none.
-    private static let purpose: Bytes = "rookery password reset"
 
     public let expires: WallTime
     private let proof: Bytes
 
-    public init(for state: Bytes, until expires: WallTime, by signer: TokenSigner) {
+    public init(
+        _ purpose: Purpose, for state: Bytes, until expires: WallTime, by signer: TokenSigner
+    ) {
         self.expires = expires
-        proof = Self.proofs(of: state, until: expires, by: signer)[0]
+        proof = Self.proofs(purpose, of: state, until: expires, by: signer)[0]
     }
 
     public init?(text: String) {
@@ -35,16 +42,18 @@ public struct ResetCode: Sendable {
         return Base64URL.encode(writer.take())
     }
 
-    public func isValid(for state: Bytes, by signer: TokenSigner, at now: WallTime) -> Bool {
-        let proofs = Self.proofs(of: state, until: expires, by: signer)
+    public func isValid(
+        as purpose: Purpose, for state: Bytes, by signer: TokenSigner, at now: WallTime
+    ) -> Bool {
+        let proofs = Self.proofs(purpose, of: state, until: expires, by: signer)
         return proofs.contains { ConstantTime.equal($0, proof) } && now < expires
     }
 
     private static func proofs(
-        of state: Bytes, until expires: WallTime, by signer: TokenSigner
+        _ purpose: Purpose, of state: Bytes, until expires: WallTime, by signer: TokenSigner
     ) -> [Bytes] {
         var writer = ByteWriter()
-        writer.writeRaw(purpose)
+        writer.writeRaw(Bytes(purpose.rawValue))
         writer.writeBigEndian(expires.milliseconds)
         writer.writeRaw(state)
         return signer.codes(for: writer.take()).map { $0.slice(0..<proofBytes) }

@@ -1,0 +1,59 @@
+public import Base
+
+/// Time-based one-time passwords with the parameters that all authenticator apps know: SHA-1, six
+/// digits and steps of 30 seconds.
+///
+/// Source: RFC 6238, RFC 4226 §5.3.
+public enum TOTP {
+    public static let digitsCount = 6
+    /// RFC 4226 §4 recommends 160 bits.
+    public static let secretBytes = 20
+    private static let stepMilliseconds: Int64 = 30_000
+    private static let blockBytes = 64
+
+    public static func step(at time: WallTime) -> UInt64 {
+        UInt64(clamping: time.milliseconds / stepMilliseconds)
+    }
+
+    /// - Parameter secret: 64 bytes at most.
+    public static func code(of secret: Bytes, in step: UInt64) -> UInt32 {
+        var counter = ByteWriter()
+        counter.writeBigEndian(step)
+        let digest = hmac(of: counter.take(), key: secret).array
+        let offset = Int(digest[SHA1.digestBytes - 1] & 0x0F)
+        let number = digest[offset..<offset + 4].reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+        return (number & 0x7FFF_FFFF) % 1_000_000
+    }
+
+    /// The latest step that has this code. The user's clock may be one step ahead or behind.
+    public static func step(of code: UInt32, for secret: Bytes, at time: WallTime) -> UInt64? {
+        let present = step(at: time)
+        return (max(present, 1) - 1...present + 1).last { self.code(of: secret, in: $0) == code }
+    }
+
+    /// What a QR code tells an authenticator app.
+    public static func uri(for secret: Bytes, account: String, service: String) -> String {
+        let (account, service) = (escaped(account), escaped(service))
+        return "otpauth://totp/\(service):\(account)?secret=\(Base32.encode(secret))"
+            + "&issuer=\(service)"
+    }
+
+    /// Leaves only the unreserved characters of RFC 3986 §2.3 as they are.
+    private static func escaped(_ text: String) -> String {
+        text.utf8.map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain =
+                character.isASCII && (character.isLetter || character.isNumber)
+                || "-._~".contains(character)
+            return isPlain ? String(character) : "%" + HexDigits.encode(Bytes([byte])).uppercased()
+        }.joined()
+    }
+
+    /// RFC 2104 §2. `HMAC` has only SHA-256.
+    private static func hmac(of message: Bytes, key: Bytes) -> Bytes {
+        precondition(key.count <= blockBytes, "a secret of \(key.count) bytes")
+        let padded = key.array + repeatElement(0, count: blockBytes - key.count)
+        let inner = SHA1.digest(of: Bytes(padded.map { $0 ^ 0x36 } + message.array))
+        return SHA1.digest(of: Bytes(padded.map { $0 ^ 0x5C } + inner.array))
+    }
+}

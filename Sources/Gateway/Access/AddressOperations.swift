@@ -1,0 +1,79 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import Credentials
+import MembershipWire
+
+extension OperationTable {
+    static let addressOperations: [any Operation.Type] = [
+        RequestConfirmation.self, ConfirmEmail.self,
+    ]
+}
+
+/// Sends another code. It needs no proof, because the address was entered with one.
+struct RequestConfirmation: Operation {
+    static let endpoint = Endpoint("POST /v1/users/me/email", .user, onBehalf: .needs(.users))
+    static let contract = Contract("requestConfirmation", answers: [204: .nothing])
+
+    private let user: UserID
+    /// An app's server asks for all its users from one address.
+    private let isFromApp: Bool
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        (user, isFromApp) = (request.user, request.isKey(with: .users))
+    }
+
+    func start() -> Step {
+        let lookUp = Step.ask(.lookUp(.user(user)))
+        return isFromApp ? lookUp : .code(.countRequest, then: lookUp)
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.account(let account)) = answer else { return nil }
+        guard account.access.recovery.unconfirmed != nil else {
+            return .end(.refused(ErrorReport(.notAllowed, "no address waits for its confirmation")))
+        }
+        return .code(.sendConfirmation(account), then: .end(.noContent))
+    }
+}
+
+/// It needs the user's token besides the code. So neither a program that opens the links in mails
+/// nor the owner of a mistyped address can confirm it.
+struct ConfirmEmail: Operation {
+    static let endpoint = Endpoint("PUT /v1/users/me/email", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "confirmEmail", body: .object("ConfirmationRequest", ["code": .text]),
+        answers: [204: .nothing], errors: [.wrongCredentials, .nameTaken])
+
+    private let user: UserID
+    private let caller: Caller
+    private let code: AccountCode
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        let text = try request.body(ConfirmationRequest.self).code.filter { !$0.isWhitespace }
+        guard let code = AccountCode(text: text) else { throw .wrongMailedCode }
+        (user, caller, self.code) = (request.user, request.caller, code)
+    }
+
+    func start() -> Step { .ask(.lookUp(.user(user))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.account(let account)):
+            let access = account.access
+            let change = AccessChange.confirmEmail(
+                access.recovery.unconfirmed?.text ?? "", codesEnded: access.codesEnded)
+            return .code(
+                .check(code, as: .emailConfirmation, account),
+                then: .ask(.decide(.access(.change(user, change, by: caller)))))
+        case .membership(.refused(.nameTaken)):
+            let reason = "another account has confirmed this address"
+            return .end(.refused(ErrorReport(.nameTaken, in: "email", reason)))
+        default: return answer.recorded
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import Base
+import ChatWire
+import ClusterRequests
+import Credentials
+import MembershipWire
+
+/// Logs in the user whom a verified assertion names, and creates the account if it is new.
+///
+/// An issuer that has got a `subjectClaim` may know its user under the earlier id still. Then that
+/// account first gains the new identity.
+struct AssertedLogIn: RunningOperation {
+    struct Use: AssertionUse {
+        fileprivate let body: AssertionRequest
+        fileprivate let terms: LogInTerms
+        fileprivate let isStrict: Bool
+        fileprivate let format: ClusterFormat
+
+        init(_ request: OperationRequest) throws(ErrorReport) {
+            body = try request.body(AssertionRequest.self)
+            (terms, isStrict, format) = (request.logInTerms, request.isStrict, request.format)
+        }
+
+        func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
+            AssertedLogIn(assertion, self)
+        }
+    }
+
+    private enum Stage: Sendable {
+        case findingPresent(earlier: Bytes)
+        case findingEarlier(Bytes)
+        case linking(earlier: Bytes)
+        case loggingIn
+    }
+
+    private let use: Use
+    private var asserted: AssertedUser
+    private var stage: Stage
+
+    private init(_ assertion: VerifiedAssertion, _ use: Use) {
+        let claims = assertion.claims
+        var user = AppUser(external: claims.subject)
+        user.profile.displayName = claims.name
+        user.avatar = claims.avatar.map { Bytes($0) }
+        asserted = AssertedUser(user, until: claims.expires)
+        (asserted.issuer, asserted.issued) = (assertion.issuer, claims.issued)
+        if use.isStrict { asserted.fingerprint = assertion.fingerprint ?? Bytes() }
+        self.use = use
+        stage = assertion.earlierSubject.map(Stage.findingPresent) ?? .loggingIn
+    }
+
+    mutating func start() -> Step {
+        guard case .findingPresent = stage else { return logIn() }
+        return .ask(.lookUp(.app(.user(external: asserted.user.external))))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch (stage, answer) {
+        case (.findingPresent(let earlier), .found(.refused)):
+            stage = .findingEarlier(earlier)
+            return .ask(.lookUp(.app(.user(external: earlier))))
+        case (.findingEarlier(let earlier), .found(.account(let account))):
+            guard use.format >= .fourth else { return logIn(as: earlier) }
+            stage = .linking(earlier: earlier)
+            let link = AccessChange.link(
+                external: asserted.user.external, issuer: asserted.issuer, sameAs: earlier)
+            return .ask(.decide(.access(.change(account.user, link, by: .trusted))))
+        case (.linking(let earlier), .membership(.refused(.limitReached))):
+            return logIn(as: earlier)
+        case (.findingPresent, .found), (.findingEarlier, .found), (.linking, .membership):
+            return logIn()
+        case (.loggingIn, .membership(.opened(let opened))): return end(opened)
+        case (.loggingIn, .membership(.app(.loggedIn(let user, let device, let generation, _)))):
+            return end(OpenedLogIn(of: user, LogInID(device: device, generation: generation)))
+        default: return nil
+        }
+    }
+
+    private mutating func logIn(as external: Bytes? = nil) -> Step {
+        if let external { asserted.user.external = external }
+        stage = .loggingIn
+        return .ask(.decide(.access(.assert(asserted, use.body.device, use.terms))))
+    }
+
+    private func end(_ opened: OpenedLogIn) -> Step {
+        .openSession(name: "", opened, asCookie: use.body.wantsCookie)
+    }
+}

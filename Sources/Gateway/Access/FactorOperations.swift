@@ -1,0 +1,104 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import Credentials
+import MembershipWire
+
+extension OperationTable {
+    static let factorOperations: [any Operation.Type] = [
+        BeginFactor.self, EnableFactor.self, RemoveFactor.self,
+    ]
+}
+
+/// Makes a secret for the user's authenticator app. It counts once `EnableFactor` has a code of it.
+struct BeginFactor: Operation, ProvenOperation {
+    static let endpoint = Endpoint("POST /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "beginSecondFactor", body: .proof, isBodyOptional: true,
+        answers: [201: .object("FactorSecret", ["secret": .text, "uri": .text])],
+        errors: [.wrongCredentials])
+
+    var check: ProofCheck
+    private let user: UserID
+    private let service: String
+    private var name = ""
+    private var secret = Bytes()
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        (user, service, check) = (request.user, request.serviceName, try ProofCheck(request))
+    }
+
+    func begin() -> Step { .ask(.lookUp(.user(user))) }
+
+    mutating func resume(_ answer: ClusterResponse) -> Step? {
+        if case .found(.account(let account)) = answer {
+            name = account.name
+            return .makeSecret
+        }
+        guard answer == .membership(.recorded) else { return nil }
+        let shown = FactorSecret(
+            secret: Base32.encode(secret),
+            uri: TOTP.uri(for: secret, account: name, service: service))
+        return .end(.body(status: 201, shown.encoded()))
+    }
+
+    mutating func next(_ random: InviteSecret) -> Step? {
+        secret = SHA256.hash(random.encoded()).slice(0..<TOTP.secretBytes)
+        return check.decide(.beginFactor(secret: secret))
+    }
+}
+
+/// Turns the second factor on, ends the other log-ins, and shows the recovery codes once.
+struct EnableFactor: Operation, ProvenOperation {
+    static let endpoint = Endpoint("PUT /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "enableSecondFactor",
+        body: .object("FactorRequest", ["otp": .oneTimeCode, "password?": .text]),
+        answers: [200: .object("RecoveryCodes", ["recovery_codes": .list(.text)])],
+        errors: [.wrongCredentials])
+
+    var check: ProofCheck
+    private let code: OneTimeCode
+    private var recoveryCodes: [String] = []
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        let body = try request.body(Proof.self)
+        guard let code = body.otp.flatMap(OneTimeCode.init(typed:)) else {
+            throw .invalidField("otp", "is missing")
+        }
+        (self.code, check) = (code, ProofCheck(Proof(password: body.password), of: request))
+    }
+
+    func begin() -> Step { .makeSecret }
+
+    mutating func next(_ random: InviteSecret) -> Step? {
+        recoveryCodes = RecoveryCodes.make(from: random.encoded())
+        return check.decide(
+            .enableFactor(code, recoveryHashes: recoveryCodes.map(RecoveryCodes.hash)))
+    }
+
+    func resume(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.revoked) = answer else { return nil }
+        return .end(.body(status: 200, RecoveryCodesAnswer(codes: recoveryCodes).encoded()))
+    }
+}
+
+struct RemoveFactor: Operation, ProvenOperation {
+    static let endpoint = Endpoint("DELETE /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "removeSecondFactor", body: .proof, isBodyOptional: true, answers: [204: .nothing],
+        errors: [.wrongCredentials])
+
+    var check: ProofCheck
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        check = try ProofCheck(request)
+    }
+
+    func begin() -> Step { check.decide(.removeFactor) }
+}

@@ -1,0 +1,164 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import Credentials
+import MembershipWire
+
+extension OperationTable {
+    static let passwordOperations: [any Operation.Type] = [
+        ShowLogIns.self, RequestResetCode.self, ResetPassword.self, ChangePassword.self,
+        RemovePassword.self,
+    ]
+}
+
+/// What a log-in screen can offer.
+struct ShowLogIns: Operation {
+    static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "showLogIns",
+        answers: [
+            200: .object(
+                "LogInsAnswer",
+                [
+                    "registration": .flag, "password_reset": .flag, "email_confirmation?": .flag,
+                    "strict?": .flag, "providers": .list(.provider),
+                ])
+        ])
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireThirdFormat(for: Self.endpoint)
+    }
+
+    func start() -> Step { .showLogIns }
+}
+
+/// Sends a code for a forgotten password. The answer does not wait for hooks or mail, and is the
+/// same for every name.
+struct RequestResetCode: Operation {
+    static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "requestResetCode", body: .object("ResetCodeRequest", ["name": .accountName]),
+        answers: [200: .emptyAnswer])
+    private let name: String
+    /// An app's server asks for all its users from one address.
+    private let isFromApp: Bool
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireThirdFormat(for: Self.endpoint)
+        name = try request.body(ResetCodeRequest.self).name
+        isFromApp = request.isKey(with: .users)
+    }
+
+    func start() -> Step {
+        // Names are public, addresses are not. So even the answer's time must not depend on one.
+        let lookUp: Step =
+            EmailAddress(name) == nil
+            ? .ask(.lookUp(.account(name: name)))
+            : .code(.offerReset(to: name), then: .emptyAnswer)
+        return isFromApp ? lookUp : .code(.countRequest, then: lookUp)
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.account(let account)): .code(.sendReset(account), then: .emptyAnswer)
+        case .found(.refused): .emptyAnswer
+        default: nil
+        }
+    }
+}
+
+/// Checks the code, hashes the new password, and removes all devices.
+struct ResetPassword: Operation {
+    static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never)
+    static let contract = Contract(
+        "resetPassword",
+        body: .object(
+            "PasswordResetRequest",
+            ["name": .accountName, "code": .text, "password": .newPassword]),
+        answers: [200: .emptyAnswer], errors: [.wrongCredentials])
+    private let name: String
+    private let code: AccountCode
+    private let password: NewPassword
+    private var account: Account?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireThirdFormat(for: Self.endpoint)
+        let body = try request.body(PasswordResetRequest.self)
+        guard let code = AccountCode(text: body.code) else { throw .wrongMailedCode }
+        (name, self.code) = (body.name, code)
+        password = try NewPassword(body.password, in: "password", of: request)
+    }
+
+    func start() -> Step { .ask(.lookUp(.account(name: name))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.account(let found)):
+            account = found
+            // The user has probably guessed wrong before, and logs in next.
+            let next = Step.code(.forgiveGuesses(at: name), then: password.hash(for: found))
+            return .code(.check(code, as: .passwordReset, found), then: next)
+        case .found(.refused), .membership(.refused(.wrongPassword)):
+            return .end(.refused(.wrongMailedCode))
+        case .membership(.revoked): return .emptyAnswer
+        default: return nil
+        }
+    }
+
+    func next(_ result: GatewayWorkResult) -> Step? {
+        guard let account, case .hashed(let hash) = result else { return nil }
+        let change = AccessChange.resetPassword(
+            hash: hash, replacing: PasswordMark(account.hash), codesEnded: account.access.codesEnded
+        )
+        return .ask(.decide(.access(.change(account.user, change, by: .trusted))))
+    }
+}
+
+/// Checks the old password, then hashes the new one.
+struct ChangePassword: Operation, ProvenOperation {
+    static let endpoint = Endpoint("PUT /v1/users/me/password", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "changePassword",
+        body: .object(
+            "PasswordRequest", ["old": .text, "new": .newPassword, "otp?": .oneTimeCode]),
+        answers: [204: .nothing], errors: [.wrongCredentials])
+
+    var check: ProofCheck
+    private let new: NewPassword
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let body = try request.body(PasswordRequest.self)
+        check = ProofCheck(Proof(password: body.old, otp: body.otp), of: request)
+        new = try NewPassword(body.new, in: "new", of: request)
+    }
+
+    func begin() -> Step { check.account.map(new.hash(for:)) ?? .end(.refused(.unexpectedAnswer)) }
+
+    func resume(_ result: GatewayWorkResult) -> Step? {
+        guard case .hashed(let hash) = result, let account = check.account else { return nil }
+        return check.decide(.setPassword(hash: hash, replacing: PasswordMark(account.hash)))
+    }
+}
+
+/// For a user who logs in at a provider from now on.
+struct RemovePassword: Operation, ProvenOperation {
+    static let endpoint = Endpoint("DELETE /v1/users/me/password", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "removePassword", body: .proof, isBodyOptional: true, answers: [204: .nothing],
+        errors: [.wrongCredentials])
+
+    var check: ProofCheck
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.requireFourthFormat(for: Self.endpoint)
+        check = try ProofCheck(request)
+    }
+
+    func begin() -> Step { check.decide(.removePassword) }
+}
+
+extension Step {
+    fileprivate static let emptyAnswer = Step.end(.body(status: 200, "{}"))
+}

@@ -1,0 +1,109 @@
+import Base
+import ChatWire
+import ClusterRequests
+import Credentials
+import MembershipWire
+
+/// Checks the password that a user gives with a call. The membership group decides whether the call
+/// needs it, and checks the one-time code: see `AccountAccess`.
+struct ProofCheck: Sendable {
+    private let user: UserID
+    private let code: OneTimeCode?
+    /// What the account may have as its password, in the order in which it is tried.
+    private var candidates: [Bytes]
+    /// True at once if no password was given.
+    private(set) var isDone: Bool
+    /// Known once a password was checked.
+    private(set) var account: Account?
+    /// It has the proof when the check is done.
+    private(set) var caller: Caller
+
+    init(_ proof: Proof, of request: OperationRequest) {
+        (user, caller) = (request.user, request.caller)
+        code = proof.otp.flatMap(OneTimeCode.init(typed:))
+        candidates = proof.password.map(PasswordRules.candidates) ?? []
+        isDone = proof.password == nil
+    }
+
+    /// For a call whose body is optional.
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.init(request.body.isEmpty ? Proof() : try request.body(Proof.self), of: request)
+    }
+
+    func start() -> Step? { isDone ? nil : .ask(.lookUp(.user(user))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.account(let found)) = answer else { return nil }
+        let isFirst = account == nil
+        account = found
+        // Somebody with a stolen token may guess, so this is delayed like a log-in.
+        return isFirst ? .findAccount(name: found.name) : verifyNext()
+    }
+
+    /// Nil if the password is right, or the worker has failed.
+    mutating func next(_ result: GatewayWorkResult) -> Step? {
+        guard case .verified(let isRight) = result, let account else { return nil }
+        guard isRight else { return verifyNext() }
+        isDone = true
+        if case .logIn(let id, _, let isStrict) = caller {
+            let proof = PasswordProof(PasswordMark(account.hash), code: code)
+            caller = .logIn(id, proof, isStrict: isStrict)
+        }
+        return nil
+    }
+
+    private mutating func verifyNext() -> Step {
+        guard !candidates.isEmpty else { return .rejectLogIn(name: account?.name ?? "") }
+        return .work(.verify(password: candidates.removeFirst(), hash: account?.passwordHash))
+    }
+
+    func decide(_ change: AccessChange) -> Step {
+        .ask(.decide(.access(.change(user, change, by: caller))))
+    }
+}
+
+/// An operation that begins with a `ProofCheck`.
+protocol ProvenOperation: RunningOperation {
+    var check: ProofCheck { get set }
+
+    /// The first step after the check.
+    mutating func begin() -> Step
+    mutating func resume(_ answer: ClusterResponse) -> Step?
+    mutating func resume(_ result: GatewayWorkResult) -> Step?
+}
+
+extension ProvenOperation {
+    mutating func resume(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    mutating func resume(_ result: GatewayWorkResult) -> Step? { nil }
+
+    mutating func start() -> Step { check.start() ?? begin() }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        check.isDone ? resume(answer) : check.next(answer)
+    }
+
+    mutating func next(_ result: GatewayWorkResult) -> Step? {
+        guard !check.isDone else { return resume(result) }
+        if let step = check.next(result) { return step }
+        return check.isDone ? begin() : nil
+    }
+}
+
+extension OneTimeCode {
+    /// Apps show their digits in two groups, and people copy the space. Any other text is taken for
+    /// a recovery code. Nil for an empty field.
+    init?(typed: String) {
+        let text = typed.filter { !$0.isWhitespace }
+        guard !text.isEmpty else { return nil }
+        if text.utf8.count == TOTP.digitsCount, let digits = Bytes(text).decimalNumber {
+            self = .timed(UInt32(digits))
+        } else {
+            self = .recovery(hash: RecoveryCodes.hash(of: text))
+        }
+    }
+}
+
+extension Account {
+    /// Nil for an account without a password, which no guess opens.
+    var passwordHash: Bytes? { hash.isEmpty ? nil : hash }
+}

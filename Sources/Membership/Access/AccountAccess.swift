@@ -1,0 +1,64 @@
+internal import Base
+internal import ChatTypes
+internal import MembershipWire
+
+/// What guards an account, besides its password and its log-ins. An account gets it with its first
+/// `AccessCommand`.
+///
+/// Tokens get stolen: they lie on laptops, in backups and in logs. The rule is that **a token alone
+/// never becomes the account**. It can read and write messages until its log-in is ended. But it
+/// cannot add a way into the account that would outlast the log-in: a password, a recovery address,
+/// a second factor or an outside identity. These need **proof**, which is the password with a
+/// one-time code if the second factor is on, or a log-in that began a moment ago.
+///
+/// The state machine decides this, not the node that has the request. A node's check would race
+/// with the end of the log-in, and two nodes could accept the same one-time code.
+struct AccountAccess: Hashable, Sendable {
+    /// An ID token that has opened a log-in, and has not expired.
+    struct UsedAssertion: Hashable, Sendable {
+        let fingerprint: Bytes
+        let expires: WallTime
+        let logIn: LogInID
+    }
+
+    /// See `AccessStatus` for these three.
+    var version: UInt64 = 0
+    var codesEnded: UInt64 = 0
+    var recovery: RecoveryAddress
+    var factor: SecondFactor?
+    /// Without the one that has created the account, which is in `AppState.externalUsers`.
+    var linked: [OutsideIdentity] = []
+    /// The issuer of that one.
+    var firstIssuer = ""
+    /// A hash of the display name that an issuer gave last. Any other name was chosen by the user.
+    var assertedName: UInt64?
+    /// Assertions that were issued before this second are refused.
+    var assertionsEnded: WallTime?
+    var usedAssertions: [UsedAssertion] = []
+
+    init(recovery: RecoveryAddress) { self.recovery = recovery }
+
+    /// Those that `MembershipMachine.accessOwners` finds.
+    var keys: [UniqueKey] {
+        linked.map { UniqueKey(.externalUser, $0.external) }
+            + (recovery.confirmed.map { [UniqueKey($0)] } ?? [])
+    }
+}
+
+extension AccountAccess: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(version, codesEnded, recovery, factor, linked)
+        writer.write(firstIssuer, assertedName, assertionsEnded)
+        writer.writeList(usedAssertions) { $0.write($1.fingerprint, $1.expires, $1.logIn) }
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (version, codesEnded, recovery, factor, linked) = try reader.readFields()
+        (firstIssuer, assertedName, assertionsEnded) = try reader.readFields()
+        usedAssertions = try reader.readList { (reader) throws(DecodeFailure) in
+            UsedAssertion(
+                fingerprint: try reader.readCounted().detached(), expires: try reader.read(),
+                logIn: try reader.read())
+        }
+    }
+}

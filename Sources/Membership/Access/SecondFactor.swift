@@ -1,0 +1,88 @@
+internal import Base
+internal import Credentials
+internal import MembershipWire
+
+/// A TOTP secret with its recovery codes.
+///
+/// Six digits can be guessed, so wrong codes are counted here, for the whole cluster. Only a caller
+/// with the right password gets this far. A new password does not reset the count, or the owner of
+/// the mailbox could guess without end. Recovery codes cannot be guessed and never wait, so a
+/// guesser cannot lock the user out.
+struct SecondFactor: Hashable, Sendable {
+    private let secret: Bytes
+    /// False until the user has shown a code of the secret.
+    private(set) var isOn = false
+    /// Codes of this step and of earlier ones are used up.
+    private var usedStep: UInt64 = 0
+    private(set) var recoveryHashes: [Bytes] = []
+    /// Since the last right code.
+    private(set) var wrongCount: UInt32 = 0
+    private var lastWrong = WallTime(milliseconds: 0)
+
+    /// Nil for a secret of the wrong length.
+    init?(secret: Bytes) {
+        guard secret.count == TOTP.secretBytes else { return nil }
+        self.secret = secret.detached()
+    }
+
+    /// Returns false for a wrong code. That is not counted: the caller has just got the secret.
+    mutating func turnOn(with code: OneTimeCode, recoveryHashes: [Bytes], at now: WallTime) -> Bool
+    {
+        guard case .timed(let digits) = code, useStep(of: digits, at: now) else { return false }
+        self.recoveryHashes = recoveryHashes.prefix(RecoveryCodes.count).map { $0.detached() }
+        isOn = true
+        return true
+    }
+
+    /// Uses the code up. Returns nil if it is accepted.
+    mutating func use(_ code: OneTimeCode?, at now: WallTime) -> AccessRefusal? {
+        switch code {
+        case nil: return .needsCode
+        case .recovery(let hash):
+            guard let place = recoveryHashes.firstIndex(of: hash) else { return .wrongCode }
+            recoveryHashes.remove(at: place)
+        case .timed(let digits):
+            guard wrongCount < AccessBounds.wrongCodesMaximum else { return .needsRecoveryCode }
+            if let wait = wait(at: now) { return .codesDelayed(milliseconds: wait) }
+            guard useStep(of: digits, at: now) else {
+                (wrongCount, lastWrong) = (wrongCount + 1, now)
+                return .wrongCode
+            }
+        }
+        wrongCount = 0
+        return nil
+    }
+
+    private mutating func useStep(of digits: UInt32, at now: WallTime) -> Bool {
+        guard let step = TOTP.step(of: digits, for: secret, at: now), step > usedStep else {
+            return false
+        }
+        usedStep = step
+        return true
+    }
+
+    /// The milliseconds until the next code is tried: one second at first, and then twice as long
+    /// each time. A wrong code from a clock that was far ahead delays nothing.
+    private func wait(at now: WallTime) -> UInt32? {
+        guard wrongCount >= AccessBounds.freeWrongCodesCount else { return nil }
+        let doublings = min(wrongCount - AccessBounds.freeWrongCodesCount, 20)
+        let delay = min(Int64(1_000) << doublings, AccessBounds.codeDelayMillisecondsMaximum)
+        let passed = now.milliseconds(since: lastWrong)
+        return passed.magnitude < delay ? UInt32(delay - max(passed, 0)) : nil
+    }
+}
+
+extension SecondFactor: ByteCodable {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(secret, isOn, usedStep, wrongCount, lastWrong)
+        writer.write(list: recoveryHashes)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodeFailure) {
+        secret = try reader.readCounted().detached()
+        try reader.expect(secret.count == TOTP.secretBytes, "length of a TOTP secret")
+        (isOn, usedStep, wrongCount, lastWrong) = try reader.readFields()
+        let hashes: [Bytes] = try reader.readList()
+        recoveryHashes = hashes.map { $0.detached() }
+    }
+}

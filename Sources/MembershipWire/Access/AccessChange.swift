@@ -1,0 +1,89 @@
+public import Base
+
+/// A change that could hand an account to somebody else, or lock its user out.
+public enum AccessChange: Hashable, Sendable {
+    /// Removing devices, disabling, deleting, or a password from the operator. Unlike the plain
+    /// `AccountCommand`, it can need proof, and it ends codes and assertions.
+    case account(AccountCommand.Change)
+    case endLogIn(LogInID)
+    case endOtherLogIns
+
+    /// Ends all log-ins but the caller's.
+    case setPassword(hash: Bytes, replacing: PasswordMark)
+    /// The node has checked a reset code against this password and `AccessStatus.codesEnded`.
+    case resetPassword(hash: Bytes, replacing: PasswordMark, codesEnded: UInt64)
+    case removePassword
+
+    /// An empty text removes the address.
+    case setEmail(String)
+    /// The node has checked a code for this address and `AccessStatus.codesEnded`.
+    case confirmEmail(String, codesEnded: UInt64)
+
+    /// Stores a secret that counts once `enableFactor` has shown a code of it.
+    case beginFactor(secret: Bytes)
+    case enableFactor(OneTimeCode, recoveryHashes: [Bytes])
+    case removeFactor
+
+    /// `sameAs` names an identity of the account that is the same person at the same issuer.
+    case link(external: Bytes, issuer: String, sameAs: Bytes?)
+    /// Takes `OutsideIdentity.id`.
+    case unlink(id: String)
+
+    func earlier(by caller: Caller) -> AccountCommand.Change? {
+        switch self {
+        case .account(let change): return change
+        case .setPassword(let hash, let mark):
+            // Format 3 cannot tell the log-ins of a device apart, so only ending all is safe.
+            if case .logIn(_, _, isStrict: true) = caller {
+                return .setPassword(hash: hash, replacing: mark, keeping: nil)
+            }
+            return .setPassword(hash: hash, replacing: mark, keeping: caller.logIn?.device)
+        case .resetPassword(let hash, let mark, _):
+            return .setPassword(hash: hash, replacing: mark, keeping: nil)
+        case .setEmail(let text): return .editProfile(ProfileChange(email: text))
+        case .endLogIn, .endOtherLogIns, .removePassword, .confirmEmail, .beginFactor,
+            .enableFactor, .removeFactor, .link, .unlink:
+            return nil
+        }
+    }
+}
+
+extension AccessChange: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .account(let change): writer.write(tag: 0, change)
+        case .endLogIn(let id): writer.write(tag: 1, id)
+        case .endOtherLogIns: writer.write(tag: 2)
+        case .setPassword(let hash, let mark): writer.write(tag: 3, hash, mark)
+        case .resetPassword(let hash, let mark, let count): writer.write(tag: 4, hash, mark, count)
+        case .removePassword: writer.write(tag: 5)
+        case .setEmail(let text): writer.write(tag: 6, text)
+        case .confirmEmail(let text, let count): writer.write(tag: 7, text, count)
+        case .beginFactor(let secret): writer.write(tag: 8, secret)
+        case .enableFactor(let code, let hashes): writer.write(tag: 9, code, hashes)
+        case .removeFactor: writer.write(tag: 10)
+        case .link(let external, let issuer, let same):
+            writer.write(tag: 11, external, issuer, same)
+        case .unlink(let id): writer.write(tag: 12, id)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .account(try reader.read())
+        case 1: self = .endLogIn(try reader.read())
+        case 2: self = .endOtherLogIns
+        case 3: self = try reader.readCase(Self.setPassword)
+        case 4: self = try reader.readCase(Self.resetPassword)
+        case 5: self = .removePassword
+        case 6: self = .setEmail(try reader.readCountedText())
+        case 7: self = try reader.readCase(Self.confirmEmail)
+        case 8: self = .beginFactor(secret: try reader.readCounted())
+        case 9: self = try reader.readCase(Self.enableFactor)
+        case 10: self = .removeFactor
+        case 11: self = try reader.readCase(Self.link)
+        case 12: self = .unlink(id: try reader.readCountedText())
+        case let tag: throw reader.unknown("change of access", tag: tag)
+        }
+    }
+}

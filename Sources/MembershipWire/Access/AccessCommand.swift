@@ -1,0 +1,95 @@
+public import Base
+
+/// A command about who gets into an account. Since format 4.
+public enum AccessCommand: Hashable, Sendable {
+    /// Like `MembershipCommand.register`, but nobody vouches for the address.
+    case register(name: String, displayName: String, email: String, hash: Bytes)
+    /// Without a device, or with one that the user does not have, a log-in creates a device.
+    case logIn(UserID, DeviceID?, PasswordProof, LogInTerms)
+    /// A log-in on a new device for the operator, who needs no second factor.
+    case issueToken(UserID, PasswordMark)
+    /// A log-in with a verified assertion. It creates the account if none has the identity.
+    case assert(AssertedUser, DeviceID?, LogInTerms)
+    case refresh(UserID, RefreshUse, LogInTerms)
+    case change(UserID, AccessChange, by: Caller)
+
+    /// What comes closest in format 3; nil if that format has nothing of the kind.
+    var earlier: MembershipCommand? {
+        switch self {
+        case .register(let name, let displayName, let email, let hash):
+            .register(name: name, displayName: displayName, email: email, hash: hash)
+        case .logIn(let user, let device, let proof, _):
+            .account(AccountCommand(user, .logIn(device, proof.mark)))
+        case .issueToken(let user, let mark): .account(AccountCommand(user, .logIn(nil, mark)))
+        case .assert(let asserted, let device, _): .app(.logIn(asserted.user, device))
+        case .refresh(let user, let use, _): .account(AccountCommand(user, .refresh(use)))
+        case .change(let user, let change, let caller):
+            change.earlier(by: caller).map { .account(AccountCommand(user, $0)) }
+        }
+    }
+
+    /// Whether a second execution would change nothing.
+    var isRepeatable: Bool {
+        switch self {
+        case .refresh: true
+        // A repeated code would count as a wrong one.
+        case .change(_, .account(let change), let caller):
+            (change == .delete || change == .erase) && caller.proof?.code == nil
+        case .register, .logIn, .issueToken, .assert, .change: false
+        }
+    }
+}
+
+/// What a verified assertion says.
+public struct AssertedUser: Hashable, Sendable {
+    public var user: AppUser
+    /// The issuer's name in the configuration. Empty for an app with a shared secret.
+    public var issuer = ""
+    /// The claim `iat`.
+    public var issued: WallTime?
+    /// Identifies an assertion that opens only one log-in. Empty for one that may be used again.
+    public var fingerprint = Bytes()
+    public var expires: WallTime
+
+    public init(_ user: AppUser, until expires: WallTime) {
+        self.user = user
+        self.expires = expires
+    }
+}
+
+extension AccessCommand: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .register(let name, let displayName, let email, let hash):
+            writer.write(tag: 0, name, displayName, email, hash)
+        case .logIn(let user, let device, let proof, let terms):
+            writer.write(tag: 1, user, device, proof, terms)
+        case .issueToken(let user, let mark): writer.write(tag: 2, user, mark)
+        case .assert(let user, let device, let terms): writer.write(tag: 3, user, device, terms)
+        case .refresh(let user, let use, let terms): writer.write(tag: 4, user, use, terms)
+        case .change(let user, let change, let caller): writer.write(tag: 5, user, change, caller)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = try reader.readCase(Self.register)
+        case 1: self = try reader.readCase(Self.logIn)
+        case 2: self = try reader.readCase(Self.issueToken)
+        case 3: self = try reader.readCase(Self.assert)
+        case 4: self = try reader.readCase(Self.refresh)
+        case 5: self = try reader.readCase(Self.change)
+        case let tag: throw reader.unknown("command of access", tag: tag)
+        }
+    }
+}
+
+extension AssertedUser: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user, issuer, issued, fingerprint, expires)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (user, issuer, issued, fingerprint, expires) = try reader.readFields()
+    }
+}

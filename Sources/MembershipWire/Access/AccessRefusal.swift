@@ -1,0 +1,71 @@
+public import Base
+
+/// Why an `AccessCommand` is refused, where no other refusal says it.
+public enum AccessRefusal: Hashable, Sendable {
+    /// What the state of the account does not allow.
+    public enum Obstacle: UInt8, Hashable, Sendable, ByteCodable {
+        case bot = 0
+        case lastWayToLogIn = 1
+        case noPassword = 2
+        case factorIsOn = 3
+        case factorNotBegun = 4
+
+        public var reason: String {
+            switch self {
+            case .bot: "the account is the bot of a server key"
+            case .lastWayToLogIn: "the account would be left without a way to log in"
+            case .noPassword: "the second factor guards the password, and the account has none"
+            case .factorIsOn: "the second factor is on already; turn it off first"
+            case .factorNotBegun: "ask for a new secret first"
+            }
+        }
+    }
+
+    case needsProof
+    case needsCode
+    case wrongCode
+    case codesDelayed(milliseconds: UInt32)
+    /// After too many wrong codes, only recovery codes work.
+    case needsRecoveryCode
+    /// The account has changed since the node checked a mailed code.
+    case codeEnded
+    case assertionUsed
+    /// It was issued before the account's log-ins were ended.
+    case assertionTooOld
+    /// The account remembers too many assertions. The first one expires after this time.
+    case tooManyAssertions(milliseconds: UInt32)
+    case obstacle(Obstacle)
+}
+
+extension AccessRefusal: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .needsProof: writer.write(tag: 0)
+        case .needsCode: writer.write(tag: 1)
+        case .wrongCode: writer.write(tag: 2)
+        case .codesDelayed(let wait): writer.write(tag: 3, wait)
+        case .needsRecoveryCode: writer.write(tag: 4)
+        case .codeEnded: writer.write(tag: 5)
+        case .assertionUsed: writer.write(tag: 6)
+        case .assertionTooOld: writer.write(tag: 7)
+        case .tooManyAssertions(let wait): writer.write(tag: 8, wait)
+        case .obstacle(let obstacle): writer.write(tag: 9, obstacle)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .needsProof
+        case 1: self = .needsCode
+        case 2: self = .wrongCode
+        case 3: self = .codesDelayed(milliseconds: try reader.read())
+        case 4: self = .needsRecoveryCode
+        case 5: self = .codeEnded
+        case 6: self = .assertionUsed
+        case 7: self = .assertionTooOld
+        case 8: self = .tooManyAssertions(milliseconds: try reader.read())
+        case 9: self = .obstacle(try reader.read())
+        case let tag: throw reader.unknown("refusal of access", tag: tag)
+        }
+    }
+}

@@ -1,0 +1,75 @@
+public import Base
+
+/// Who asks for an `AccessChange`.
+public enum Caller: Hashable, Sendable {
+    /// The operator, a server key with the right `users`, or the holder of a reset code.
+    case trusted
+    /// A user with a token. `isStrict` is the setting `accounts.strict` of the node that asks.
+    case logIn(LogInID, PasswordProof?, isStrict: Bool)
+
+    public var logIn: LogInID? { if case .logIn(let id, _, _) = self { id } else { nil } }
+    public var proof: PasswordProof? {
+        if case .logIn(_, let proof, _) = self { proof } else { nil }
+    }
+}
+
+/// The node has checked the password against the hash with this mark. The code is still unchecked,
+/// because only the log can make sure that it works once.
+public struct PasswordProof: Hashable, Sendable {
+    public var mark: PasswordMark
+    public var code: OneTimeCode?
+
+    public init(_ mark: PasswordMark, code: OneTimeCode? = nil) {
+        self.mark = mark
+        self.code = code
+    }
+}
+
+/// What a user with a second factor gives beside the password.
+public enum OneTimeCode: Hashable, Sendable {
+    /// The digits of an authenticator app.
+    case timed(UInt32)
+    case recovery(hash: Bytes)
+}
+
+extension Caller: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .trusted: writer.write(tag: 0)
+        case .logIn(let id, let proof, let isStrict): writer.write(tag: 1, id, proof, isStrict)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .trusted
+        case 1: self = try reader.readCase(Self.logIn)
+        case let tag: throw reader.unknown("caller", tag: tag)
+        }
+    }
+}
+
+extension PasswordProof: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(mark, code) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (mark, code) = try reader.readFields()
+    }
+}
+
+extension OneTimeCode: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .timed(let digits): writer.write(tag: 0, digits)
+        case .recovery(let hash): writer.write(tag: 1, hash)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .timed(try reader.read())
+        case 1: self = .recovery(hash: try reader.readCounted())
+        case let tag: throw reader.unknown("one-time code", tag: tag)
+        }
+    }
+}

@@ -1,0 +1,109 @@
+public import Base
+
+/// Names a log-in of a user, as its tokens do.
+///
+/// From format 4 on, each log-in has a generation of its own. The earlier ones of a device share
+/// one.
+public struct LogInID: Hashable, Sendable {
+    public var device: DeviceID
+    public var generation: UInt32
+
+    public init(device: DeviceID, generation: UInt32) {
+        self.device = device
+        self.generation = generation
+    }
+
+    /// As clients see it, such as `17-0`.
+    public var text: String { "\(device.digits)-\(generation)" }
+
+    public init?(text: String) {
+        let numbers = text.split(separator: "-", omittingEmptySubsequences: false)
+        guard numbers.count == 2, let device = DeviceID(digits: String(numbers[0])),
+            let generation = UInt32(numbers[1])
+        else { return nil }
+        self.init(device: device, generation: generation)
+    }
+}
+
+/// What the node that serves a log-in or a refresh adds to it.
+public struct LogInTerms: Hashable, Sendable {
+    /// The client's address, for the user's list of log-ins.
+    public var ip: String
+    /// The setting `accounts.logInSecondsMaximum`.
+    public var secondsMaximum: UInt32
+
+    public init(ip: String = "", secondsMaximum: UInt32 = 0) {
+        self.ip = ip
+        self.secondsMaximum = secondsMaximum
+    }
+}
+
+/// A log-in for which new tokens may be issued.
+public struct OpenedLogIn: Hashable, Sendable {
+    public var user: UserID
+    public var id: LogInID
+    /// The serial number of the refresh token.
+    public var serial: UInt32 = 0
+    /// When it reaches the age limit; nil without one.
+    public var ends: WallTime?
+    /// The revocation, if another log-in or device had to make room.
+    public var revokedAt: LogIndex?
+
+    public init(of user: UserID, _ id: LogInID) {
+        self.user = user
+        self.id = id
+    }
+}
+
+/// A row of a user's list of log-ins.
+public struct ListedLogIn: Hashable, Sendable {
+    public var id: LogInID
+    public var client: ClientDescription?
+    /// Nil for the row that stands for a device's log-ins from before format 4.
+    public var began: WallTime?
+    public var refreshed: WallTime?
+    public var ends: WallTime?
+    /// Empty if it is not known.
+    public var ip = ""
+
+    public init(_ id: LogInID, client: ClientDescription?) {
+        self.id = id
+        self.client = client
+    }
+}
+
+extension LogInID: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(device, generation) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (device, generation) = try reader.readFields()
+    }
+}
+
+extension LogInTerms: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(ip, secondsMaximum) }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (ip, secondsMaximum) = try reader.readFields()
+    }
+}
+
+extension OpenedLogIn: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(user, id, serial, ends, revokedAt)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (user, id, serial, ends, revokedAt) = try reader.readFields()
+    }
+}
+
+extension ListedLogIn: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(id, client, began, refreshed, ends, ip)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (id, client, began, refreshed, ends, ip) = try reader.readFields()
+    }
+}
