@@ -36,7 +36,7 @@ class Mails(unittest.TestCase):
 
     def await_problem(self, is_expected: bool) -> str:
         for _ in attempts("a change of mail_failing"):
-            problems = json.loads(self.cluster.ask("/admin/v1/problems")[1])
+            problems = self.cluster.control("problems")
             causes = "".join(one["what"] for one in problems if one["code"] == "mail_failing")
             if bool(causes) == is_expected:
                 break

@@ -130,7 +130,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
         case .mailFailing:
-            "The mail server is out of reach, or has refused a node's last mail within the last hour."
+            "The mail server is out of reach, or has refused a node's last mail in the last hour."
         case .purgeWaits:
             "A group's time has jumped by over a day: most clocks did, or the group stood still."
         case .nodeNotice:

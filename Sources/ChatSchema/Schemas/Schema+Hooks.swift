@@ -55,11 +55,12 @@ extension Schema {
         ])
 
     private static let accountEvent: Schema = object(
-        "AccountEvent",
+        "AccountNoticeEvent",
         [
             "event": eventID, "kind": word("account"), "user": id, "name": text, "email?": text,
             "change": text.noting(
-                "`login`, `password`, `email`, `totp`, `identities` or `wrong_otp`. More may come."),
+                "`login`, `password`, `email`, `totp`, `identities` or `wrong_otp`."
+                    + " More may come."),
             "ip?": text,
         ])
 

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterRequests
+import Gateway
 import HistoryStorage
 import Placement
 
@@ -101,6 +102,24 @@ extension NodeInstance {
 
     private mutating func note(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
         if let change { observations.append(.audit(AuditedChange(change, result))) }
+    }
+
+    // MARK: Test mails
+
+    private mutating func sendTestMail(at moment: Moment, into directives: inout [NodeDirective]) {
+        guard case .unsent(let recipient, let connection) = admin.mailTest else { return }
+        var mail: Mail?
+        gateway.call { gateway, _ in mail = gateway.testMail(to: recipient, at: moment.wall) }
+        guard let mail else { unreachable("a mail test on a node without a mail server") }
+        admin.mailTest = .running
+        startWork(.mail(mail), for: .mailTest(connection), into: &directives)
+    }
+
+    mutating func testMailEnded(
+        with failure: DeliveryFailure?, for connection: ConnectionID, at now: Instant
+    ) {
+        gateway.call { gateway, _ in gateway.testMailEnded(with: failure, at: now) }
+        admin.mailTest = .ended(failure, for: connection)
     }
 
     // MARK: Backups

@@ -16,7 +16,7 @@ package struct NoticeRates: Sendable {
     /// - Parameter seed: a secret, so that clients cannot choose where they are counted.
     package init(seed: UInt64) { self.seed = seed }
 
-    /// Counts a request for a reset code, or returns the error for a network that has made too many.
+    /// Counts a request for a reset code, or returns the error for a network with too many.
     mutating func count(from client: ClientAddress, at now: Instant) -> ErrorReport? {
         let rate = Self.networkRate
         guard let wait = wait(of: Bytes("net \(client.network)"), rate, at: now) else { return nil }

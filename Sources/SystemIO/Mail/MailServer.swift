@@ -57,6 +57,15 @@ public struct MailServer: Sendable {
             throw Failure(reason: "an address would end its command of SMTP", isFinal: true)
         }
         let secrets = (logIn?.secrets ?? []) + [Bytes(recipient), Bytes(secret)]
-        try MailTransfer(text, to: recipient, through: self).perform(hiding: secrets)
+        do throws(Failure) {
+            try MailTransfer(text, to: recipient, through: self).perform(hiding: secrets)
+        } catch {
+            var failure = error
+            // A server without SMTPUTF8 refuses such an address as a syntax error.
+            if failure.isFinal, !recipient.allSatisfy(\.isASCII) {
+                failure.concernsRecipient = true
+            }
+            throw failure
+        }
     }
 }
