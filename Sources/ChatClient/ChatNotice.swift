@@ -7,6 +7,8 @@ public enum ChatNotice: Hashable, Sendable {
     case friend(UserID, FriendEvent)
     /// A value of the user's own data has changed. Version 0 means that it was removed.
     case data(key: String, version: UInt64)
+    /// Another log-in has begun, or has changed how the user logs in.
+    case account(AccountEvent)
     /// The cluster has refused a `signal` or `setTyping` of this client.
     case refused(ErrorReport)
 
@@ -18,6 +20,7 @@ public enum ChatNotice: Hashable, Sendable {
             self = .signal(signal, from: user, device: device)
         case .change(_, .friend(let user, let event)): self = .friend(user, event)
         case .change(_, .data(let key, let version)): self = .data(key: key, version: version)
+        case .account(let event): self = .account(event)
         case .error(_, let report): self = .refused(report)
         case .change(_, .chat), .welcome, .ok, .entry, .gap, .receipt, .presence, .goaway, .pong,
             .unknown:

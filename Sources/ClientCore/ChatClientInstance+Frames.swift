@@ -35,7 +35,7 @@ extension ChatClientInstance {
         case .pong(let time):
             backoff.reset()
             correctClock(by: time, at: now)
-        case .change, .typing, .signal: notice(frame, into: &directives)
+        case .change, .typing, .signal, .account: notice(frame, into: &directives)
         case .ok, .unknown: break
         }
     }

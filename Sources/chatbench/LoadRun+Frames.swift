@@ -104,7 +104,7 @@ extension LoadRun {
         case .entry(_, let entry): delivered(entry.clientID, at: now)
         case .gap: tally.gapsCount += 1
         case .goaway: lost(connection)
-        case .ok, .change, .receipt, .presence, .typing, .signal, .pong, .unknown: break
+        case .ok, .change, .receipt, .presence, .typing, .signal, .account, .pong, .unknown: break
         }
     }
 

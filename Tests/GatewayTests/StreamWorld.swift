@@ -224,7 +224,7 @@ struct StreamWorld {
                 known = max(known, entry.seq.rawValue)
             case .gap(_, _, let head): known = max(known, head.rawValue)
             case .welcome, .ok, .error, .receipt, .change, .goaway, .pong, .unknown: continue
-            case .presence, .typing, .signal: continue
+            case .presence, .typing, .signal, .account: continue
             }
         }
         return known

@@ -125,7 +125,7 @@ public struct PushesAreWhole: Sendable {
             for row in page.chats { learn(row.head, of: row.chat, at: now, false) }
         case .receipt(let receipt): check(receipt, &violations)
         case .presence(let users): for one in users { presence[one.user] = one.state }
-        case .ok, .error, .typing, .signal, .goaway, .pong, .unknown: return
+        case .ok, .error, .typing, .signal, .account, .goaway, .pong, .unknown: return
         }
     }
 
