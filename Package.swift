@@ -137,7 +137,7 @@ let modules: [Module] = [
         uses: [
             "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire", "HTTPWire",
             "Credentials", "Placement", "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
-        ], testUses: ["Messages"]),
+        ], testUses: ["Membership", "Messages"]),
     Module(
         name: "Hooks", layer: .services, kind: .pure,
         uses: [

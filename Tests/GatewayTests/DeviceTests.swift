@@ -36,15 +36,23 @@ import Testing
         return client
     }
 
-    @Test func `a refresh token is exchanged for the next pair`() throws {
+    @Test(arguments: [ClusterFormat.third, .fourth])
+    func `a refresh token is exchanged for the next pair`(format: ClusterFormat) throws {
         var rig = Rig()
+        rig.gateway.format = format
         let client = try renew(&rig, refresh(serial: 3, generation: 2))
         let use = RefreshUse(
             device: DeviceID(5), generation: 2, logIn: 77, serial: 3,
             issued: WallTime(milliseconds: Rig.wallStart))
-        #expect(
-            rig.asked.map(\.question) == [.decide(.account(AccountCommand(ada, .refresh(use))))])
-        rig.answer(.membership(.refreshed(serial: 4)))
+        if format == .third {
+            #expect(rig.commands == [.account(AccountCommand(ada, .refresh(use)))])
+            rig.answer(.membership(.refreshed(serial: 4)))
+        } else {
+            #expect(rig.commands == [.access(.refresh(ada, use, LogInTerms(ip: "127.0.0.1")))])
+            var opened = OpenedLogIn(of: ada, LogInID(device: DeviceID(5), generation: 2))
+            opened.serial = 4
+            rig.answer(.membership(.opened(opened)))
+        }
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 200)
         let answer = try RefreshAnswer(decoding: response.body)

@@ -48,8 +48,10 @@ struct IssuerTests {
 
     /// The external id that logs in, or the error's code and message.
     private func outcome(_ rig: inout Rig, on connection: ConnectionID) throws -> String {
-        if case .decide(.app(.logIn(let user, _)))? = rig.asked.popLast()?.question {
-            return try #require(user.external.text)
+        // With `subjectClaim`, the gateway first looks for an account under either id.
+        while case .lookUp? = rig.asked.first?.question { rig.answer(.found(.refused(.notFound))) }
+        if case .decide(.access(.assert(let asserted, _, _)))? = rig.asked.popLast()?.question {
+            return try #require(asserted.user.external.text)
         }
         let error = try JSONValue.parse(try #require(try rig.response(on: connection)).body)
         return "\(error["code"]?.string ?? "") \(error["message"]?.string ?? "")"

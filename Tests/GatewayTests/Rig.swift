@@ -165,6 +165,17 @@ struct Rig {
         clock = max(clock, end)
     }
 
+    /// The open requests as the node sends them in the gateway's format; nil for all but decisions.
+    var commands: [MembershipCommand?] {
+        asked.map {
+            if case .decide(let command) = $0.question {
+                command.command(in: gateway.format)
+            } else {
+                nil
+            }
+        }
+    }
+
     /// Answers the oldest open request.
     mutating func answer(_ answer: ClusterResponse) {
         let request = asked.removeFirst().request

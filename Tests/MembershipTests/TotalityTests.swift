@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 @Suite("Any bytes")
@@ -23,6 +24,28 @@ struct TotalityTests {
                 _ = try MembershipAnswer(decoding: registry.machine.answer(bytes))
             }
         }
+        #expect(try registry.restored().machine.digest == registry.machine.digest)
+    }
+
+    @Test("of format 4 lead to a reply at any time", arguments: Workload.seeds(1...20))
+    func access(seed: UInt64) throws {
+        var values = RandomValues(seed: seed)
+        var registry = try Registry.upgraded(users: 1)
+        for number in 2...6 {
+            _ = try registry.apply(
+                .register(name: "user\(number)", displayName: "", email: "", hash: "x"))
+        }
+        for _ in 0..<600 {
+            if values.random.chance(0.05) {
+                registry.now = [0, .max, .min, Registry().now][values.random.below(4)]
+            }
+            let command = MembershipCommand.access(values.accessCall())
+            #expect(try MembershipCommand(decoding: command.encoded()) == command)
+            for bytes in [command.encoded(), values.damaged(command.encoded())] {
+                _ = try MembershipReply(decoding: registry.apply(bytes: bytes))
+            }
+        }
+        registry.machine.checkInvariants()
         #expect(try registry.restored().machine.digest == registry.machine.digest)
     }
 

@@ -1,6 +1,5 @@
 import Base
 import ChatTypes
-import ChatTypes
 import MembershipWire
 
 /// Makes clients wait who guess passwords, and nobody else.

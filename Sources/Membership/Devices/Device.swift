@@ -81,8 +81,8 @@ struct Device: Sendable {
         set { logIns = newValue }
     }
 
-    /// For the shared generation. A token works once. The one used last is accepted again, because its answer may have been
-    /// lost. Before format 3 that holds only for a while.
+    /// For the shared generation. A token works once. The one used last is accepted again, because
+    /// its answer may have been lost. Before format 3 that holds only for a while.
     mutating func refresh(_ use: RefreshUse, at now: WallTime, in format: ClusterFormat) -> Refresh
     {
         guard use.generation == generation, hasSharedLogIns else { return .unknown }

@@ -37,22 +37,23 @@ struct LostEntriesTests {
 
     @Test(
         "agrees with the others again when they have restated", .needsOptimizer,
-        arguments: partitionSeeds)
-    func restated(seed: UInt64) throws {
+        arguments: partitionSeeds, [ClusterFormat.third, .fourth])
+    func restated(seed: UInt64, format: ClusterFormat) throws {
         var crowd = try Crowd(seed: seed)
         crowd.groupsMaximum = 3
-        try crowd.run(100) { $0.call() }
+        try crowd.run(100) { $0.call(in: format) }
         #expect(try restate(in: &crowd.cluster) == 0)
         let place = crowd.values.random.below(3)
         if seed.isMultiple(of: 2) { try crowd.abandonCalls(10) }
         let older = crowd.cluster.groups[place].registry
-        try crowd.run(80) { $0.call() }
+        try crowd.run(80) { $0.call(in: format) }
         recover(older, at: place, in: &crowd.cluster)
         #expect(try restate(in: &crowd.cluster) == 4)
         #expect(try restate(in: &crowd.cluster) == 0)
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
+        try crowd.cluster.expectNoClaims(asking: crowd.users[0])
         // `Crowd` would notice a lost id that is given again.
-        try crowd.run(60) { $0.call() }
+        try crowd.run(60) { $0.call(in: format) }
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
     }
 

@@ -60,7 +60,7 @@ struct Naming {
         return KnownIDs(
             users: map(known.users, users, other.users),
             chats: known.chats.map { map($0, chats, other.chats) },
-            devices: known.devices.map { map($0, devices, other.devices) })
+            devices: known.devices.map { map($0, devices, other.devices) }, access: known.access)
     }
 }
 

@@ -17,6 +17,18 @@ struct OverlappingCallTests {
         #expect(crowd.cluster.delivered?.isEmpty == false)
     }
 
+    @Test(
+        "for identities and addresses give each to one account",
+        arguments: Workload.seeds(partitionSeeds))
+    func access(seed: UInt64) throws {
+        var crowd = try Crowd(seed: seed)
+        for _ in 0..<2 {
+            try crowd.run(80) { $0.random.chance(0.8) ? .access($0.accessCall()) : $0.call() }
+            try crowd.cluster.expectInvariants(among: crowd.newUsers)
+            try crowd.cluster.expectNoClaims(asking: crowd.users[0])
+        }
+    }
+
     @Test("of three users with each other keep blocks in force", arguments: partitionSeeds)
     func pairs(seed: UInt64) throws {
         var crowd = try Crowd(seed: seed, usersCount: 3)

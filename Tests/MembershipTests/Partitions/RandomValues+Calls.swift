@@ -11,6 +11,7 @@ struct KnownIDs {
     /// Of each user.
     var chats: [[ChatID]] = []
     var devices: [[DeviceID]] = []
+    var access: [AccessStatus?] = []
 }
 
 /// Every command and query that a node may start, with few keys, so that they collide.
@@ -20,8 +21,8 @@ extension RandomValues {
     static let bots = ["bot0", "bot1", "name0"]
     static let keyHashes = (0..<6).map { Bytes([UInt8](repeating: $0, count: 32)) }
 
-    private mutating func name() -> String { Self.names[random.below(Self.names.count)] }
-    private mutating func external() -> Bytes { Self.externals[random.below(Self.externals.count)] }
+    mutating func name() -> String { Self.names[random.below(Self.names.count)] }
+    mutating func external() -> Bytes { Self.externals[random.below(Self.externals.count)] }
     private mutating func bot() -> String { Self.bots[random.below(Self.bots.count)] }
     private mutating func keyHash() -> Bytes { Self.keyHashes[random.below(Self.keyHashes.count)] }
     private mutating func users() -> [UserID] { list { $0.user() } + list { $0.user() } }

@@ -9,6 +9,7 @@ import Testing
 @Suite("Groups that split, beside one that does not")
 struct SameAnswersTests {
     private struct Run {
+        let format: ClusterFormat
         var values: RandomValues
         var whole = Registry()
         var cluster = SplitRegistry()
@@ -19,7 +20,8 @@ struct SameAnswersTests {
         var users: [UserID] = []
         var history: [String] = []
 
-        init(seed: UInt64) throws {
+        init(seed: UInt64, format: ClusterFormat) throws {
+            self.format = format
             values = RandomValues(seed: seed)
             whole.upgrade()
             for _ in 0..<seed % 3 { try split() }
@@ -53,7 +55,7 @@ struct SameAnswersTests {
         }
 
         mutating func call() throws {
-            let (plain, command) = try draw { $0.call() }
+            let (plain, command) = try draw { [format] in $0.call(in: format) }
             guard try !isDirectChatOfDeleted(plain) else { return }
             let expected = try whole.apply(plain)
             var effects = whole.effects
@@ -94,7 +96,12 @@ struct SameAnswersTests {
 
         mutating func ask() throws {
             let now = WallTime(milliseconds: whole.now)
-            let (plain, queries) = try draw { $0.questions(at: now) }
+            let (plain, queries) = try draw { [format] values in
+                let questions = values.questions(at: now)
+                guard format >= .fourth else { return questions }
+                return questions + [.logIns(of: values.user())]
+                    + RandomValues.addresses.map(MembershipQuery.account)
+            }
             for (plain, query) in zip(plain, queries) {
                 guard Self.directory(query, from: 0) != nil else {
                     try expectSame(try whole.ask(plain), try cluster.lookUp(query), after: plain)
@@ -147,10 +154,12 @@ struct SameAnswersTests {
 
     private struct Difference: Error, CustomStringConvertible { let description: String }
 
-    @Test("give the same replies, answers and updates", arguments: Workload.seeds(partitionSeeds))
-    func same(seed: UInt64) throws {
-        var run = try Run(seed: seed)
-        for _ in 0..<400 { try run.step() }
+    @Test(
+        "give the same replies, answers and updates", arguments: Workload.seeds(partitionSeeds),
+        [ClusterFormat.third, .fourth])
+    func same(seed: UInt64, format: ClusterFormat) throws {
+        var run = try Run(seed: seed, format: format)
+        for _ in 0..<(format == .third ? 400 : 700) { try run.step() }
         #expect(run.cluster.groups.count > 1 && run.naming.chats.count > 5)
         var counts: [UInt64] = [0, 0]
         for group in run.cluster.groups {
@@ -184,10 +193,11 @@ extension [MembershipEffect] {
         if case .account(let own) = command, [.delete, .erase].contains(own.change) {
             deleted = own.user
         }
+        if case .access(.change(let user, .account(.delete), _)) = command { deleted = user }
         return filter { effect in
             switch effect {
             case .updated(let user, let update): user != deleted && !update.tellsOfRequest
-            case .outbox, .listChanged: true
+            case .outbox, .listChanged, .accountChanged: true
             default: false
             }
         }

@@ -41,6 +41,16 @@ extension SplitRegistry {
         }
     }
 
+    /// A call for a key whose claim stays open would never end.
+    func expectNoClaims(asking user: UserID) throws {
+        var copy = self
+        let changes: [AccessChange] =
+            RandomValues.externals.map { .link(external: $0, issuer: "", sameAs: nil) }
+            + RandomValues.addresses.map { .confirmEmail($0, codesEnded: 0) }
+        for change in changes { try copy.decide(.access(.change(user, change, by: .trusted))) }
+        for machine in machines { machine.checkInvariants() }
+    }
+
     private mutating func expectUniqueKeys(_ accounts: [UserID: Account]) throws {
         var tokens: [String] = []
         for account in accounts.values {
@@ -48,9 +58,11 @@ extension SplitRegistry {
             if !account.isDeleted {
                 #expect(try lookUp(.account(name: account.name)) == .account(account), "\(account)")
             }
-            if !account.app.external.isEmpty {
-                #expect(
-                    try lookUp(.app(.user(external: account.app.external))) == .account(account))
+            for identity in account.access.identities {
+                #expect(try lookUp(.app(.user(external: identity.external))) == .account(account))
+            }
+            if let address = account.access.recovery.confirmed {
+                #expect(try lookUp(.account(name: address.text)) == .account(account))
             }
             let query = MembershipQuery.pushRecipients(
                 among: [account.user], at: WallTime(milliseconds: now))

@@ -291,9 +291,10 @@ struct RunningCall {
 extension KnownIDs {
     init(_ users: [UserID], ask: (UserID, MembershipQuery) throws -> MembershipAnswer) rethrows {
         self.init(users: users, chats: users.map { _ in [] }, devices: users.map { _ in [] })
+        access = users.map { _ in nil }
         for (place, user) in users.enumerated() {
             if case .account(let account) = try ask(user, .user(user)) {
-                devices[place] = account.devices
+                (devices[place], access[place]) = (account.devices, account.access)
             }
             if case .partition(.chats(let listed)) = try ask(user, .partition(.chats(of: user))) {
                 chats[place] = listed
