@@ -10,6 +10,9 @@ extension MembershipMachine {
         case .choices(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .choices(users[index].privacy.choices)
+        // An address finds its account for a log-in, but nobody may ask whose it is.
+        case .profiles(.account(let name), _) where EmailAddress(name) != nil:
+            return .refused(.notFound)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
         case .directory(let text, let position, let viewer):
             return directory(text, by: NameStart.self, from: position, for: viewer)
