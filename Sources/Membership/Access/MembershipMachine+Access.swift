@@ -51,6 +51,9 @@ extension MembershipMachine {
         _ change: AccessChange, of user: UserID, by caller: Caller,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        if case .account(let plain) = change, !plain.isAccessChange(for: caller) {
+            return .refused(.undecodable)
+        }
         if let key = change.uniqueKey {
             if let owner = owner(of: key), owner != user.rawValue { return .refused(.nameTaken) }
             guard holds(user) else { return .partition(.referred(Referral(id: user.rawValue))) }
@@ -158,6 +161,21 @@ extension MembershipMachine {
         }
         status.identities = identities(of: index)
         return status
+    }
+}
+
+extension AccountCommand.Change {
+    /// Whether `AccessChange.account` may carry it. Any other change would skip the proof, or run
+    /// in a group that does not decide it.
+    fileprivate func isAccessChange(for caller: Caller) -> Bool {
+        switch self {
+        case .removeDevice, .delete: true
+        case .removeDevices, .setPassword, .setDisabled, .erase: caller == .trusted
+        case .logIn, .refresh, .describeDevice, .logOut, .setPush, .registerPush, .dropPush,
+            .editProfile, .requestFriend, .acceptFriend, .declineFriend, .removeFriend, .block,
+            .unblock, .setChat, .setData, .removeData:
+            false
+        }
     }
 }
 
