@@ -203,6 +203,9 @@ extension MembershipMachine {
         _ code: OneTimeCode, _ hashes: [Bytes], of index: Int, keeping kept: LogInID?,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        guard hashes.allSatisfy({ $0.count == SHA256.digestBytes }) else {
+            return .refused(.undecodable)
+        }
         guard var factor = users[index].access?.factor else {
             return .refused(.access(.obstacle(.factorNotBegun)))
         }
