@@ -176,5 +176,6 @@ extension MembershipMachine {
         }
         changeAccess(of: index) { $0 = AccountAccess(recovery: RecoveryAddress("", .vouched)) }
         users[index].access = nil
+        trails.removeNotices(of: user(at: index))
     }
 }

@@ -22,7 +22,8 @@ struct LogInTests {
     private mutating func equipment() throws -> [Bool] {
         let answer = try scene.cluster.lookUp(.pushRecipients(among: [scene.anna], at: scene.now))
         guard case .pushRecipients(let found) = answer else { return [] }
-        return [!found.flatMap(\.devices).isEmpty, try !scene.chatList().keyPackages.isEmpty]
+        let counts = try scene.chatList().keyPackages.map(\.oneTimeCount)
+        return [!found.flatMap(\.devices).isEmpty, counts.contains(1)]
     }
 
     @Test("are listed with their times and last address, and another one ends nothing")
