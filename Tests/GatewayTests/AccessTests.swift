@@ -252,7 +252,7 @@ struct AccessTests {
     func passwords(isStrict: Bool) throws {
         var app = try AccountRig(isStrict: isStrict)
         let own = try app.logIn()
-        for password in ["jennifer", AccountRig.home] {
+        for password in ["lacrosse", AccountRig.home] {
             var copy = app
             let body = #"{"old":"long enough","new":"\#(password)"}"#
             let answer = try copy.call(.put, Self.me + "/password", body, as: own)

@@ -347,8 +347,12 @@ import Testing
         #expect(page.entries.map(\.digest) == [6, 9])
     }
 
-    @Test func `a chat and the own account are shown, other chats are not found`() throws {
+    @Test(arguments: [ClusterFormat.third, .fourth])
+    func `a chat and the own account are shown, other chats are not found`(format: ClusterFormat)
+        throws
+    {
         var rig = Rig()
+        rig.gateway.format = format
         let client = rig.connect()
         try rig.request(.get, "/v1/chats/4", token: token, on: client)
         // As a program of format 2 does.
@@ -390,7 +394,8 @@ import Testing
                         devices: []))))
         rig.answer(.found(.choices(PrivacyChoices())))
         let own = try #require(try rig.response(on: client))
-        let answer = OwnUserAnswer(user: user, name: "ada", email: "a@b")
+        var answer = OwnUserAnswer(user: user, name: "ada", email: "a@b")
+        if format == .fourth { (answer.recoveryEmail, answer.unconfirmedEmail) = ("a@b", "a@b") }
         #expect(try OwnUserAnswer(decoding: own.body) == answer)
         #expect(own.body.text?.contains("$y$") == false)
     }

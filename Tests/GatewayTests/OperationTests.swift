@@ -31,7 +31,7 @@ import Testing
             ("GET", "/v1/gateway/"), ("GET", "//v1/gateway"), ("GET", "/v1/users"),
             ("POST", "/v1/chats/4"), ("PATCH", "/v1/users/7"), ("DELETE", "/v1/chats/4/members"),
             ("PUT", "/v1/chats/4/members/7/8"), ("POST", "/v1/chats/4/members/7"),
-            ("DELETE", "/v1/sessions/7"), ("GET", "/v1/chats/4/a/b/c/d/e/f/g/h/i"),
+            ("DELETE", "/v1/sessions/7/8"), ("GET", "/v1/chats/4/a/b/c/d/e/f/g/h/i"),
         ])
     func unknown(method: String, target: String) throws {
         #expect(try report(method, target)?.code == .unknownOperation)

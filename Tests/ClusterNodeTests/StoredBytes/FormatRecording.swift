@@ -19,10 +19,12 @@ struct FormatRecording {
 
     /// Adds samples of an enumeration, named after their tags. Fails if the decoder knows a tag
     /// that no sample has.
+    ///
+    /// - Parameter other: tags whose samples are in the file of another format.
     mutating func add<Value: ByteCodable & Equatable>(
-        cases kind: String, tagOffset: Int = 0, _ samples: [Value]
+        cases kind: String, tagOffset: Int = 0, except other: Set<UInt8> = [], _ samples: [Value]
     ) throws {
-        var sampled: Set<UInt8> = []
+        var sampled = other
         for sample in samples {
             let bytes = sample.encoded()
             #expect(try Value(decoding: bytes) == sample, "\(kind)")

@@ -49,14 +49,15 @@ struct FormatThirdTests {
             .listIn(id, index: index, [], isDone: true, totals: UnreadTotals()),
         ]
         try recording.add(
-            cases: "command",
+            cases: "command", except: [102],
             commands.map(MembershipCommand.timeline) + FormatValues.consentCommands
                 + Self.partitionCommands.map(MembershipCommand.partition)
                 + FormatValues.keyPackageCommands)
         try recording.add(
-            cases: "accountQuery", FormatValues.consentQueries + [.partition(.timeline)])
+            cases: "accountQuery", except: [121],
+            FormatValues.consentQueries + [.partition(.timeline)])
         try recording.add(
-            cases: "accountReply",
+            cases: "accountReply", except: [100, 101],
             [MembershipReply.partition(.again), .restated(next: 62)]
                 + FormatValues.keyPackageReplies)
         try recording.add(
@@ -65,12 +66,14 @@ struct FormatThirdTests {
         try recording.add(
             cases: "entryDetail", FormatValues.presentDetails + FormatValues.expiryDetails())
         try recording.add(
-            cases: "event",
+            cases: "event", except: [98],
             [
                 MembershipEvent.tokensVoided,
                 .audienceChanged(of: FormatValues.anna, [FormatValues.ben]),
             ])
-        try recording.add(cases: "accountAnswer", accountAnswers + FormatValues.consentAnswers)
+        try recording.add(
+            cases: "accountAnswer", except: [106, 121], accountAnswers + FormatValues.consentAnswers
+        )
         try recording.add(cases: "appQuery", [AppQuery.accounts(before: UserID(63), limit: 64)])
         try recording.add(cases: "appAnswer", [AppAnswer.accounts([Self.listedAccount])])
         try recording.add(

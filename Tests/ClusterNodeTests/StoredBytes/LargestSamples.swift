@@ -74,7 +74,20 @@ enum LargestSamples {
         oneTime: [Bytes](repeating: keyPackage.bytes, count: KeyPackageBounds.oneTimeMaximum),
         lastResort: keyPackage.bytes)
 
+    private static let logIn = LogInID(device: DeviceID(.max), generation: .max)
+    private static let logIns = [LogInID](
+        repeating: logIn,
+        count: MembershipBounds.devicesMaximum * (MembershipBounds.logInsMaximum + 1))
+    private static let opened = MembershipReply.opened(OpenedLogIn(of: user, logIn))
+    private static let notice = AccountNotice(
+        .logIn, of: (user, text(64)), version: .max,
+        to: FormatValues.with(RecoveryAddress(text(254), .confirmed)) { $0.next = text(254) })
+
     static let accounts: [MembershipCommand] = [
+        .access(
+            .change(
+                user, .link(external: bytes(8 << 10), issuer: text(64), sameAs: bytes(8 << 10)),
+                by: .logIn(logIn, PasswordProof(PasswordMark("x")), isStrict: true))),
         .partition(
             .informed(
                 .createGroup(
@@ -147,7 +160,7 @@ enum LargestSamples {
 
     static let accountQueries: [MembershipQuery] = [
         .partition(.group(among: chats, of: members.map(\.user))),
-        .app(.user(external: bytes(8 << 10))),
+        .app(.user(external: bytes(8 << 10))), .logIns(of: user),
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
         .chat(chat), .outbox(after: chat, limit: .max), .counts,
@@ -177,6 +190,16 @@ enum LargestSamples {
             FormatValues.with(UserChatList(position: 1, count: 1, partitions: [], updates: updates))
             {
                 $0.keyPackages = Array(repeating: FormatValues.keyPackageCount, count: 32)
+            }),
+        .chatList(
+            FormatValues.with(UserChatList(position: 1, count: 1, partitions: [], updates: updates))
+            {
+                $0.accountVersion = .max
+            }),
+        .logIns(
+            logIns.map { id in
+                let client = ClientDescription(name: text(64), version: text(64))
+                return FormatValues.with(ListedLogIn(id, client: client)) { $0.ip = text(64) }
             }),
         .choices(PrivacyChoices()),
         .directory([Profile](repeating: profile, count: 20), next: .max),
@@ -217,11 +240,12 @@ enum LargestSamples {
         .revocations(
             through: LogIndex(.max), isDone: false,
             [Revocation](
-                repeating: Revocation(
-                    user: user, index: LogIndex(.max), newestDevice: DeviceID(.max),
-                    valid: (1...32).map {
-                        LogInID(device: DeviceID($0), generation: .max)
-                    }, isDisabled: true, lastIssued: WallTime(milliseconds: .max)), count: 512)),
+                repeating: FormatValues.with(
+                    Revocation(
+                        user: user, index: LogIndex(.max), newestDevice: DeviceID(.max),
+                        valid: Array(logIns.prefix(32)), isDisabled: true,
+                        lastIssued: WallTime(milliseconds: .max))
+                ) { $0.living = logIns }, count: 512)),
         .devices(
             [DeviceDescription](
                 repeating: DeviceDescription(
@@ -247,7 +271,7 @@ enum LargestSamples {
     static let accountReplies: [MembershipReply] = [
         .partition(.after(consequences, .partition(.search(chats)))), .restated(next: .max),
         .app(.loggedIn(user, DeviceID(.max), generation: .max, revokedAt: LogIndex(.max))),
-        .registered(user), .deviceOpened(DeviceID(.max)),
+        .registered(user), .deviceOpened(DeviceID(.max)), opened, .noticed(notice, opened),
         .pending(chat: chat, version: .max, isNew: true), .invited(invite.secret),
         .settled(chat: chat, version: .max, seq: seq, isNew: true), .recorded,
         .loggedIn(DeviceID(.max), generation: .max, revokedAt: LogIndex(.max)),
