@@ -143,10 +143,13 @@ struct AdminTests {
     @Test("imports an account without an address that has a line break", arguments: [nil, "U1"])
     func leavesOutAddress(external: String?) throws {
         var cluster = try Cluster()
+        // An external id needs the groups to have their rules.
+        _ = try cluster.register("anna")
         var account = UserImport(name: "carl", displayName: "Carl", hash: "secret of Carl's")
         (account.email, account.external) = ("carl@mail.example\r\nBcc: x@mail.example", external)
-        let imported = try UserImported.decode(
-            try cluster.ask(AdminRoutes.importUser(account), at: 1).body)
+        let response = try cluster.ask(AdminRoutes.importUser(account), at: 1)
+        try #require(response.status == 201, "\(response.body.text ?? "")")
+        let imported = try UserImported.decode(response.body)
         #expect(imported.isEmailLeftOut)
         let request = TokenRequest(name: "carl", device: "a test")
         let issued = try IssuedToken.decode(
