@@ -51,7 +51,7 @@ public enum TOTP {
 
     /// RFC 2104 §2. `HMAC` has only SHA-256.
     private static func hmac(of message: Bytes, key: Bytes) -> Bytes {
-        precondition(key.count <= blockBytes, "a secret of \(key.count) bytes")
+        invariant(key.count <= blockBytes, "a secret of \(key.count) bytes")
         let padded = key.array + repeatElement(0, count: blockBytes - key.count)
         let inner = SHA1.digest(of: Bytes(padded.map { $0 ^ 0x36 } + message.array))
         return SHA1.digest(of: Bytes(padded.map { $0 ^ 0x5C } + inner.array))

@@ -39,7 +39,7 @@ struct ListIdentities: Operation {
     }
 }
 
-/// Nothing is merged, or linked by an e-mail address: whoever controls an address at one provider
+/// Nothing is merged, or linked by an e-mail address: the holder of that address at any provider
 /// would get the account.
 struct LinkIdentity: Operation, ProvenOperation {
     static let endpoint = Endpoint("POST /v1/users/me/identities", .user, onBehalf: .needs(.users))

@@ -64,7 +64,7 @@ struct LogInList: Sendable {
     /// packages stay until a log-in of the device is ended: some released apps log in at each
     /// start, and register their push token only once.
     mutating func add(_ logIn: LogIn) -> Bool {
-        precondition(logIn.generation >= next, "generation \(logIn.generation) was given before")
+        invariant(logIn.generation >= next, "generation \(logIn.generation) was given before")
         next = logIn.generation + 1
         all.append(logIn)
         guard all.count > MembershipBounds.logInsMaximum else { return false }

@@ -177,7 +177,7 @@ extension MembershipMachine {
     }
 
     /// Ends some generations of a device that stays. A thief may have registered a push token or
-    /// stored key packages, so those stay only if their log-in lives. The caller revokes the tokens.
+    /// stored key packages, so those stay only if their log-in lives. The caller revokes tokens.
     private mutating func endLogIns(
         on id: DeviceID, of index: Int, where isEnded: (UInt32) -> Bool
     ) {
