@@ -9,7 +9,8 @@ enum PendingOperation: Sendable {
     indirect case key(KeyCheck)
     /// An operation that waits for an issuer's worker.
     indirect case signature(any RunningOperation, RequestContext)
-    indirect case resetCode(NoticeQueue.Notice)
+    /// A code or a notice that waits for the answer of a hook or of the mail server.
+    indirect case notice(NoticeQueue.Notice)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
     /// The same for a deletion or the removal of a reaction, which the audit log may need.

@@ -23,7 +23,7 @@ enum CodeStep: Sendable {
 // Makes and checks the codes that reset a password or confirm an address.
 
 extension GatewayInstance {
-    private static let resetLifetime: Duration = .seconds(15 * 60)
+    static let resetLifetime: Duration = .seconds(15 * 60)
     private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     /// A code, and the address at which the web client takes it. Nil for an account with a
@@ -93,7 +93,7 @@ extension GatewayInstance {
 
     private mutating func countCodeRequest(on connection: ConnectionID) -> ErrorReport? {
         guard let client = clients[connection] else { return nil }
-        return resets.count(from: client, at: now.monotonic)
+        return notices.rates.count(from: client, at: now.monotonic)
     }
 
     /// Continues an offer. After a failure the user gets no code, and asks again.

@@ -6,7 +6,7 @@ public import Settings
 
 extension GatewayInstance {
     public mutating func sendNotices(to hooks: [HookSettings], mail: MailSettings?) {
-        resets.deliver(to: hooks, mail: mail)
+        notices.deliver(to: hooks, mail: mail)
     }
 
     /// Whether reset codes reach users, by a hook or by mail.
@@ -15,38 +15,38 @@ extension GatewayInstance {
     var sendsConfirmationCodes: Bool { sends(.emailConfirmation) }
 
     private func sends(_ kind: NoticeKind) -> Bool {
-        resets.mail != nil || !resets.hooks(for: kind).isEmpty
+        notices.mail != nil || !notices.hooks(for: kind).isEmpty
     }
 
     mutating func send(_ message: AccountMessage) {
         let (kind, user) = (NoticeKind(message.content), message.user)
-        let hooks = resets.hooks(for: kind)
-        guard !hooks.isEmpty || resets.mail != nil && message.recipient != nil else {
+        let hooks = notices.hooks(for: kind)
+        guard !hooks.isEmpty || notices.mail != nil && message.recipient != nil else {
             guard kind == .passwordReset else { return }
-            let mail = resets.mail == nil ? "" : ", and the account has no address for mail"
+            let mail = notices.mail == nil ? "" : ", and the account has no address for mail"
             return report(kind, for: user, "no hook has the event \(kind.hookEvent)\(mail)")
         }
-        guard resets.rates.admits(kind, for: user, at: now.monotonic) else { return }
+        guard notices.rates.admits(kind, for: user, at: now.monotonic) else { return }
         let recipient = message.recipient.flatMap {
-            resets.rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
+            notices.rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
         }
         // A hook would mail this code to an address that anybody can enter.
         if kind == .emailConfirmation, recipient != message.recipient { return }
         let id = newNoticeID(at: now.wall)
         var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }
-        if let recipient, let sender = resets.mail?.from {
+        if let recipient, let sender = notices.mail?.from {
             let text = message.mailText(at: now.wall)
             works.append(.mail(Mail(text, from: sender, to: recipient, id: id, at: now.wall)))
         }
-        for work in works where !resets.add(work, kind, for: user, at: now.monotonic) {
+        for work in works where !notices.add(work, kind, for: user, at: now.monotonic) {
             report(kind, for: user, "\(NoticeQueue.waitingMaximum) wait for \(Self.target(work))")
         }
         sendDueNotices()
     }
 
     mutating func sendDueNotices() {
-        while let notice = resets.takeDue(at: now.monotonic) {
-            directives.append(.work(remember(.resetCode(notice)), notice.work))
+        while let notice = notices.takeDue(at: now.monotonic) {
+            directives.append(.work(remember(.notice(notice)), notice.work))
         }
     }
 
@@ -55,8 +55,8 @@ extension GatewayInstance {
             if case .posted(let failure) = result { failure } else {
                 DeliveryFailure(reason: "its worker failed")
             }
-        resets.end(notice, with: failure, at: now.monotonic)
-        if case .mail = notice.work { resets.mailHealth.note(failure, at: now.monotonic) }
+        notices.end(notice, with: failure, at: now.monotonic)
+        if case .mail = notice.work { notices.mailHealth.note(failure, at: now.monotonic) }
         if let failure {
             let outcome = failure.isFinal ? "refused it" : "failed, trying again"
             let reason = "\(Self.target(notice.work)) \(outcome): \(failure.reason)"
@@ -66,7 +66,7 @@ extension GatewayInstance {
     }
 
     private mutating func newNoticeID(at time: WallTime) -> String {
-        "\(time.milliseconds)-\(node.digits)-\(resets.takeSerial())"
+        "\(time.milliseconds)-\(node.digits)-\(notices.takeSerial())"
     }
 
     private static func target(_ work: GatewayWork) -> String {
@@ -84,16 +84,16 @@ extension GatewayInstance {
     // MARK: For operators
 
     /// Why the mail server has not taken this node's last mail.
-    public func mailProblem(at now: Instant) -> String? { resets.mailHealth.problem(at: now) }
+    public func mailProblem(at now: Instant) -> String? { notices.mailHealth.problem(at: now) }
 
     /// It bypasses the queue and the rates, so that an operator sees a repair at once.
     public mutating func testMail(to recipient: EmailAddress, at time: WallTime) -> Mail? {
-        guard let sender = resets.mail?.from else { return nil }
+        guard let sender = notices.mail?.from else { return nil }
         let id = newNoticeID(at: time)
         return Mail(.test(from: node), from: sender, to: recipient, id: id, at: time)
     }
 
     public mutating func testMailEnded(with failure: DeliveryFailure?, at now: Instant) {
-        resets.mailHealth.note(failure, at: now)
+        notices.mailHealth.note(failure, at: now)
     }
 }

@@ -41,5 +41,7 @@ package enum NoticeKind: Hashable, Sendable {
     }
 
     /// How long a node tries to deliver it.
-    var lifetime: Duration { self == .passwordReset ? NoticeQueue.lifetime : .seconds(3_600) }
+    var lifetime: Duration {
+        self == .passwordReset ? GatewayInstance.resetLifetime : .seconds(3_600)
+    }
 }

@@ -1,8 +1,5 @@
 package import Base
-import ChatWire
 package import Settings
-
-typealias PasswordResets = NoticeQueue
 
 /// Keeps each code and notice until its hook or the mail server has accepted it.
 ///
@@ -31,8 +28,6 @@ package struct NoticeQueue: Sendable {
         var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
     }
 
-    /// Of a reset code.
-    static let lifetime: Duration = .seconds(15 * 60)
     /// For each destination and rank.
     package static let waitingMaximum = 1_024
     private static let delayMaximum: Duration = .seconds(60)
@@ -59,10 +54,6 @@ package struct NoticeQueue: Sendable {
 
     func hooks(for kind: NoticeKind) -> [HookSettings] {
         destinations.compactMap(\.hook).filter { $0.events.contains(kind.hookEvent) }
-    }
-
-    mutating func count(from client: ClientAddress, at now: Instant) -> ErrorReport? {
-        rates.count(from: client, at: now)
     }
 
     /// Tells notices of the same millisecond apart. It wraps, so that no mail shows their number.
