@@ -24,6 +24,7 @@ struct IssuerLogIn: RunningOperation {
     private let use: any AssertionUse
     private let now: WallTime
     private let isStrict: Bool
+    private let format: ClusterFormat
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
@@ -42,8 +43,11 @@ struct IssuerLogIn: RunningOperation {
             throw .invalid("alg must be HS256 until the cluster's upgrade is finished")
         }
         state = .checking(
-            IssuerClaims(issuer: issuer, token: token, claims: claims, isStrict: request.isStrict))
-        (self.use, now, isStrict, beganWithCode) = (use, request.time, request.isStrict, false)
+            IssuerClaims(
+                issuer: issuer, token: token, claims: claims, isStrict: request.isStrict,
+                format: request.format))
+        (self.use, beganWithCode) = (use, false)
+        (now, isStrict, format) = (request.time, request.isStrict, request.format)
     }
 
     init(
@@ -57,7 +61,8 @@ struct IssuerLogIn: RunningOperation {
             throw .invalidField("issuer", "cannot be used until the cluster's upgrade is finished")
         }
         state = .exchanging(code, issuer)
-        (self.use, now, isStrict, beganWithCode) = (use, request.time, request.isStrict, true)
+        (self.use, beganWithCode) = (use, true)
+        (now, isStrict, format) = (request.time, request.isStrict, request.format)
     }
 
     mutating func start() -> Step {
@@ -131,7 +136,8 @@ struct IssuerLogIn: RunningOperation {
             try Self.checkHeader(of: token, from: issuer)
             state = .checking(
                 IssuerClaims(
-                    issuer: issuer, token: token, claims: claims, isStrict: isStrict, nonce: nonce))
+                    issuer: issuer, token: token, claims: claims, isStrict: isStrict,
+                    format: format, nonce: nonce))
             return start()
         case .refused(let reason):
             var report = ErrorReport.invalidField(
