@@ -219,11 +219,9 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
-            "CSystem", "ChatSchema", "Peering", "Base", "Settings",
+            "CSystem", "ChatSchema", "ChatWire", "Peering", "Base", "Settings",
         ],
-        testUses: [
-            "Raft", "Controller", "CoordinationService", "ZooKeeperWire", "ChatWire",
-        ]),
+        testUses: ["Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [

@@ -3,7 +3,7 @@ import Settings
 
 /// What a secret directory holds, and everything that is wrong with it.
 struct SecretsReading {
-    private static let passwordBytesMaximum = 1_024
+    private static let lineBytesMaximum = 1_024
 
     /// Complete only if there is no failure.
     private(set) var secrets = NodeSecrets(cluster: Bytes(), tokens: Bytes(), admin: Bytes())
@@ -116,27 +116,31 @@ struct SecretsReading {
 
     /// Source: RFC 6749 appendix A.2 — a client secret is printable ASCII.
     private static func clientSecret(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
-        let lines = try file.trimmedLines()
-        guard lines.count == 1, lines[0].utf8.count <= 1_024,
-            lines[0].utf8.allSatisfy({ (0x20...0x7E).contains($0) })
-        else {
-            throw file.failure(
-                "must contain the client secret alone: one line of up to 1024 ASCII characters")
+        let line = try onlyLine(of: file, with: "client secret")
+        guard line.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
+            throw file.failure("must contain only printable ASCII characters")
         }
-        return Bytes(lines[0])
+        return Bytes(line)
     }
 
-    /// Blanks inside it stay, and those around it go.
     private static func password(_ file: SecretFile) throws(SecretsFailure) -> String {
         if let absence = file.absenceOfMailPassword { throw absence }
-        let lines = try file.trimmedLines()
-        guard let line = lines.first else { throw file.failure("is empty") }
-        guard lines.count == 1, line.utf8.count <= passwordBytesMaximum else {
-            throw file.failure(
-                "must contain only the password: one line of up to \(passwordBytesMaximum) bytes")
-        }
+        let line = try onlyLine(of: file, with: "password")
         guard !line.unicodeScalars.contains(where: { $0 == "\0" || $0 == "\u{FFFD}" }) else {
             throw file.failure("has an unknown encoding: save it as UTF-8")
+        }
+        return line
+    }
+
+    /// Blanks inside the line stay, and those around it go.
+    private static func onlyLine(of file: SecretFile, with content: String) throws(SecretsFailure)
+        -> String
+    {
+        let lines = try file.trimmedLines()
+        guard let line = lines.first else { throw file.failure("is empty") }
+        guard lines.count == 1, line.utf8.count <= lineBytesMaximum else {
+            throw file.failure(
+                "must contain only the \(content): one line of up to \(lineBytesMaximum) bytes")
         }
         return line
     }

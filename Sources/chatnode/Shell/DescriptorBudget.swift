@@ -25,9 +25,8 @@ public struct DescriptorBudget: Hashable, Sendable {
         // A connection takes two while it looks for an address, or tries IPv6 beside IPv4. The
         // mailbox and libcurl's own wake-up take three.
         let pushing = providersCount * (2 * pushConnectionsMaximum + 3)
-        let posting =
-            hooksCount * HookWorker.descriptorsMaximum + mailServersCount
-            * MailWorker.descriptorsMaximum
+        let mailing = mailServersCount * MailWorker.descriptorsMaximum
+        let posting = hooksCount * HookWorker.descriptorsMaximum + mailing
         let checking = issuersCount * IssuerWorker.descriptorsMaximum
         let connections = max(0, limit - Self.processMaximum - pushing - posting - checking)
         peersMaximum = 4 * otherNodes + 8

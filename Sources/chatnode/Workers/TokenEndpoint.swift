@@ -1,4 +1,5 @@
 public import Base
+import ChatWire
 public import Gateway
 public import Settings
 public import SystemIO
@@ -23,7 +24,7 @@ public struct TokenEndpoint: Sendable {
 
     public init(_ web: IssuerSettings.Web, clientID: String, secret: Bytes?) {
         url = web.tokenEndpoint
-        let (id, secret) = (Self.escaped(clientID.utf8), secret.map { Self.escaped($0.array) })
+        let (id, secret) = (Self.escaped(Bytes(clientID)), secret.map(Self.escaped))
         if let secret, !web.hasSecretInBody {
             // Source: RFC 6749 §2.3.1 — both parts are escaped first.
             headers.append("Authorization: Basic " + Base64.text(of: Bytes("\(id):\(secret)")))
@@ -37,7 +38,7 @@ public struct TokenEndpoint: Sendable {
             ("code", exchange.code), ("code_verifier", exchange.verifier),
             ("redirect_uri", exchange.redirectURI),
         ]
-        let body = form + fields.map { "&\($0)=\(Self.escaped($1.utf8))" }.joined()
+        let body = form + fields.map { "&\($0)=\(Self.escaped(Bytes($1)))" }.joined()
         return HTTPTransfer(id: id, url: url, headers: headers, body: Array(body.utf8))
     }
 
@@ -64,13 +65,9 @@ public struct TokenEndpoint: Sendable {
             ?? .refused(reason: "the answer lacks id_token; the scope needs openid")
     }
 
-    /// Keeps the unreserved characters of RFC 3986 §2.3.
-    private static func escaped(_ bytes: some Sequence<UInt8>) -> String {
-        bytes.map { byte -> String in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain = character.isLetter || character.isNumber || "-._~".contains(character)
-            return character.isASCII && isPlain
-                ? String(character) : "%" + HexDigits.encode(Bytes([byte])).uppercased()
-        }.joined()
+    private static func escaped(_ value: Bytes) -> String {
+        var writer = ByteWriter()
+        Query.write(value, into: &writer)
+        return String(decoding: writer.take().array, as: UTF8.self)
     }
 }
