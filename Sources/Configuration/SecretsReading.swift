@@ -39,10 +39,7 @@ struct SecretsReading {
         for hook in node.hooks {
             secrets.hooks[hook.name] = read(Secrets.file(ofHook: hook.name), with: Self.digits)
         }
-        for issuer in node.issuers where issuer.web != nil {
-            let name = Secrets.file(ofIssuer: issuer.name)
-            secrets.issuers[issuer.name] = readIfAny(name, with: Self.clientSecret)
-        }
+        for issuer in node.issuers where issuer.web != nil { readClientSecret(of: issuer) }
         for name in node.appKeys {
             secrets.appKeys[name] = read(Secrets.file(ofApp: name), with: Self.digits)
         }
@@ -53,6 +50,14 @@ struct SecretsReading {
             }
         }
         if node.mail?.user != nil { readMailPassword() }
+    }
+
+    private mutating func readClientSecret(of issuer: IssuerSettings) {
+        let name = Secrets.file(ofIssuer: issuer.name)
+        secrets.issuers[issuer.name] = readIfAny(name, with: Self.clientSecret)
+        let file = SecretFile(name, in: directory)
+        guard issuer.web?.hasSecretInBody == true, file.isMissing else { return }
+        warnings.append("\(file.path) does not exist, so \"secretInBody\" has no secret to send")
     }
 
     private mutating func readMailPassword() {

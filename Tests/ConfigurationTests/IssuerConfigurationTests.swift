@@ -52,6 +52,13 @@ final class IssuerConfigurationTests {
         #expect(try files(secret: "s3cret\r\n").issuers.first?.client?.secret == "s3cret")
     }
 
+    @Test func `secretInBody without the secret gets a warning`() throws {
+        let configuration = try read(web: "secretInBody: true")
+        #expect(StartFiles(of: configuration).warnings.map { $0.contains("issuer-work") } == [true])
+        _ = try files(secret: "s3cret")
+        #expect(StartFiles(of: configuration).warnings.isEmpty)
+    }
+
     @Test(arguments: ["", "s3cret\ns3cret", "s3creté", String(repeating: "s3cret", count: 171)])
     func `a wrong secret is refused, and not shown`(secret: String) throws {
         let texts = try files(secret: secret).failures.map(\.text)
