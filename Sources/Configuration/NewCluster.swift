@@ -39,7 +39,7 @@ public struct NewCluster: Sendable {
             \(nodes.joined(separator: "\n"))
               ],
               gateway: { connectionsMaximum: \(Self.connectionsMaximum) },
-              // strict: stronger passwords, and a stolen token cannot take over an account.
+              // strict: stronger passwords, and users prove who they are before risky changes.
               accounts: { strict: true },
               // Notifications for browsers. Put your own address here: push services write to it
               // if something is wrong.
