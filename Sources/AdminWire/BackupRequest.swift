@@ -27,7 +27,7 @@ public struct BackupRequest: AdminShape {
 
     /// A node ends the hold by itself after this time. Calls that wait give up after 10 s.
     public static let holdMaximum: Duration = .seconds(5)
-    /// Of a full piece.
+    /// The size of a full piece.
     public static let pieceBytes = 1 << 20
     /// The status of an empty answer that means: ask again.
     public static let laterStatus = 202

@@ -57,6 +57,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             // on until they do. The simulator's world is a value, and only a copy goes on there.
             world.note("violation: \(error)")
             var later = self
+            // A violation counts only if the run was still going when it was found.
             if later.step() { firstViolation = error }
             guard var destruction = later.destructionAfterFaults() else { throw error }
             destruction.detail += ", after \(error)"
