@@ -197,7 +197,7 @@ let modules: [Module] = [
     Module(
         name: "ChatClient", layer: .node, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
-        servesClients: true, testUses: ["Gateway"]),
+        servesClients: true, testUses: ["Gateway", "Credentials"]),
     Module(
         name: "FaultTesting", layer: .node, kind: .test,
         uses: [

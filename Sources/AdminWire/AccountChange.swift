@@ -12,6 +12,22 @@ public struct AccountChange: AdminShape {
         case revoke
         /// Delete the account, its name, its texts and its attachments.
         case erase
+        /// End one log-in. As a field of `revoke`, an earlier node would ignore it and end all.
+        case revokeLogIn = "revoke-login"
+        /// Turn the second factor off.
+        case resetFactor = "reset-totp"
+        /// Leave only the outside identities, and log the user out everywhere.
+        case removePassword = "remove-password"
+        /// Remove an outside identity.
+        case unlink
+
+        /// Whether the cluster must have finished its upgrade to format 4.
+        public var needsFourthFormat: Bool {
+            switch self {
+            case .disable, .enable, .resetPassword, .revoke, .erase: false
+            case .revokeLogIn, .resetFactor, .removePassword, .unlink: true
+            }
+        }
     }
 
     public var action: Action
@@ -19,11 +35,14 @@ public struct AccountChange: AdminShape {
     public var device: DeviceID?
     /// For `reset-password`: a crypt(3) string.
     public var hash: String?
+    /// For `revoke-login` and `unlink`: the log-in or the identity, as its list names it.
+    public var id: String?
 
-    public init(_ action: Action, device: DeviceID? = nil, hash: String? = nil) {
+    public init(_ action: Action, device: DeviceID? = nil, hash: String? = nil, id: String? = nil) {
         self.action = action
         self.device = device
         self.hash = hash
+        self.id = id
     }
 
     public func write(into json: inout JSONWriter) {
@@ -31,6 +50,7 @@ public struct AccountChange: AdminShape {
         json.member("action", action.rawValue)
         json.member("device", ifAny: device?.digits)
         json.member("hash", ifAny: hash)
+        json.member("id", ifAny: id)
         json.endObject()
     }
 
@@ -38,6 +58,7 @@ public struct AccountChange: AdminShape {
         let fields = try AdminFields(value, of: "change")
         action = try fields.choice("action")
         hash = try fields.textIfAny("hash")
+        id = action == .revokeLogIn || action == .unlink ? try fields.text("id") : nil
         if let digits = try fields.textIfAny("device") {
             guard let device = DeviceID(digits: digits) else {
                 throw .invalidField("device", expected: "a string of digits")

@@ -12,6 +12,8 @@ public struct UserStatus: AdminShape {
     public var home: NodeID
     /// Whether log-ins are refused.
     public var isDisabled = false
+    /// Nil from a node of an earlier release.
+    public var access: AccessSummary?
 
     public init(
         user: UserID, name: String, displayName: String, devices: [DeviceID], chats: UInt64,
@@ -37,6 +39,7 @@ public struct UserStatus: AdminShape {
         json.member("chats", chats)
         json.member("home", numbered: home)
         if isDisabled { json.member("disabled", true) }
+        if let access { json.member("access", shape: access) }
         json.endObject()
     }
 
@@ -48,6 +51,7 @@ public struct UserStatus: AdminShape {
         chats = try fields.number("chats")
         home = try fields.numbered("home")
         isDisabled = try fields.flagIfAny("disabled")
+        access = try fields.value("access").map(AccessSummary.init(from:))
         devices = []
         guard let elements = fields.value("devices")?.array else {
             throw .invalidField("devices", expected: "a list")

@@ -21,6 +21,8 @@ public enum ChatNotice: Hashable, Sendable {
         case .change(_, .friend(let user, let event)): self = .friend(user, event)
         case .change(_, .data(let key, let version)): self = .data(key: key, version: version)
         case .account(let event): self = .account(event)
+        // The node is about to close the socket, and the client then refreshes its token.
+        case .error(_, let report) where report.code.status == 401: return nil
         case .error(_, let report): self = .refused(report)
         case .change(_, .chat), .welcome, .ok, .entry, .gap, .receipt, .presence, .goaway, .pong,
             .unknown:

@@ -6,13 +6,28 @@ extension RookeryClient {
 
     /// Changes the fields that are not nil. An empty value clears its field.
     public func changeAccount(_ change: ProfileRequest) async throws(ChatClientFailure) {
-        if change.privacy != PrivacyChange() { try await requireThirdFormat() }
-        try await perform(.changeOwnUser, body: change.encoded())
+        try await changeAccount(change, proof: Proof())
     }
 
-    /// Also logs all other devices out.
+    /// The same with the proof that makes a new `email` the recovery address.
+    public func changeAccount(
+        _ change: ProfileRequest, proof: Proof
+    ) async throws(ChatClientFailure) {
+        if change.privacy != PrivacyChange() { try await requireThirdFormat() }
+        try await perform(.changeOwnUser, body: change.encoded().addingMembers(of: proof.encoded()))
+    }
+
+    /// Also ends all other log-ins.
     public func changePassword(from old: String, to new: String) async throws(ChatClientFailure) {
-        let request = PasswordRequest(old: Bytes(old), new: Bytes(new))
+        try await changePassword(from: old, to: new, otp: nil)
+    }
+
+    /// The same for an account that may have a second factor.
+    public func changePassword(
+        from old: String, to new: String, otp: String?
+    ) async throws(ChatClientFailure) {
+        var request = PasswordRequest(old: Bytes(old), new: Bytes(new))
+        request.otp = otp
         try await perform("PUT", "/v1/users/me/password", request.encoded())
     }
 
@@ -22,6 +37,11 @@ extension RookeryClient {
 
     public func removeDevice(_ device: DeviceID) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/devices/\(device.digits)")
+    }
+
+    /// The same with the proof that `accounts.strict` asks for.
+    public func removeDevice(_ device: DeviceID, proof: Proof) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/devices/\(device.digits)", proof.encoded())
     }
 
     /// The keys and versions of the user's own data, without the values.

@@ -74,3 +74,12 @@ extension JSONValue {
     /// In a request, null means that the field is absent.
     static func text(ifAny text: String?) -> JSONValue { text.map(JSONValue.text) ?? .null }
 }
+
+extension Bytes {
+    /// Joins two JSON objects that the library has encoded, and that have no key in common.
+    func addingMembers(of other: Bytes) -> Bytes {
+        let members = [self, other].map { $0.array.dropFirst().dropLast() }.filter { !$0.isEmpty }
+        let joined = Array(members.joined(separator: [UInt8(ascii: ",")]))
+        return Bytes([UInt8(ascii: "{")] + joined + [UInt8(ascii: "}")])
+    }
+}

@@ -34,8 +34,28 @@ extension RookeryClient {
     public static func logIn(
         _ name: String, password: String, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
-        let request = SessionRequest(name: name, password: Bytes(password), device: device)
+        try await logIn(name, password: password, otp: nil, device: device, options)
+    }
+
+    /// Logs in to an account that may have a second factor.
+    ///
+    /// - Parameter otp: six digits of the authenticator app, or a recovery code.
+    /// - Throws: a failure with `needsOneTimeCode` if it is missing or wrong.
+    public static func logIn(
+        _ name: String, password: String, otp: String?, device: DeviceID? = nil,
+        _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        var request = SessionRequest(name: name, password: Bytes(password), device: device)
+        request.otp = otp
         return try await openSession(request.encoded(), options)
+    }
+
+    /// Logs in with the code of a provider, which the node exchanges for an ID token.
+    public static func logIn(
+        code: AuthorizationCode, device: DeviceID? = nil, _ options: ClientOptions
+    ) async throws(ChatClientFailure) -> RookeryClient {
+        let rest: JSONValue = ["device": .text(ifAny: device?.digits)]
+        return try await openSession(code.encoded().addingMembers(of: rest.encoded()), options)
     }
 
     /// Logs in as the user for whom the app's server vouches.

@@ -10,7 +10,7 @@ extension RookeryClient {
             .value(LogInsAnswer.self)
     }
 
-    /// Asks the operator's hook to send the user a code. It succeeds also for an unknown name.
+    /// Has a code sent to the user's recovery address. It succeeds also for an unknown name.
     public static func requestResetCode(
         for name: String, _ options: ClientOptions
     ) async throws(ChatClientFailure) {

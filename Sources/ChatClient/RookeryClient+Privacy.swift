@@ -90,9 +90,13 @@ extension RookeryClient {
     ///
     /// - Parameter password: the cluster checks it. Nil is for accounts that have none.
     public func deleteAccount(password: String?) async throws(ChatClientFailure) {
-        if password != nil { try await requireThirdFormat() }
-        let request = DeletionRequest(password: password.map { Bytes($0) })
-        try await perform(.deleteOwnUser, body: request.encoded())
+        try await deleteAccount(proof: DeletionRequest(password: password.map { Bytes($0) }))
+    }
+
+    /// The same for an account that may have a second factor.
+    public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
+        if proof.password != nil { try await requireThirdFormat() }
+        try await perform(.deleteOwnUser, body: proof.encoded())
         end(.loggedOut)
     }
 

@@ -34,13 +34,29 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
     }
 }
 
+/// Asks for the code of a second factor until it is right, or the input ends.
+func logIn(_ name: String, password: String, _ options: ClientOptions) async throws -> RookeryClient {
+    var code: String?
+    while true {
+        do {
+            return try await RookeryClient.logIn(name, password: password, otp: code, options)
+        } catch {
+            guard error.needsOneTimeCode else { throw error }
+            if code != nil { show("* \(error)") }
+            show("* enter the code of your authenticator app, or a recovery code")
+            guard let line = readLine() else { throw error }
+            code = line
+        }
+    }
+}
+
 let arguments = CommandLine.arguments
 guard arguments.count == 4, let password = getenv("PASSWORD").map({ String(cString: $0) }) else {
     fail("usage: PASSWORD=... terminalchat URL NAME PARTNER")
 }
 do {
     let (options, name) = (ClientOptions(urls: [arguments[1]]), arguments[3])
-    let client = try await RookeryClient.logIn(arguments[2], password: password, options)
+    let client = try await logIn(arguments[2], password: password, options)
     guard let partner = try await client.findUser(name) else { fail("there is no user \(name)") }
     let chat = try await client.openChat(with: partner.user)
     // `readLine` blocks the main actor.

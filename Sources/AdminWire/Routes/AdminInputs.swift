@@ -55,7 +55,8 @@ extension ReplicaGroupID: AdminInput {
     }
 }
 
-/// An id or a name. Digits alone are an id, and `=` marks a name that looks like one.
+/// An id or a name. Digits alone are an id, and `=` marks a name that looks like one. A confirmed
+/// e-mail address serves as a name.
 public enum UserReference: AdminInput {
     case id(UserID)
     case name(String)

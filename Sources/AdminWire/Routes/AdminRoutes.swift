@@ -103,6 +103,10 @@ public enum AdminRoutes {
     public static let importUser = AdminRoute<UserImport, UserImported>(.post, "/admin/v1/users")
     public static let userDevices = AdminRoute<UserReference, DeviceList>(
         .get, "/admin/v1/users/*/devices")
+    public static let userLogIns = AdminRoute<UserReference, LogInStatusList>(
+        .get, "/admin/v1/users/*/logins")
+    public static let userIdentities = AdminRoute<UserReference, IdentityList>(
+        .get, "/admin/v1/users/*/identities")
     public static let changeUser = AdminRoute<ChangeOf<UserReference, AccountChange>, UserStatus>(
         .post, "/admin/v1/users/*/change")
     public static let resetLink = AdminRoute<ChangeOf<UserReference, ResetLinkRequest>, ResetLink>(

@@ -44,6 +44,19 @@ public final class OldHistory {
         try spool.entry(at: chat.places[number])
     }
 
+    /// For a cluster with `accounts.strict`, which refuses them. Returns a warning for each.
+    public func leaveOutInvalidAddresses() -> [String] {
+        var warnings: [String] = []
+        for (place, person) in people.enumerated() {
+            guard let text = person.email, !text.isEmpty, EmailAddress(text) == nil else { continue }
+            people[place].email = nil
+            warnings.append(
+                "\(person.origin): the e-mail address of \(person.external) is not valid, and is"
+                    + " left out because of accounts.strict")
+        }
+        return warnings
+    }
+
     /// A line break in an address would add a header to a mail.
     private func leaveOutUnsafeAddresses() {
         for (place, person) in people.enumerated()

@@ -10,6 +10,16 @@ public struct AuthorizationCode: Hashable, Sendable {
     public var redirectURI: String
     /// What the ID token must have in the claim of that name.
     public var nonce: String?
+
+    public init(
+        issuer: String, code: String, verifier: String, redirectURI: String, nonce: String? = nil
+    ) {
+        self.issuer = issuer
+        self.code = code
+        self.verifier = verifier
+        self.redirectURI = redirectURI
+        self.nonce = nonce
+    }
 }
 
 extension AuthorizationCode: JSONBody {

@@ -2,12 +2,7 @@ public import Base
 import ChatTypes
 
 /// The body of `DELETE /v1/users/me`, which may be left out.
-public struct DeletionRequest: Hashable, Sendable {
-    /// If it is given, it must be the account's.
-    public var password: Bytes?
-
-    public init(password: Bytes? = nil) { self.password = password }
-}
+public typealias DeletionRequest = Proof
 
 /// The answer to `GET /v1/chats/{id}/bans`.
 public struct BansAnswer: Hashable, Sendable {
@@ -38,16 +33,6 @@ extension PrivacyChange {
             reach: try fields.optionalChoice("reach"),
             presence: try fields.optionalChoice("presence"),
             isInDirectory: try fields.optionalFlag("directory"))
-    }
-}
-
-extension DeletionRequest: JSONBody {
-    func writeMembers(into json: inout JSONWriter) {
-        if let password { json.member("password", password) }
-    }
-
-    init(from fields: Fields) throws(ErrorReport) {
-        password = try fields.optionalBytes("password")
     }
 }
 

@@ -45,6 +45,8 @@ package struct AdminAnswer: Error, Sendable {
         case .membership(.refused(.invalidField(let field))):
             (400, "invalid_field", "\(field): \(FieldRules.rule(of: field))")
         case .membership(.refused(.disabled)): (403, "not_allowed", "the account is disabled")
+        case .membership(.refused(.access(.obstacle(let obstacle)))):
+            (409, "not_allowed", obstacle.reason)
         // Only `CreateKey` can meet other limits, and it names them itself.
         case .membership(.refused(.limitReached)):
             (409, "limit_reached", RefusedCommand.sizeLimit.description)

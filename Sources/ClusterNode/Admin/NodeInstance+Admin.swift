@@ -32,6 +32,7 @@ extension NodeInstance {
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
+        // The user is told of a change also if the operator has left.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard var steps = admin.takeWaiting(of: connection) else { return }

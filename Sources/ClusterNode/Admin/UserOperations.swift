@@ -15,7 +15,7 @@ extension AdminOperations {
     static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
         IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
-        TestMail.self, ListAccounts.self, MakeResetLink.self,
+        TestMail.self, ListAccounts.self, MakeResetLink.self, ListLogIns.self, ListIdentities.self,
     ]
 }
 
@@ -44,6 +44,7 @@ struct ShowUser: AdminOperation {
             user: account.user, name: account.name, displayName: account.displayName,
             devices: account.devices, chats: 0, home: node.ring.owner(of: account.user))
         status?.isDisabled = account.isDisabled
+        status?.access = AccessSummary(account)
         // This node may have no replica of the user's group.
         return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
     }
@@ -90,7 +91,8 @@ struct ChangeUser: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.lookUp(input.subject)]
+        let isTooEarly = input.body.action.needsFourthFormat && node.tables.format < .fourth
+        return [isTooEarly ? .refusing(LogInStatusList.upgradeAdvice) : .lookUp(input.subject)]
     }
 
     mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
@@ -104,14 +106,23 @@ struct ChangeUser: AdminOperation {
         }
         guard let user, let change else { return nil }
         let show = ShowUser(input: .id(user))
+        guard let wanted = AccessChange(input.body) else { return [unknownID] }
         return switch response {
         case .found(.account), .membership(.unfinished):
-            [.ask(.decide(.access(.change(user, AccessChange(input.body), by: .trusted))))]
+            [.ask(.decide(.access(.change(user, wanted, by: .trusted))))]
+        case .membership(.refused(.notFound)) where input.body.id != nil: [unknownID]
         case .membership(.revoked) where input.body.action == .erase:
             [.run(TellEveryGroup(.erase(user), as: change, then: show))]
         case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
         default: nil
         }
+    }
+
+    private var unknownID: AdminDirective {
+        let (what, list) =
+            input.body.action == .unlink ? ("identity", "identities") : ("log-in", "logins")
+        let message = "the user has no such \(what): see \"clusterctl user \(list)\""
+        return .refuse(404, AdminError(code: "not_found", message: message))
     }
 }
 
@@ -242,24 +253,34 @@ extension IssuedToken {
 }
 
 extension AccessChange {
-    fileprivate init(_ change: AccountChange) {
-        self =
-            switch change.action {
-            case .disable: .account(.setDisabled(true))
-            case .enable: .account(.setDisabled(false))
-            case .resetPassword:
-                .account(.setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil))
-            case .erase: .account(.erase)
-            case .revoke: .account(change.device.map { .removeDevice($0) } ?? .removeDevices)
+    /// Nil for an id that no log-in or identity can have.
+    fileprivate init?(_ change: AccountChange) {
+        switch change.action {
+        case .disable: self = .account(.setDisabled(true))
+        case .enable: self = .account(.setDisabled(false))
+        case .resetPassword:
+            let hash = Bytes(change.hash ?? "")
+            self = .account(.setPassword(hash: hash, replacing: nil, keeping: nil))
+        case .erase: self = .account(.erase)
+        case .revoke: self = .account(change.device.map { .removeDevice($0) } ?? .removeDevices)
+        case .revokeLogIn:
+            guard let id = LogInID(text: change.id ?? "") else { return nil }
+            self = .endLogIn(id)
+        case .resetFactor: self = .removeFactor
+        case .removePassword: self = .removePassword
+        case .unlink:
+            guard let id = change.id, id.utf8.count <= AccessBounds.labelBytesMaximum else {
+                return nil
             }
+            self = .unlink(id: id)
+        }
     }
 }
 
 extension DeviceStatus {
     fileprivate init(_ device: DeviceDescription) {
-        let client = device.client.map { [$0.name, $0.version].filter { !$0.isEmpty } } ?? []
         self.init(
-            device: device.device, client: client.joined(separator: " "),
+            device: device.device, client: device.client?.label ?? "",
             lastSeen: device.lastSeen ?? WallTime(milliseconds: 0), hasPush: device.hasPush)
     }
 }

@@ -49,6 +49,9 @@ struct ImportCommand: Command {
         var limits =
             isDryRun ? ImportLimits(guessing: options, &console) : try ImportLimits(asking: options)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
+        for warning in limits.isStrict ? history.leaveOutInvalidAddresses() : [] {
+            console.writeError(Table.printable(warning))
+        }
         var check = HistoryCheck(history, limits, progress)
         var summary = ImportSummary(history, try check.run(), isDryRun: isDryRun)
         if !isDryRun {

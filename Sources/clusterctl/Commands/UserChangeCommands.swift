@@ -54,10 +54,11 @@ struct UserEnableCommand: AccountCommand {
 /// `clusterctl user revoke`
 struct UserRevokeCommand: Command {
     static let description = CommandDescription(
-        path: ["user", "revoke"], summary: "Removes a device of a user, or all.",
+        path: ["user", "revoke"], summary: "Ends a log-in of a user, or removes one device or all.",
         operands: [UserOperand.operand],
         options: [
             .init("--device", "ID", help: "one device, such as 4 or d4 (default: all)"),
+            .init("--login", "ID", help: "one log-in, as \"clusterctl user logins\" names it"),
             UserOperand.option,
         ],
         details: """
@@ -65,21 +66,24 @@ struct UserRevokeCommand: Command {
             """)
 
     private let operand: UserOperand
-    private let device: DeviceID?
+    private let change: AccountChange
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         operand = try UserOperand(arguments)
-        if let text = arguments.options["--device"] {
-            device = try CommandArguments.id(text, "a device's number")
-        } else {
-            device = nil
+        switch (arguments.options["--device"], arguments.options["--login"]) {
+        case (nil, nil): change = AccountChange(.revoke)
+        case (let text?, nil):
+            let device: DeviceID = try CommandArguments.id(text, "a device's number")
+            change = AccountChange(.revoke, device: device)
+        case (nil, let id?): change = AccountChange(.revokeLogIn, id: id)
+        case (_?, _?): throw .usage("give --device or --login, not both")
         }
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        try operand.change(AccountChange(.revoke, device: device), options, &console)
+        try operand.change(change, options, &console)
     }
 }
 

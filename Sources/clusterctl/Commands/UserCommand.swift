@@ -28,6 +28,17 @@ extension UserStatus {
                     devices.isEmpty
                         ? Table.nothing : devices.map { "\($0)" }.joined(separator: " ")
                 ),
-            ] + (isDisabled ? [("state", "disabled")] : []))
+            ] + (access?.facts ?? []) + (isDisabled ? [("state", "disabled")] : []))
+    }
+}
+
+extension AccessSummary {
+    fileprivate var facts: [(String, String)] {
+        let address = recoveryEmail.map { "\($0) (\((standing ?? .entered).rawValue))" }
+        var facts = [("recovery", address ?? Table.nothing)]
+        if let nextEmail { facts.append(("next address", nextEmail)) }
+        facts.append(("password", hasPassword ? "yes" : "no"))
+        facts.append(("totp", recoveryCodesCount.map { "on, recovery codes left: \($0)" } ?? "off"))
+        return facts
     }
 }

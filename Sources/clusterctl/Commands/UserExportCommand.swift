@@ -13,9 +13,10 @@ struct UserExportCommand: Command {
         ],
         details: """
             Prints JSON lines with one member each: account, devices, friends, blocks, data,
-            upload, chat, entry, with --files file, and last end. The entries are all that the
-            user has added, as they are now, also in chats that the user has left. The command
-            changes nothing, and works for a disabled account.
+            logins, identities, upload, chat, entry, with --files file, and last end. The entries
+            are all that the user has added, as they are now, also in chats that the user has left.
+            No password hash, TOTP secret or recovery code is printed. The command changes nothing,
+            and works for a disabled account.
             """)
 
     private let operand: UserOperand
@@ -37,7 +38,19 @@ struct UserExportCommand: Command {
         let devices = try UserOperand.ask(AdminRoutes.userDevices(.id(account.user)), options)
         let calls = ExportCalls(try options.endpoints(), for: account.user)
         var export = UserExport(calls, folder: folder)
-        try export.write(devices, to: &console)
+        try export.write(devices, try Self.logIns(of: account, options), to: &console)
         return .good
+    }
+
+    /// Nil before format 4.
+    private static func logIns(
+        of account: UserStatus, _ options: GlobalOptions
+    ) throws(ControlFailure) -> LogInStatusList? {
+        guard account.access != nil else { return nil }
+        switch try options.endpoints().askAny(AdminRoutes.userLogIns(.id(account.user))) {
+        case .success(let list): return list
+        case .failure(let failure) where failure.needsUpgrade: return nil
+        case .failure(let failure): throw failure.asControlFailure()
+        }
     }
 }

@@ -3,7 +3,7 @@ import Base
 
 /// The account that a command is about, by name or, with `--id`, by number.
 struct UserOperand {
-    static let operand = CommandDescription.Operand("NAME", help: "the account's name")
+    static let operand = CommandDescription.Operand("NAME", help: "the account's name, or its confirmed e-mail address")
     static let option = CommandDescription.Option(
         "--id", help: "read NAME as the account's number, such as 17 or u17")
 
@@ -40,7 +40,18 @@ struct UserOperand {
     static func ask<Shape: AdminShape>(
         _ call: AdminCall<Shape>, _ options: GlobalOptions
     ) throws(ControlFailure) -> Shape {
-        try options.endpoints().askAny(call).mapError { $0.asControlFailure() }.get()
+        try options.endpoints().askAny(call).mapError {
+            $0.needsUpgrade ? .bad(LogInStatusList.upgradeAdvice) : $0.asControlFailure()
+        }.get()
+    }
+}
+
+extension AdminCallFailure {
+    /// A node of an earlier release knows neither the path nor the action, and cannot say why.
+    var needsUpgrade: Bool {
+        guard case .refused(_, let error) = self else { return false }
+        return error.message == LogInStatusList.upgradeAdvice || error.message == "unknown path"
+            || error.code == "malformed" && error.message.contains("\"action\"")
     }
 }
 

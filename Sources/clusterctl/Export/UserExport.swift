@@ -14,10 +14,15 @@ struct UserExport {
     /// - Parameter folder: for the files; nil to leave them out.
     init(_ calls: ExportCalls, folder: Folder?) { (self.calls, self.folder) = (calls, folder) }
 
+    /// - Parameter logIns: nil before format 4, which has no list of identities either.
     mutating func write(
-        _ devices: DeviceList, to console: inout some Console
+        _ devices: DeviceList, _ logIns: LogInStatusList?, to console: inout some Console
     ) throws(ControlFailure) {
         try writeAccount(devices, to: &console)
+        if let logIns {
+            console.write(logIns.encoded().line)
+            console.write(try get("/v1/users/me/identities").encoded().line)
+        }
         try writeUploads(to: &console)
         try writeChats(to: &console)
         let listed = chats.keys.sorted()

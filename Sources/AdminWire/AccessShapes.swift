@@ -1,0 +1,155 @@
+public import Base
+
+/// How the user of an account logs in and gets it back. It contains no secret.
+public struct AccessSummary: AdminShape {
+    /// Who says that the recovery address is the user's.
+    public enum Standing: String, CaseIterable, Hashable, Sendable {
+        /// The user has only typed it, so it gets no reset codes.
+        case entered
+        /// A server key, the operator, or an earlier release.
+        case vouched
+        /// The user has shown a code that was sent to it.
+        case confirmed
+    }
+
+    public var hasPassword: Bool
+    /// Nil while the second factor is off.
+    public var recoveryCodesCount: Int?
+    public var recoveryEmail: String?
+    /// Nil without an address.
+    public var standing: Standing?
+    /// It replaces a confirmed address once it is confirmed itself.
+    public var nextEmail: String?
+
+    public init(hasPassword: Bool) { self.hasPassword = hasPassword }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("password", hasPassword)
+        json.member("totp", recoveryCodesCount != nil)
+        if let recoveryCodesCount { json.member("recovery_codes_left", Int64(recoveryCodesCount)) }
+        json.member("recovery_email", ifAny: recoveryEmail)
+        json.member("standing", ifAny: standing?.rawValue)
+        json.member("next_email", ifAny: nextEmail)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "access")
+        hasPassword = try fields.flag("password")
+        if try fields.flag("totp") { recoveryCodesCount = try fields.size("recovery_codes_left") }
+        recoveryEmail = try fields.textIfAny("recovery_email")
+        if recoveryEmail != nil { standing = try fields.choice("standing", Standing.self) }
+        nextEmail = try fields.textIfAny("next_email")
+    }
+}
+
+/// A log-in of a user, as operators see it.
+public struct LogInStatus: AdminShape {
+    public var id: String
+    public var device: DeviceID
+    /// The name and the version of the app; empty if it has not told them.
+    public var client: String
+    /// Nil for the row that stands for a device's log-ins from before format 4.
+    public var began: WallTime?
+    public var refreshed: WallTime?
+    /// From where it began or was refreshed last.
+    public var ip: String?
+
+    public init(id: String, device: DeviceID, client: String) {
+        self.id = id
+        self.device = device
+        self.client = client
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("login", id)
+        json.member("device", named: device)
+        json.member("client", client)
+        if let began { json.member("began", began.milliseconds) }
+        if let refreshed { json.member("refreshed", refreshed.milliseconds) }
+        json.member("ip", ifAny: ip)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "log-in")
+        id = try fields.text("login")
+        device = try fields.named("device")
+        client = try fields.text("client")
+        if fields.value("began") != nil { began = try fields.time("began") }
+        if fields.value("refreshed") != nil { refreshed = try fields.time("refreshed") }
+        ip = try fields.textIfAny("ip")
+    }
+}
+
+/// The response to `GET /admin/v1/users/<id or name>/logins`.
+public struct LogInStatusList: AdminShape {
+    /// The message of the refusal, here and for the changes that need format 4.
+    public static let upgradeAdvice =
+        "this works once the cluster's upgrade is finished: see \"clusterctl upgrade\""
+
+    public var logIns: [LogInStatus]
+
+    public init(logIns: [LogInStatus]) { self.logIns = logIns }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("logins", logIns)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        logIns = try AdminFields(value, of: "answer").list("logins")
+    }
+}
+
+/// The name of a user at an app or a provider.
+public struct IdentityStatus: AdminShape {
+    public var id: String
+    public var external: String
+    /// The provider's name in the configuration; nil for an app, or if it is not known.
+    public var issuer: String?
+    /// Nil if the account was created with it.
+    public var linked: WallTime?
+
+    public init(id: String, external: String) {
+        self.id = id
+        self.external = external
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("id", id)
+        json.member("external", external)
+        json.member("issuer", ifAny: issuer)
+        if let linked { json.member("linked", linked.milliseconds) }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "identity")
+        id = try fields.text("id")
+        external = try fields.text("external")
+        issuer = try fields.textIfAny("issuer")
+        if fields.value("linked") != nil { linked = try fields.time("linked") }
+    }
+}
+
+/// The response to `GET /admin/v1/users/<id or name>/identities`.
+public struct IdentityList: AdminShape {
+    public var identities: [IdentityStatus]
+
+    public init(identities: [IdentityStatus]) { self.identities = identities }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("identities", identities)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        identities = try AdminFields(value, of: "answer").list("identities")
+    }
+}

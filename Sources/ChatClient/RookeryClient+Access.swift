@@ -1,0 +1,133 @@
+// Who gets into the account: log-ins, the recovery address, the second factor and identities.
+// An empty `Proof` is enough for a log-in that is under ten minutes old and was never refreshed.
+extension RookeryClient {
+    /// Those of the device that was used last come first.
+    public func logIns() async throws(ChatClientFailure) -> [SessionsAnswer.LogIn] {
+        try await perform("GET", "/v1/sessions").value(SessionsAnswer.self).logIns
+    }
+
+    /// - Parameter id: that of a row of `logIns()`.
+    public func endLogIn(_ id: String, proof: Proof = Proof()) async throws(ChatClientFailure) {
+        // These words in the path would make other calls.
+        guard id != "current", id != "others" else {
+            throw .invalid("\(id.debugDescription) is no id of a log-in")
+        }
+        let path = try "/v1/sessions/" + id.pathSegment(for: "id of a log-in")
+        try await perform("DELETE", path, proof.encoded())
+    }
+
+    public func endOtherLogIns(proof: Proof = Proof()) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/sessions/others", proof.encoded())
+    }
+
+    /// Leaves the account with its outside identities only, and ends all other log-ins.
+    public func removePassword(proof: Proof = Proof()) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/users/me/password", proof.encoded())
+    }
+
+    // MARK: The recovery address
+
+    /// Has another code sent to the account's `unconfirmedEmail`.
+    public func requestEmailConfirmation() async throws(ChatClientFailure) {
+        try await perform("POST", "/v1/users/me/email")
+    }
+
+    public func confirmEmail(code: String) async throws(ChatClientFailure) {
+        try await perform("PUT", "/v1/users/me/email", ConfirmationRequest(code: code).encoded())
+    }
+
+    // MARK: The second factor
+
+    /// A secret for the user's authenticator app. It counts after `turnOnSecondFactor`.
+    public func beginSecondFactor(
+        proof: Proof = Proof()
+    ) async throws(ChatClientFailure) -> FactorSecret {
+        try await perform("POST", "/v1/users/me/totp", proof.encoded()).value(FactorSecret.self)
+    }
+
+    /// Ends all other log-ins, and returns the recovery codes, which nobody can read again.
+    ///
+    /// - Parameter otp: six digits that the app has made from the new secret.
+    public func turnOnSecondFactor(
+        otp: String, password: String? = nil
+    ) async throws(ChatClientFailure) -> [String] {
+        let proof = Proof(password: password.map { Bytes($0) }, otp: otp)
+        return try await perform("PUT", "/v1/users/me/totp", proof.encoded())
+            .value(RecoveryCodesAnswer.self).codes
+    }
+
+    public func turnOffSecondFactor(proof: Proof = Proof()) async throws(ChatClientFailure) {
+        try await perform("DELETE", "/v1/users/me/totp", proof.encoded())
+    }
+
+    // MARK: Outside identities
+
+    /// The oldest first.
+    public func identities() async throws(ChatClientFailure) -> [LinkedIdentity] {
+        try await perform("GET", Self.identitiesPath).value(IdentitiesAnswer.self).identities
+    }
+
+    /// Lets the subject of a JSON Web Token log in to this account.
+    @discardableResult
+    public func linkIdentity(
+        assertion: String, proof: Proof = Proof()
+    ) async throws(ChatClientFailure) -> LinkedIdentity {
+        let request: JSONValue = ["assertion": .text(assertion)]
+        return try await link(request.encoded(), proof)
+    }
+
+    /// The same with the code of a provider, which the node exchanges for an ID token.
+    @discardableResult
+    public func linkIdentity(
+        code: AuthorizationCode, proof: Proof = Proof()
+    ) async throws(ChatClientFailure) -> LinkedIdentity {
+        try await link(code.encoded(), proof)
+    }
+
+    /// For a server key: gives an existing account an id of the app.
+    @discardableResult
+    public func linkIdentity(
+        external: String, onBehalfOf user: UserID
+    ) async throws(ChatClientFailure) -> LinkedIdentity {
+        let request: JSONValue = ["external": .text(external)]
+        let route = APIRoute("POST", Bytes(Self.identitiesPath))
+        return try await perform(route, body: request.encoded()) { $0.onBehalfOf = user }
+            .value(LinkedIdentity.self)
+    }
+
+    /// - Parameter id: that of a row of `identities()`.
+    public func unlinkIdentity(
+        _ id: String, proof: Proof = Proof()
+    ) async throws(ChatClientFailure) {
+        let path = try Self.identitiesPath + "/" + id.pathSegment(for: "id of an identity")
+        try await perform("DELETE", path, proof.encoded())
+    }
+
+    private static let identitiesPath = "/v1/users/me/identities"
+
+    private func link(
+        _ request: Bytes, _ proof: Proof
+    ) async throws(ChatClientFailure) -> LinkedIdentity {
+        try await perform("POST", Self.identitiesPath, request.addingMembers(of: proof.encoded()))
+            .value(LinkedIdentity.self)
+    }
+}
+
+extension Proof {
+    /// - Parameter otp: needed if the account has a second factor.
+    public static func password(_ password: String, otp: String? = nil) -> Proof {
+        Proof(password: Bytes(password), otp: otp)
+    }
+}
+
+extension ChatClientFailure {
+    /// The call needs a `Proof` with the password, or a new log-in.
+    public var needsProof: Bool { isRefusal(.notAllowed, of: "password") }
+    /// The account has a second factor, and `otp` was missing or wrong.
+    public var needsOneTimeCode: Bool { isRefusal(.wrongCredentials, of: "otp") }
+
+    private func isRefusal(_ code: ErrorCode, of field: String) -> Bool {
+        guard case .refused(let report) = self else { return false }
+        return report.code == code && report.field == field
+    }
+}

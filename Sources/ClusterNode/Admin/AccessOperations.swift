@@ -1,0 +1,81 @@
+import AdminWire
+import Base
+import ClusterRequests
+import MembershipWire
+import Placement
+
+// Shows the ways into an account. `ChangeUser` ends them.
+
+struct ListLogIns: AdminOperation {
+    static let route = AdminRoutes.userLogIns
+    let input: UserReference
+    private var now = WallTime(milliseconds: 0)
+
+    init(input: UserReference) { self.input = input }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        now = node.clientTime(at: moment)
+        let isTooEarly = node.tables.format < .fourth
+        return [isTooEarly ? .refusing(LogInStatusList.upgradeAdvice) : .lookUp(input)]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        switch response {
+        case .found(.account(let account)): return [.ask(.lookUp(.logIns(of: account.user)))]
+        case .found(.logIns(let all)):
+            let living = all.filter { $0.ends.map { now < $0 } ?? true }
+            return [respond(LogInStatusList(logIns: living.map(LogInStatus.init)))]
+        default: return nil
+        }
+    }
+}
+
+struct ListIdentities: AdminOperation {
+    static let route = AdminRoutes.userIdentities
+    let input: UserReference
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input)]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .found(.account(let account)) = response else { return nil }
+        let rows = account.access.identities.map(IdentityStatus.init)
+        return [respond(IdentityList(identities: rows))]
+    }
+}
+
+extension AccessSummary {
+    init(_ account: Account) {
+        self.init(hasPassword: !account.hash.isEmpty)
+        recoveryCodesCount = account.access.recoveryCodesCount.map { Int($0) }
+        let address = account.access.recovery
+        guard !address.text.isEmpty else { return }
+        (recoveryEmail, nextEmail) = (address.text, address.next.isEmpty ? nil : address.next)
+        standing =
+            switch address.standing {
+            case .entered: .entered
+            case .vouched: .vouched
+            case .confirmed: .confirmed
+            }
+    }
+}
+
+extension LogInStatus {
+    fileprivate init(_ logIn: ListedLogIn) {
+        self.init(id: logIn.id.text, device: logIn.id.device, client: logIn.client?.label ?? "")
+        (began, refreshed, ip) = (logIn.began, logIn.refreshed, logIn.ip.isEmpty ? nil : logIn.ip)
+    }
+}
+
+extension IdentityStatus {
+    fileprivate init(_ identity: OutsideIdentity) {
+        let external = String(decoding: identity.external.array, as: UTF8.self)
+        self.init(id: identity.id, external: external)
+        (issuer, linked) = (identity.issuer.isEmpty ? nil : identity.issuer, identity.linked)
+    }
+}
+
+extension ClientDescription {
+    var label: String { [name, version].filter { !$0.isEmpty }.joined(separator: " ") }
+}
