@@ -1,3 +1,5 @@
+import ClientCore
+
 // Who gets into the account: log-ins, the recovery address, the second factor and identities.
 // An empty `Proof` is enough for a log-in that is under ten minutes old and was never refreshed.
 extension RookeryClient {

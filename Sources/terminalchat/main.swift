@@ -35,7 +35,8 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
 }
 
 /// Asks for the code of a second factor until it is right, or the input ends.
-func logIn(_ name: String, password: String, _ options: ClientOptions) async throws -> RookeryClient {
+func logIn(_ name: String, password: String, _ options: ClientOptions) async throws -> RookeryClient
+{
     var code: String?
     while true {
         do {

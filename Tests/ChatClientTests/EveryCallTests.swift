@@ -1,4 +1,5 @@
 import ChatClient
+import Credentials
 import Gateway
 import Synchronization
 import Testing
@@ -18,6 +19,10 @@ struct EveryCallTests {
             try await tour.messages()
             try await tour.sealedChat()
             try await tour.backEnd()
+            try await tour.otherLogIns()
+            try await tour.recoveryAddress()
+            try await tour.secondFactor()
+            try await tour.identities()
             try await tour.logIns()
             try await tour.forgottenPassword()
             let calls = cluster.proxies[0].state.withLock { $0.calls }
@@ -194,6 +199,106 @@ private struct Tour {
         #expect(try await anna.history(of: chat).map(\.text) == ["Imported"])
         let refusal = try await failure { try await anna.createChat(group, onBehalfOf: eva) }
         #expect(refusal == .invalid("onBehalfOf needs a log-in with a server key"))
+    }
+
+    func otherLogIns() async throws {
+        let dora = try await cluster.user("dora")
+        let notices = await dora.notices()
+        let phone = try await logIn("dora")
+        #expect(try await notices.contains(.account(.logIn)))
+        #expect(try await dora.account().accountVersion == 2)
+        let other = try #require(try await dora.logIns().first { !$0.isCurrent })
+        let wrong = try await failure { try await dora.endLogIn(other.id, proof: .password("no")) }
+        #expect(wrong?.code == .wrongCredentials)
+        try await dora.endLogIn(other.id)
+        #expect(try await failure { try await phone.chats() } == .loggedOut)
+        let word = try await failure { try await dora.endLogIn("others") }
+        #expect(word == .invalid(#""others" is no id of a log-in"#))
+        try await dora.removeDevice(logIn("dora").device, proof: .password(ProxiedCluster.password))
+        let ended = await (try await logIn("dora")).notices()
+        try await dora.endOtherLogIns()
+        #expect(try await dora.logIns().map(\.isCurrent) == [true])
+        // The error before the socket closes is no refusal of a signal.
+        #expect(try await failure { try await ended.take(1) } == .loggedOut)
+    }
+
+    func recoveryAddress() async throws {
+        var change = ProfileRequest()
+        change.email = "anna@example.org"
+        try await anna.changeAccount(change, proof: .password(ProxiedCluster.password))
+        #expect(try await anna.account().recoveryEmail == change.email)
+        // This cluster has neither a mail server nor a hook.
+        #expect(
+            try await failure { try await anna.requestEmailConfirmation() }?.code == .notAllowed)
+        let guess = try await failure { try await anna.confirmEmail(code: "AAAA") }
+        #expect(guess?.code == .wrongCredentials)
+    }
+
+    func secondFactor() async throws {
+        let (password, options) = (ProxiedCluster.password, cluster.options)
+        let (logins, saved) = AsyncStream<Login>.makeStream()
+        var saving = options
+        saving.saveLogin = { saved.yield($0) }
+        try await RookeryClient.register("finn", password: password, saving).close()
+        // A log-in that was refreshed is no proof.
+        let finn = cluster.keep(try await RookeryClient.resume(logins.take(1)[0], options))
+        #expect(try await failure { try await finn.beginSecondFactor() }?.needsProof == true)
+        let secret = try await finn.beginSecondFactor(proof: .password(password)).secret
+        let otp = try Self.code(of: secret, at: await finn.clusterTime)
+        let codes = try await finn.turnOnSecondFactor(otp: otp, password: password)
+        try #require(codes.count == 10)
+        #expect(try await failure { try await logIn("finn") }?.needsOneTimeCode == true)
+        try await RookeryClient.logIn("finn", password: password, otp: codes[0], options).close()
+        try await finn.changePassword(from: password, to: "battery staple", otp: codes[1])
+        let used = try await failure {
+            try await finn.turnOffSecondFactor(proof: .password("battery staple", otp: codes[1]))
+        }
+        #expect(used?.needsOneTimeCode == true)
+        try await finn.turnOffSecondFactor(proof: .password("battery staple", otp: codes[2]))
+        #expect(try await finn.account().recoveryCodesCount == nil)
+        try await finn.deleteAccount(proof: .password("battery staple"))
+    }
+
+    func identities() async throws {
+        let gus = try await cluster.user("gus")
+        #expect(try await failure { try await gus.removePassword() }?.code == .notAllowed)
+        let first = try await gus.linkIdentity(
+            assertion: cluster.assertion(for: "gus-1"), proof: .password(ProxiedCluster.password))
+        let second = try await cluster.bot().linkIdentity(external: "gus-2", onBehalfOf: gus.user)
+        #expect(try await gus.identities().map(\.id) == [first.id, second.id])
+        try await gus.unlinkIdentity(first.id)
+        try await gus.removePassword()
+        #expect(try await gus.account().hasPassword == false)
+
+        // This cluster has no provider, so the node reads the code and refuses its issuer.
+        let code = AuthorizationCode(
+            issuer: "work", code: "1", verifier: String(repeating: "v", count: 43),
+            redirectURI: "https://app.example/")
+        let refusals = [
+            try await failure { try await gus.linkIdentity(code: code) },
+            try await failure { try await RookeryClient.logIn(code: code, cluster.options) },
+        ]
+        #expect(refusals.map { $0?.description.contains("issuer") } == [true, true])
+    }
+
+    private func logIn(_ name: String) async throws -> RookeryClient {
+        cluster.keep(
+            try await RookeryClient.logIn(name, password: ProxiedCluster.password, cluster.options))
+    }
+
+    /// What an authenticator app shows for a secret in base32.
+    private static func code(of secret: String, at time: WallTime) throws -> String {
+        let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
+        var (bytes, bits, bitsCount) = ([UInt8](), 0, 0)
+        for letter in secret {
+            let value = try #require(alphabet.firstIndex(of: letter))
+            (bits, bitsCount) = ((bits & 0xFF) << 5 | value, bitsCount + 5)
+            guard bitsCount >= 8 else { continue }
+            bitsCount -= 8
+            bytes.append(UInt8(truncatingIfNeeded: bits >> bitsCount))
+        }
+        let digits = TOTP.code(of: Bytes(bytes), in: TOTP.step(at: time))
+        return String(String(1_000_000 + digits).dropFirst())
     }
 
     func forgottenPassword() async throws {

@@ -118,6 +118,36 @@ expect(
 try await cleo.deleteAccount(password: "correct horse")
 expect(await failure { try await cleo.chats() }, .loggedOut)
 
+// Dora has neither a second factor nor an outside identity, and the cluster sends no mail.
+let dora = try await RookeryClient.register("dora", password: "correct horse", options)
+let proof = Proof.password("correct horse")
+let phone = try await RookeryClient.logIn("dora", password: "correct horse", otp: nil, options)
+for row in try await dora.logIns() where !row.isCurrent {
+    try await dora.endLogIn(row.id, proof: proof)
+}
+expect(await failure { try await phone.chats() }, .loggedOut)
+try await dora.endOtherLogIns()
+var address = ProfileRequest()
+address.email = "dora@example.org"
+try await dora.changeAccount(address, proof: proof)
+expect(try await dora.account().unconfirmedEmail, address.email)
+expect(await failure { try await dora.requestEmailConfirmation() }?.code, .notAllowed)
+expect(await failure { try await dora.confirmEmail(code: "AAAA") }?.code, .wrongCredentials)
+expect(try await dora.beginSecondFactor(proof: proof).uri.hasPrefix("otpauth://"), true)
+expect(await failure { try await dora.turnOnSecondFactor(otp: "none") }?.needsOneTimeCode, true)
+try await dora.turnOffSecondFactor()
+expect(try await dora.identities(), [])
+expect(await failure { try await dora.linkIdentity(assertion: "a.b.c") } != nil, true)
+let granted = AuthorizationCode(
+    issuer: "work", code: "1", verifier: String(repeating: "v", count: 43),
+    redirectURI: "https://app.example/")
+expect(await failure { try await dora.linkIdentity(code: granted) } != nil, true)
+expect(await failure { try await RookeryClient.logIn(code: granted, options) } != nil, true)
+expect(await failure { try await dora.unlinkIdentity("00") }?.code, .notFound)
+expect(await failure { try await dora.removePassword() }?.code, .notAllowed)
+try await dora.changePassword(from: "correct horse", to: "battery staple", otp: nil)
+try await dora.deleteAccount(proof: .password("battery staple"))
+
 try await anna.remove(ben.user, from: group)
 expect(await failure { try await ben.send("Out", to: group) }?.code, .notFound)
 expect(await failure { try await ben.history(of: group) }?.code, .notFound)

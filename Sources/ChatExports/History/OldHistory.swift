@@ -48,7 +48,9 @@ public final class OldHistory {
     public func leaveOutInvalidAddresses() -> [String] {
         var warnings: [String] = []
         for (place, person) in people.enumerated() {
-            guard let text = person.email, !text.isEmpty, EmailAddress(text) == nil else { continue }
+            guard let text = person.email, !text.isEmpty, EmailAddress(text) == nil else {
+                continue
+            }
             people[place].email = nil
             warnings.append(
                 "\(person.origin): the e-mail address of \(person.external) is not valid, and is"

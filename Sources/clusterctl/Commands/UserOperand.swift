@@ -3,7 +3,8 @@ import Base
 
 /// The account that a command is about, by name or, with `--id`, by number.
 struct UserOperand {
-    static let operand = CommandDescription.Operand("NAME", help: "the account's name, or its confirmed e-mail address")
+    static let operand = CommandDescription.Operand(
+        "NAME", help: "the account's name, or its confirmed e-mail address")
     static let option = CommandDescription.Option(
         "--id", help: "read NAME as the account's number, such as 17 or u17")
 
