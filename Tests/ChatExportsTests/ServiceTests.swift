@@ -12,6 +12,18 @@ struct ServiceTests {
         ]
     }
 
+    @Test("an invalid address is left out for a strict cluster, with a warning")
+    func invalidAddresses() throws {
+        var files = slack("[]")
+        files["x/users.json"] = """
+            [{"id":"U1","name":"al","profile":{"email":"al at home"}},
+             {"id":"U2","name":"bo","profile":{"email":"bo@example.org"}}]
+            """
+        let history = try Sample(files).history
+        #expect(history.leaveOutInvalidAddresses().count == 1)
+        #expect(history.people.compactMap(\.email) == ["bo@example.org"])
+    }
+
     @Test(
         "Slack's messages say what people could read",
         arguments: [
