@@ -91,7 +91,7 @@ struct ChangeUser: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let isTooEarly = input.body.action.needsFourthFormat && node.tables.format < .fourth
+        let isTooEarly = node.tables.format < .fourth && input.body.action.needsFourthFormat
         return [isTooEarly ? .refusing(LogInStatusList.upgradeAdvice) : .lookUp(input.subject)]
     }
 
