@@ -153,7 +153,7 @@ extension Account {
     /// An issuer has created it. It gets no password, which would still work after the issuer has
     /// locked the user out.
     public var belongsToIssuer: Bool {
-        access.identities.contains { $0.linked == nil && $0.external.isIssuersID }
+        access.identities.contains { $0.linked == nil && $0.isIssuers }
     }
 
     /// Why no code can set its password.

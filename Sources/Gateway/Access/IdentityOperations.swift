@@ -30,7 +30,11 @@ struct ListIdentities: Operation {
 
     func next(_ answer: ClusterResponse) -> Step? {
         guard case .found(.account(let account)) = answer else { return nil }
-        let rows = account.access.identities.map { identity in
+        // The id under which an app or an import knows the account would mean nothing to its user.
+        let shown = account.access.identities.filter {
+            seesExternalIDs || $0.isUsersOwn || !$0.issuer.isEmpty
+        }
+        let rows = shown.map { identity in
             var row = LinkedIdentity(identity)
             if seesExternalIDs { row.external = identity.external }
             return row

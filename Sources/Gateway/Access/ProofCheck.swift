@@ -95,8 +95,10 @@ extension OneTimeCode {
     init?(typed: String) {
         let text = typed.filter { !$0.isWhitespace }
         guard !text.isEmpty else { return nil }
-        if text.utf8.count == TOTP.digitsCount, let digits = Bytes(text).decimalNumber {
-            self = .timed(UInt32(digits))
+        if text.utf8.count == TOTP.digitsCount, text.allSatisfy(\.isNumber),
+            let digits = UInt32(text)
+        {
+            self = .timed(digits)
         } else {
             self = .recovery(hash: RecoveryCodes.hash(of: text))
         }

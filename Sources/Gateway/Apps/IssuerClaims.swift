@@ -1,10 +1,10 @@
 import Base
 import Credentials
+import MembershipWire
 import Settings
 
 /// The rules for what an issuer's token says. They apply once its signature is verified.
 struct IssuerClaims: Sendable {
-    fileprivate static let externalPrefix = "issuer:"
 
     let issuer: IssuerSettings
     let token: SignedClaims
@@ -92,23 +92,16 @@ struct IssuerClaims: Sendable {
     private func hashedID(of user: [UInt8]) -> Bytes {
         // The configuration allows no zero byte in `iss`, so no two pairs give the same bytes.
         let pair = Bytes(Array(issuer.identifier.utf8) + [0] + user)
-        return Bytes(Self.externalPrefix + HexDigits.encode(SHA256.hash(pair)))
+        return Bytes(OutsideIdentity.issuersPrefix + HexDigits.encode(SHA256.hash(pair)))
     }
 
     private func sharedID(_ id: Bytes, in claim: String) throws(AssertionFailure) -> Bytes {
         let maximum = Assertion.Signer.app.subjectBytesMaximum
-        guard id.count <= maximum, !id.isIssuersID else {
+        guard id.count <= maximum, !OutsideIdentity(id).isIssuers else {
             throw .invalid(
                 "with sharesUsers, \(claim) must have \(maximum) bytes at most and not be the id of"
                     + " another issuer's user")
         }
         return id
-    }
-}
-
-extension Bytes {
-    var isIssuersID: Bool {
-        let prefix = IssuerClaims.externalPrefix.utf8
-        return count == prefix.count + 64 && array.starts(with: prefix)
     }
 }

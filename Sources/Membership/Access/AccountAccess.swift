@@ -25,11 +25,13 @@ struct AccountAccess: Hashable, Sendable {
     var version: UInt64 = 0
     var codesEnded: UInt64 = 0
     var recovery: RecoveryAddress
+    /// The log-in that has entered the address which waits for its confirmation, if one has.
+    var addressAuthor: LogInID?
     var factor: SecondFactor?
     /// Without the one that has created the account, which is in `AppState.externalUsers`.
     var linked: [OutsideIdentity] = []
-    /// The issuer of that one.
-    var firstIssuer = ""
+    /// The issuer of that one, or empty for an app. Nil until it has logged in.
+    var firstIssuer: String?
     /// A hash of the display name that an issuer gave last. Any other name was chosen by the user.
     var assertedName: UInt64?
     /// Assertions that were issued before this second are refused.
@@ -48,13 +50,13 @@ struct AccountAccess: Hashable, Sendable {
 extension AccountAccess: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(version, codesEnded, recovery, factor, linked)
-        writer.write(firstIssuer, assertedName, assertionsEnded)
+        writer.write(firstIssuer, assertedName, assertionsEnded, addressAuthor)
         writer.writeList(usedAssertions) { $0.write($1.fingerprint, $1.expires, $1.logIn) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         (version, codesEnded, recovery, factor, linked) = try reader.readFields()
-        (firstIssuer, assertedName, assertionsEnded) = try reader.readFields()
+        (firstIssuer, assertedName, assertionsEnded, addressAuthor) = try reader.readFields()
         usedAssertions = try reader.readList { (reader) throws(DecodeFailure) in
             UsedAssertion(
                 fingerprint: try reader.readCounted().detached(), expires: try reader.read(),

@@ -32,7 +32,7 @@ extension MembershipMachine {
             return resetPassword(hash, of: index, into: &effects)
         case .removePassword:
             guard !users[index].hash.isEmpty else { return .recorded }
-            guard !identities(of: index).isEmpty else {
+            guard !waysIn(of: index, for: caller).isEmpty else {
                 return .refused(.access(.obstacle(.lastWayToLogIn)))
             }
             return replacePassword(with: Bytes(), of: index, keeping: own, into: &effects)
@@ -50,7 +50,7 @@ extension MembershipMachine {
                 announce(.secondFactor, of: index, except: own, into: &effects), .recorded)
         case .link(let external, let issuer, let same):
             return link(external, of: issuer, sameAs: same, to: index, by: own, into: &effects)
-        case .unlink(let id): return unlink(id, from: index, by: own, into: &effects)
+        case .unlink(let id): return unlink(id, from: index, by: caller, into: &effects)
         }
     }
 
@@ -88,12 +88,13 @@ extension MembershipMachine {
         changeAccess(of: index) { $0.assertionsEnded = now }
     }
 
-    /// Ends the mailed codes, and what a thief with the old password may have begun.
+    /// Ends the mailed codes, and takes back an address that has not replaced the confirmed one.
     private mutating func endCodes(of index: Int) {
+        let recovery = access(of: index).recovery
+        if !recovery.next.isEmpty { users[index].email = recovery.text }
         changeAccess(of: index) { access in
             access.codesEnded &+= 1
-            access.recovery.next = ""
-            if access.factor?.isOn == false { access.factor = nil }
+            (access.recovery.next, access.addressAuthor) = ("", nil)
         }
     }
 
@@ -128,8 +129,11 @@ extension MembershipMachine {
         with hash: Bytes, of index: Int, keeping kept: LogInID?,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        // Reset codes end with the hash. A confirmation goes on unless a thief may have begun it.
         users[index].hash = hash.detached()
-        endCodes(of: index)
+        let author = users[index].access?.addressAuthor
+        if kept == nil || author != nil && author != kept { endCodes(of: index) }
+        changeAccess(of: index) { if $0.factor?.isOn == false { $0.factor = nil } }
         let notice = announce(.password, of: index, except: kept, into: &effects)
         return .noticed(notice, lockOut(index, except: kept, into: &effects))
     }
@@ -158,6 +162,9 @@ extension MembershipMachine {
         let notice = announce(.email, of: index, except: caller.logIn, into: &effects)
         users[index].email = text
         store(after, of: index)
+        if after != before, after.unconfirmed != nil {
+            changeAccess(of: index) { $0.addressAuthor = caller.logIn }
+        }
         return .noticed(notice, .recorded)
     }
 
@@ -184,6 +191,7 @@ extension MembershipMachine {
         changeAccess(of: index) { access in
             if access.recovery.encoded() != recovery.encoded() { access.codesEnded &+= 1 }
             access.recovery = recovery
+            if recovery.unconfirmed == nil { access.addressAuthor = nil }
         }
     }
 

@@ -13,6 +13,15 @@ extension MembershipMachine {
         return (first.external.isEmpty ? [] : [first]) + (access?.linked ?? [])
     }
 
+    /// The identities with which the user can be expected to log in. Nobody may ever assert the id
+    /// that an import gave. Server keys and the operator know what their ids are good for.
+    func waysIn(of index: Int, for caller: Caller) -> [OutsideIdentity] {
+        let isFirstUsed = users[index].access?.firstIssuer != nil
+        return identities(of: index).filter {
+            caller == .trusted || isFirstUsed || $0.linked != nil || $0.isIssuers
+        }
+    }
+
     func appProfile(of index: Int) -> AppProfile {
         var profile = apps.profile(of: user(at: index))
         if profile.external.isEmpty, let linked = users[index].access?.linked.first {
@@ -150,13 +159,17 @@ extension MembershipMachine {
     }
 
     mutating func unlink(
-        _ id: String, from index: Int, by own: LogInID?, into effects: inout [MembershipEffect]
+        _ id: String, from index: Int, by caller: Caller, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        let (user, present) = (user(at: index), identities(of: index))
-        guard let external = present.first(where: { $0.id == id })?.external else {
+        guard let identity = identities(of: index).first(where: { $0.id == id }) else {
             return .refused(.notFound)
         }
-        guard present.count > 1 || !users[index].hash.isEmpty else {
+        guard identity.isUsersOwn || caller == .trusted else {
+            return .refused(.access(.obstacle(.appsIdentity)))
+        }
+        let (user, external, own) = (user(at: index), identity.external, caller.logIn)
+        let hasOther = waysIn(of: index, for: caller).contains { $0 != identity }
+        guard hasOther || !users[index].hash.isEmpty else {
             return .refused(.access(.obstacle(.lastWayToLogIn)))
         }
         changeAccess(of: index) { $0.linked.removeAll { $0.external == external } }
@@ -176,5 +189,6 @@ extension MembershipMachine {
         }
         changeAccess(of: index) { $0 = AccountAccess(recovery: RecoveryAddress("", .vouched)) }
         users[index].access = nil
+        trails.dropNotices(of: user(at: index))
     }
 }

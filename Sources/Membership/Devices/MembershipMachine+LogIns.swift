@@ -195,6 +195,20 @@ extension MembershipMachine {
         }
     }
 
+    /// All tokens are void, so no list may show their log-ins. Devices from before format 4 stay as
+    /// they are, because earlier releases apply this command too.
+    mutating func endAllLogIns() {
+        for index in 0..<users.count {
+            for (place, device) in users[index].devices.all.enumerated()
+            where device.logIns != nil && !apps.isBot(user(at: index)) {
+                users[index].devices.update(place) {
+                    $0.endSharedLogIns()
+                    $0.logIns?.all = []
+                }
+            }
+        }
+    }
+
     // MARK: The list
 
     func logIns(of user: UserID) -> MembershipAnswer {

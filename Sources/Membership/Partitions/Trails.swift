@@ -15,7 +15,7 @@ struct Trails: Sendable {
         let age: UInt64
         let consequences: [Consequence]
         /// The reply of the command that the note has carried.
-        let reply: MembershipReply?
+        var reply: MembershipReply?
     }
 
     /// This is far longer than a call waits, even if the clocks jump.
@@ -42,6 +42,19 @@ struct Trails: Sendable {
         let oldest = age - Self.keptMilliseconds
         let due = trails.filter { $0.value[0].age < oldest }.map(\.key)
         for sender in due { keep(of: sender) { $0.age >= oldest } }
+    }
+
+    /// A notice has a name and addresses, which must not outlast a deleted account.
+    mutating func dropNotices(of user: UserID) {
+        for (sender, all) in trails {
+            for (place, trail) in all.enumerated() {
+                guard case .noticed(let notice, let reply)? = trail.reply, notice.user == user
+                else {
+                    continue
+                }
+                trails[sender]?[place].reply = reply
+            }
+        }
     }
 
     /// What a successor with these partitions takes over.

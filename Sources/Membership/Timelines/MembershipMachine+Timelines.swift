@@ -31,6 +31,7 @@ extension MembershipMachine {
         case .voidTokens:
             beginTokenEpoch(in: timeline)
             endAllPush()
+            endAllLogIns()
             effects.append(.tokensVoided)
             return .revoked(at: applied.index)
         case .repair(let digests):

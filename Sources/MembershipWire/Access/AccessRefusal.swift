@@ -9,6 +9,7 @@ public enum AccessRefusal: Hashable, Sendable {
         case noPassword = 2
         case factorIsOn = 3
         case factorNotBegun = 4
+        case appsIdentity = 5
 
         public var reason: String {
             switch self {
@@ -17,6 +18,8 @@ public enum AccessRefusal: Hashable, Sendable {
             case .noPassword: "the second factor guards the password, and the account has none"
             case .factorIsOn: "the second factor is on already; turn it off first"
             case .factorNotBegun: "ask for a new secret first"
+            case .appsIdentity:
+                "an app or an import has given this identity, so only a key unlinks it"
             }
         }
     }

@@ -18,6 +18,9 @@ public struct AccessStatus: Hashable, Sendable {
 
 /// The name of a user at an app or an issuer. An assertion for it logs in to the account.
 public struct OutsideIdentity: Hashable, Sendable {
+    /// An issuer's ids are this and a SHA-256 in hexadecimal, unless it shares the app's users.
+    public static let issuersPrefix = "issuer:"
+
     public var external: Bytes
     /// The issuer's name in the configuration. Empty for an app, or if it is not known.
     public var issuer = ""
@@ -27,6 +30,14 @@ public struct OutsideIdentity: Hashable, Sendable {
     public var isLinkedByUser = false
 
     public init(_ external: Bytes) { self.external = external }
+
+    public var isIssuers: Bool {
+        let prefix = Self.issuersPrefix.utf8
+        return external.count == prefix.count + 64 && external.array.starts(with: prefix)
+    }
+
+    /// Apps and imports find the account by the ids that they gave, so its user cannot unlink those.
+    public var isUsersOwn: Bool { isLinkedByUser || isIssuers }
 
     /// Names it to the user, who must not see the app's own ids.
     public var id: String { HexDigits.encode(SHA256.hash(external).slice(0..<8)) }

@@ -123,6 +123,17 @@ struct AddressTests {
         for use in uses { #expect(try scene.change(use) == .access(.codeEnded)) }
     }
 
+    @Test("can still be confirmed after the log-in that entered them has changed the password")
+    mutating func ownPasswordChange() throws {
+        try scene.change(.setEmail(Self.home))
+        try scene.confirm(Self.home)
+        let id = try scene.logIn()
+        try scene.change(.setEmail(Self.work), by: scene.withPassword(id))
+        let count = try scene.access().codesEnded
+        try scene.setPassword(by: id)
+        #expect(try scene.change(.confirmEmail(Self.work, codesEnded: count)) == nil)
+    }
+
     @Test("that a thief with the password has entered end with that password")
     mutating func pendingAddress() throws {
         try scene.change(.setEmail(Self.home))

@@ -83,6 +83,43 @@ struct IdentityTests {
         #expect(try unlink("b", from: created) == nil && scene.account(created).app.external == "c")
     }
 
+    @Test("that an import gave are no way in, and their user cannot unlink them")
+    mutating func imported() throws {
+        let created = try scene.decide(
+            .app(.createUser(AppUser(external: "import"), name: "cleo", hash: "x")))
+        guard case .app(.user(let cleo, _)) = created else {
+            throw SplitRegistry.Unexpected(outcome: .reply(created))
+        }
+        let proof = PasswordProof(PasswordMark("x"))
+        let opened = try scene.decide(.access(.logIn(cleo, nil, proof, scene.terms))).opened
+        let own = Caller.token(try #require(opened).id)
+        func unlinking(_ external: Bytes) -> AccessChange {
+            .unlink(id: OutsideIdentity(external).id)
+        }
+        let last = MembershipRefusal.access(.obstacle(.lastWayToLogIn))
+        #expect(try scene.change(.removePassword, of: cleo, by: own) == last)
+        try link("provider", to: cleo, by: own)
+        #expect(try scene.change(.removePassword, of: cleo, by: own) == nil)
+        #expect(try scene.change(unlinking("provider"), of: cleo, by: own) == last)
+        #expect(
+            try scene.change(unlinking("import"), of: cleo, by: own)
+                == .access(.obstacle(.appsIdentity)))
+        try logIn(assertion("import"))
+        #expect(try scene.change(unlinking("provider"), of: cleo, by: own) == nil)
+    }
+
+    @Test("leave no notice with an address behind when their account is erased")
+    mutating func erased() throws {
+        scene = try AccessScene(groupsCount: 4)
+        try scene.change(.setEmail("private@home.example"))
+        for external in ["a", "b", "c"] as [Bytes] { try link(external) }
+        #expect(try scene.change(.account(.erase)) == nil)
+        for machine in scene.cluster.machines {
+            let text = String(decoding: machine.snapshot.encode().array, as: UTF8.self)
+            #expect(text.firstRange(of: "private@home") == nil)
+        }
+    }
+
     @Test("that tokens have linked in the last 30 days end with a reset", arguments: [1, 4])
     mutating func reset(groupsCount: Int) throws {
         scene = try AccessScene(groupsCount: groupsCount)

@@ -187,4 +187,11 @@ struct LogInTests {
             #expect(scene.cluster.effects.contains(.accountChanged(scene.anna, event, except: id)))
         }
     }
+
+    @Test("leave the list when all tokens are voided")
+    mutating func voided() throws {
+        try scene.logIn()
+        #expect(try scene.cluster.decide(.timeline(.voidTokens)).revocation != nil)
+        #expect(try scene.living().isEmpty)
+    }
 }
