@@ -14,18 +14,33 @@ import schemathesis
 from description import Json
 from manual import PASSWORD
 from harness.nodes import client_id
-from scene import Caller, Scene, headers_of
+from scene import Caller, Scene, headers_of, one_time_code
 
 call = Caller(**json.loads(pathlib.Path("access.json").read_text()))
 # After these, Anna's token, password or request is gone.
 USING_UP = """deleteUser logOut removeDevice changePassword acceptFriend declineFriend removeFriend
-    revokeInvite endPolling removeMember resetPassword""".split()
+    revokeInvite endPolling removeMember resetPassword removePassword endLogIn confirmEmail
+    enableSecondFactor unlinkIdentity""".split()
 SCENES_MAXIMUM = 2
 
 
 @functools.cache
 def reset_code(scene: Scene) -> str:
     return call.reset_code(scene.anna)
+
+
+@functools.cache
+def prepared(name: str, scene: Scene) -> str:
+    """Does what must come before the call, and returns the value that the call needs."""
+    step = {
+        "endLogIn": call.other_log_in,
+        "requestConfirmation": call.confirmation_code,
+        "confirmEmail": call.confirmation_code,
+        "enableSecondFactor": call.begin_factor,
+        "removePassword": call.link_identity,
+        "unlinkIdentity": call.link_identity,
+    }[name]
+    return step(scene.anna)
 
 
 class Fitter:
@@ -59,6 +74,12 @@ class Fitter:
                 values["name"] = anna["name"]
             case "resetPassword":
                 values |= {"name": anna["name"], "code": reset_code(scene)}
+            case "endLogIn" | "unlinkIdentity":
+                values["in path"] = prepared(self.name, scene)
+            case "requestConfirmation" | "confirmEmail" | "removePassword":
+                values["code"] = prepared(self.name, scene)
+            case "enableSecondFactor":
+                values["otp"] = one_time_code(prepared(self.name, scene))
             case "searchMessages":
                 values["q"] = "ferry"
         return values
@@ -69,10 +90,14 @@ class Fitter:
         headers = dict(case.headers or {})
         if self.requests_count % 4:
             values = self.real_values()
-            case.path_parameters = {name: values[name] for name in case.path_parameters or {}}
+            names = case.path_parameters or {}
+            case.path_parameters = {name: values.get("in path") or values[name] for name in names}
             case.query, case.body = fitted(case.query, values), fitted(case.body, values)
             if "On-Behalf-Of" in headers:
                 headers["On-Behalf-Of"] = self.scene.anna["user"]
+        if self.name == "linkIdentity":
+            # The cluster has no issuer, so only a key's `external` can be linked.
+            headers.setdefault("On-Behalf-Of", self.scene.anna["user"])
         is_key = "On-Behalf-Of" in headers or self.name in ("importEntries", "createUser")
         case.headers = headers | headers_of(call.key if is_key else self.scene.anna)
         if self.name == "receiveFrames":

@@ -1,5 +1,7 @@
 """A cluster with a hook and a server key, and users for whom every call can succeed."""
 
+import base64
+import hmac
 import http.client
 import http.server
 import json
@@ -15,7 +17,7 @@ from manual import PASSWORD, Cluster, url
 from harness.nodes import give_way, message
 
 EVENTS = """message edit delete react pin join leave role title settings
-    notify unread report password_reset""".split()
+    notify unread report password_reset email_confirmation account""".split()
 
 
 class Hook(http.server.BaseHTTPRequestHandler):
@@ -61,6 +63,13 @@ def headers_of(user: Json) -> dict[str, str]:
     """Each request stands for another client of a proxy, so wrong passwords delay no other."""
     client = {"X-Forwarded-For": "127.{}.{}.{}".format(*random.SystemRandom().randbytes(3))}
     return client | ({"Authorization": f"Bearer {user['token']}"} if user else {})
+
+
+def one_time_code(secret: str) -> str:
+    """The present code of a second factor (RFC 6238)."""
+    step = (int(time.time()) // 30).to_bytes(8)
+    digest = hmac.digest(base64.b32decode(secret), step, "sha1")
+    return f"{int.from_bytes(digest[digest[-1] % 16 :][:4]) % 2**31 % 10**6:06}"
 
 
 class Caller:
@@ -112,6 +121,22 @@ class Caller:
     def reset_code(self, user: Json) -> str:
         self({}, "POST /v1/passwords", {"name": user["name"]})
         return self.await_event(kind="password_reset", name=user["name"])["code"]
+
+    def confirmation_code(self, user: Json) -> str:
+        address = f"{secrets.token_hex(8)}@app.example"
+        self(user, "PATCH /v1/users/me", {"email": address, "password": PASSWORD})
+        return self.await_event(kind="email_confirmation", email=address)["code"]
+
+    def link_identity(self, user: Json) -> str:
+        headers, body = {"On-Behalf-Of": user["user"]}, {"external": secrets.token_hex(8)}
+        return self(self.key, "POST /v1/users/me/identities", body, **headers)["id"]
+
+    def other_log_in(self, user: Json) -> str:
+        self({}, "POST /v1/sessions", {"name": user["name"], "password": PASSWORD})
+        return self(user, "GET /v1/sessions")["sessions"][0]["login"]
+
+    def begin_factor(self, user: Json) -> str:
+        return self(user, "POST /v1/users/me/totp", {"password": PASSWORD})["secret"]
 
     def check_hook_requests(self) -> None:
         hook = self.description.document["webhooks"]["events"]["post"]

@@ -41,7 +41,7 @@ class OpenAPI(unittest.TestCase):
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
-        senders = [*declarations("Hooks"), *declarations("Gateway/LogIns")]
+        senders = [*declarations("Hooks"), *declarations("Gateway/Notices")]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(
             set(MEMBER.findall(hooks)).union(*coded.values(), {"events"}),
@@ -51,7 +51,7 @@ class OpenAPI(unittest.TestCase):
     def test_contracts_have_what_their_operations_read_and_answer(self) -> None:
         found = set()
         for name, source in declarations("Gateway"):
-            if not source.startswith(": Operation "):
+            if not re.match(r": Operation\b", source):
                 continue
             with self.subTest(name):
                 operation = self.description.operation(re.search(r'"(\w+ /v1/.*?)"', source)[1])

@@ -5,7 +5,7 @@ import time
 from description import Json
 from manual import PASSWORD
 from harness.nodes import client_id, message
-from scene import Caller, Scene
+from scene import Caller, Scene, one_time_code
 
 LATER = 2**42
 
@@ -29,6 +29,7 @@ class Tour(Scene):
         self.lists()
         self.frames()
         self.relations()
+        self.access()
         self.log_ins()
 
     def notifications(self) -> None:
@@ -152,6 +153,7 @@ class Tour(Scene):
         session = call(ben, "POST /v1/poll", {"op": "hello"})["session"]
         call(ben, f"POST /v1/poll/{session}", {"frames": signs})
         call(anna, "POST /v1/friends", {"user": call.register()["user"]})
+        call.other_log_in(anna)
         requests: list[Json] = [
             {"op": "send", "id": 1} | chat | message("Polled"),
             {"op": "get", "id": 2} | chat,
@@ -164,7 +166,7 @@ class Tour(Scene):
         poll = f"/v1/poll/{self.session}"
         call(anna, f"POST {poll}", {"frames": requests})
         missing = {*range(1, 6), "refused", "pong", "entry", "chat", "friend", "data"}
-        missing |= {"receipt", "presence", "typing", "signal"}
+        missing |= {"receipt", "presence", "typing", "signal", "account"}
         ack, end = 0, time.monotonic() + 60
         while missing:
             assert time.monotonic() < end, f"these frames did not come: {missing}"
@@ -184,6 +186,24 @@ class Tour(Scene):
         call(anna, f"DELETE /v1/friends/{self.ben['user']}")
         for line in f"PUT /v1/blocks/{cleo}", "GET /v1/blocks", f"DELETE /v1/blocks/{cleo}":
             call(anna, line)
+
+    def access(self) -> None:
+        call, me, proof = self.call, "/v1/users/me", {"password": PASSWORD}
+        user = call.register()
+        call(user, f"DELETE /v1/sessions/{call.other_log_in(user)}", proof)
+        call(user, "DELETE /v1/sessions/others")
+        code = call.confirmation_code(user)
+        call(user, f"POST {me}/email")
+        call(user, f"PUT {me}/email", {"code": code})
+        call(user, f"PUT {me}/totp", {"otp": one_time_code(call.begin_factor(user))})
+        call(user, f"GET {me}")
+        call({}, "POST /v1/sessions", proof | {"name": user["name"]}, error="wrong_credentials")
+        call(user, f"DELETE {me}/totp")
+        first, _ = call.link_identity(user), call.link_identity(user)
+        call(user, f"GET {me}/identities")
+        call(user, f"DELETE {me}/identities/{first}", proof)
+        call(user, f"DELETE {me}/password", proof)
+        call(user, f"GET {me}")
 
     def log_ins(self) -> None:
         call, anna, ben = self.call, self.anna, self.ben

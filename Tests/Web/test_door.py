@@ -43,6 +43,7 @@ class Door(Check):
         expect(tab.page.locator(".invitation b")).to_have_text("<i>Forged")
         tab.input("Display name").fill("Ben Ode")
         tab.input("Name").fill(unused_name("ben.ode"))
+        expect(tab.input("Password")).to_have_attribute("type", "password")
         tab.input("Show password").check()
         expect(tab.input("Password")).to_have_attribute("type", "text")
         tab.input("Password").fill(PASSWORD)
