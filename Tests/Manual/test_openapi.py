@@ -17,6 +17,10 @@ needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scrip
 MEMBER = re.compile(r'\b(?:members?|key|fields\.\w+)\(\s*"(\w+)"')
 # Members that a codec reads only to refuse them.
 REFUSED = {"ConversationRequest": {"expire_s"}, "GroupEditRequest": {"sealed"}}
+# These tell which kind of log-in a body is.
+REFUSED["AssertionRequest"] = {"issuer", "name"}
+# Nested types whose last name is that of another schema.
+RENAMED = {"SessionsAnswer.LogIn": "ListedLogIn"}
 
 
 def declarations(folder: str) -> Iterator[tuple[str, str]]:
@@ -36,7 +40,7 @@ class OpenAPI(unittest.TestCase):
     def test_schemas_have_the_members_of_their_codecs(self) -> None:
         schemas, coded = self.description.schemas, defaultdict(set)
         for name, source in declarations("ChatWire"):
-            coded[name.split(".")[-1]].update(MEMBER.findall(source))
+            coded[RENAMED.get(name, name.split(".")[-1])].update(MEMBER.findall(source))
         self.assertGreater(len(coded.keys() & schemas.keys()), 60)
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)

@@ -226,7 +226,9 @@ class Accounts(Case):
         self.app.take(kind="account", user=anna.id, change="login", ip=twin.ip)
         self.assertEqual(anna.do("GET /v1/chats")["account_version"], 3)
         rows = {row["ip"]: row for row in anna.log_ins()}
-        seen = {ip: (row["device"], "current" in row, "refreshed" in row) for ip, row in rows.items()}
+        seen = {
+            ip: (row["device"], "current" in row, "refreshed" in row) for ip, row in rows.items()
+        }
         others = {each.ip: (each.device, False, False) for each in [twin, phone]}
         self.assertEqual(seen, {anna.ip: (anna.device, True, True)} | others)
 
@@ -334,7 +336,8 @@ class Accounts(Case):
         anna = self.register().renew()
         phone, _ = self.log_in(anna.name), self.log_in(anna.name)
         newest = anna.log_ins()[0]["login"]
-        for path in [f"sessions/{newest}", f"devices/{phone.device}", "sessions/others", "users/me"]:
+        paths = [f"sessions/{newest}", f"devices/{phone.device}", "sessions/others", "users/me"]
+        for path in paths:
             self.assertEqual(anna.outcome(f"DELETE /v1/{path}"), self.if_strict(NO_PROOF), path)
         if self.is_strict:
             phone.do("DELETE /v1/sessions/others")
@@ -425,6 +428,14 @@ class Accounts(Case):
         anna.do(f"DELETE {ME}/totp", password=PASSWORD, otp=recovery[1])
         self.assertNotIn("totp", self.log_in(anna.name).me())
 
+    def test_a_code_may_begin_with_a_zero(self) -> None:
+        anna = self.register()
+        for _ in attempts("a secret whose code begins with a zero"):
+            code = pyotp.TOTP(anna.do(f"POST {ME}/totp")["secret"]).now()
+            if code.startswith("0"):
+                break
+        self.assertEqual(anna.outcome(f"PUT {ME}/totp", otp=f"{code[:3]} {code[3:]}"), DONE)
+
     def test_wrong_codes_are_delayed_and_announced(self) -> None:
         anna = self.register()
         (*_, wrong), recovery = self.turn_on_factor(anna)
@@ -491,31 +502,6 @@ class Accounts(Case):
         self.assertEqual(late, f"{WRONG} assertion")
         self.assertEqual(self.open(assertion=id_token(subject)).id, first.id)
 
-    # Stored state
-
-    def test_all_of_it_outlasts_a_restart(self) -> None:
-        anna, address = self.with_address()
-        twin = self.log_in(anna.name, device=anna.device)
-        anna.do(f"POST {ME}/identities", assertion=id_token(anna.name))
-        _, recovery = self.turn_on_factor(anna)
-        self.log_in(address, otp=recovery[0])
-        code, before = self.reset_event(anna)["code"], (anna.me(), anna.log_ins())
-        self.restart()
-        self.assertEqual((anna.me(), anna.log_ins()), before)
-        self.assert_ended(twin)
-        self.assertEqual(self.try_log_in(address, otp=recovery[0]), WRONG_OTP)
-        self.assertEqual(self.log_in(address, otp=recovery[1]).id, anna.id)
-        self.assertEqual(self.open(assertion=id_token(anna.name)).id, anna.id)
-        self.assertEqual(self.reset(address, code), DONE)
-        for file in self.cluster.data(0).glob("*"):
-            with contextlib.suppress(FileNotFoundError, IsADirectoryError):
-                for form in [recovery[2], recovery[2].replace("-", "")]:
-                    self.assertFalse(form.encode() in file.read_bytes().lower(), file)
-
-    def restart(self) -> None:
-        self.cluster.kill_all()
-        self.cluster.start()
-
 
 class StrictSplitAccounts(Accounts):
     """Three nodes with `accounts.strict`, and accounts in two groups."""
@@ -527,10 +513,27 @@ class StrictSplitAccounts(Accounts):
         super().setUpClass()
         cls.groups = cls.cluster.split(1)
 
-    def restart(self) -> None:
-        """The groups that a split makes begin with a snapshot."""
+    def test_all_of_it_outlasts_a_restart(self) -> None:
+        anna, address = self.with_address()
+        twin = self.log_in(anna.name, device=anna.device)
+        anna.do(f"POST {ME}/identities", assertion=id_token(anna.name))
+        _, recovery = self.turn_on_factor(anna)
+        self.log_in(address, otp=recovery[0])
+        code, before = self.reset_event(anna)["code"], (anna.me(), anna.log_ins())
+        # The groups that a split makes begin with a snapshot.
         self.cluster.split(self.groups[0])
-        super().restart()
+        self.cluster.kill_all()
+        self.cluster.start()
+        self.assertEqual((anna.me(), anna.log_ins()), before)
+        self.assert_ended(twin)
+        self.assertEqual(self.try_log_in(address, otp=recovery[0]), WRONG_OTP)
+        self.assertEqual(self.log_in(address, otp=recovery[1]).id, anna.id)
+        self.assertEqual(self.open(assertion=id_token(anna.name)).id, anna.id)
+        self.assertEqual(self.reset(address, code), DONE)
+        for file in self.cluster.data(0).glob("*"):
+            with contextlib.suppress(FileNotFoundError, IsADirectoryError):
+                for form in [recovery[2], recovery[2].replace("-", "")]:
+                    self.assertFalse(form.encode() in file.read_bytes().lower(), file)
 
 
 class NewCluster(Case):
