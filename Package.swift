@@ -197,7 +197,7 @@ let modules: [Module] = [
     Module(
         name: "ChatClient", layer: .node, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
-        servesClients: true, testUses: ["Gateway"]),
+        servesClients: true, testUses: ["Gateway", "Credentials"]),
     Module(
         name: "FaultTesting", layer: .node, kind: .test,
         uses: [
@@ -219,11 +219,9 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
-            "CSystem", "ChatSchema", "Peering", "Base", "Settings",
+            "CSystem", "ChatSchema", "ChatWire", "Peering", "Base", "Settings",
         ],
-        testUses: [
-            "Raft", "Controller", "CoordinationService", "ZooKeeperWire", "ChatWire",
-        ]),
+        testUses: ["Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
     Module(
         name: "clusterctl", layer: .programs, kind: .io,
         uses: [
