@@ -5,7 +5,8 @@ public struct DescribedCall: Sendable {
     /// What an id in a path names, where that is not the singular of the segment before it.
     private static let parameterNames: [String: String] = [
         "bans": "user", "blocks": "user", "friends": "user", "members": "user",
-        "requests": "user", "poll": "session", "data": "key",
+        "requests": "user", "poll": "session", "data": "key", "sessions": "login",
+        "identities": "identity",
     ]
 
     /// As in the manual, such as `GET /v1/chats/{id}` or `GET /v1/users?name=`.

@@ -30,6 +30,8 @@ public struct Assertion: Hashable, Sendable {
     public let avatar: String?
     /// Nil without the claim `iat`.
     public let issued: WallTime?
+    /// When the user last proved to the signer who they are. Nil without the claim `auth_time`.
+    public let authenticated: WallTime?
     public let expires: WallTime
 
     /// - Parameters:
@@ -44,6 +46,7 @@ public struct Assertion: Hashable, Sendable {
         else { throw .invalid("sub is missing") }
         self.subject = Bytes(subject)
         issued = claims["iat"]?.double.map(Self.time)
+        authenticated = claims["auth_time"]?.double.map(Self.time)
         expires = Self.time(seconds: claims["exp"]?.double ?? 0)
         guard signer == .app else {
             (name, avatar) = (

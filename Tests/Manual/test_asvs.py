@@ -20,7 +20,7 @@ class Requirements(unittest.TestCase):
         self.assertGreater(len(named), 20)
         for file, name in named:
             with self.subTest(file=file, name=name):
-                source = "".join(path.read_text() for path in ROOT.glob(f"Tests/*/{file}"))
+                source = "".join(path.read_text() for path in ROOT.glob(f"Tests/**/{file}"))
                 self.assertTrue(f"def {name}(" in source or f'@Test("{name}"' in source)
 
     def test_each_met_requirement_names_a_test(self) -> None:

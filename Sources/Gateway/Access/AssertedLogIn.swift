@@ -11,7 +11,7 @@ import MembershipWire
 struct AssertedLogIn: RunningOperation {
     struct Use: AssertionUse {
         fileprivate let body: AssertionRequest
-        fileprivate let terms: LogInTerms
+        fileprivate var terms: LogInTerms
         fileprivate let isStrict: Bool
         fileprivate let format: ClusterFormat
 
@@ -32,7 +32,7 @@ struct AssertedLogIn: RunningOperation {
         case loggingIn
     }
 
-    private let use: Use
+    private var use: Use
     private var asserted: AssertedUser
     private var stage: Stage
 
@@ -45,6 +45,7 @@ struct AssertedLogIn: RunningOperation {
         (asserted.issuer, asserted.issued) = (assertion.issuer, claims.issued)
         if use.isStrict { asserted.fingerprint = assertion.fingerprint ?? Bytes() }
         self.use = use
+        self.use.terms.authenticated = claims.authenticated
         stage = assertion.earlierSubject.map(Stage.findingPresent) ?? .loggingIn
     }
 

@@ -5,6 +5,8 @@ internal import MembershipWire
 struct LogIn: Sendable {
     let generation: UInt32
     let began: WallTime
+    /// When the user showed who they are. A provider may have asked them long before `began`.
+    var authenticated: WallTime
     /// When it began or was refreshed last, and from where.
     private(set) var used: WallTime
     private(set) var ip = ""
@@ -17,11 +19,13 @@ struct LogIn: Sendable {
 
     init(generation: UInt32, began: WallTime) {
         (self.generation, self.began, used) = (generation, began, began)
+        authenticated = began
     }
 
     /// Whether the user has only just shown who they are. Log time can step back a little.
     func isFresh(at now: WallTime) -> Bool {
-        serial == 0 && now.milliseconds(since: began).magnitude < AccessBounds.freshMilliseconds
+        serial == 0
+            && now.milliseconds(since: authenticated).magnitude < AccessBounds.freshMilliseconds
     }
 
     func hasEnded(at now: WallTime) -> Bool { ends.map { $0 <= now } ?? false }
@@ -91,12 +95,12 @@ extension WallTime {
 extension LogIn: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(generation, began, used, ip)
-        writer.write(ends, serial, chain)
+        writer.write(ends, serial, chain, authenticated)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         (generation, began, used, ip) = try reader.readFields()
-        (ends, serial, chain) = try reader.readFields()
+        (ends, serial, chain, authenticated) = try reader.readFields()
     }
 }
 

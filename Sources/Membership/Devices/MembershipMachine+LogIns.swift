@@ -50,6 +50,7 @@ extension MembershipMachine {
             }
             guard list.next < .max else { return nil }
             var logIn = LogIn(generation: list.next, began: now)
+            logIn.authenticated = min(now, terms?.authenticated ?? now)
             logIn.use(on: terms, at: now)
             if list.add(logIn) { isRevoking = true }
             users[index].devices.update(place) { $0.logIns = list }

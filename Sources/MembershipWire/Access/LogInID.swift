@@ -31,6 +31,8 @@ public struct LogInTerms: Hashable, Sendable {
     public var ip: String
     /// The setting `accounts.logInSecondsMaximum`.
     public var secondsMaximum: UInt32
+    /// When an assertion's signer last asked the user who they are, if it says so.
+    public var authenticated: WallTime?
 
     public init(ip: String = "", secondsMaximum: UInt32 = 0) {
         self.ip = ip
@@ -81,10 +83,12 @@ extension LogInID: ByteCodable {
 }
 
 extension LogInTerms: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(ip, secondsMaximum) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(ip, secondsMaximum, authenticated)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (ip, secondsMaximum) = try reader.readFields()
+        (ip, secondsMaximum, authenticated) = try reader.readFields()
     }
 }
 

@@ -83,6 +83,19 @@ struct IdentityTests {
         #expect(try unlink("b", from: created) == nil && scene.account(created).app.external == "c")
     }
 
+    @Test("are proof only if their issuer has just asked the user")
+    mutating func authenticationTime() throws {
+        try link("a")
+        var refusals: [MembershipRefusal?] = []
+        for minutes in [10, 9] as [Int64] {
+            scene.terms.authenticated = WallTime(
+                milliseconds: scene.cluster.now - minutes * AccessScene.minute)
+            let id = try #require(try logIn(assertion()).opened).id
+            refusals.append(try link("b", by: .token(id)))
+        }
+        #expect(refusals == [.access(.needsProof), nil])
+    }
+
     @Test("that an import gave are no way in, and their user cannot unlink them")
     mutating func imported() throws {
         let created = try scene.decide(

@@ -191,7 +191,7 @@ struct LogInTests {
     @Test("leave the list when all tokens are voided")
     mutating func voided() throws {
         try scene.logIn()
-        #expect(try scene.cluster.decide(.timeline(.voidTokens)).revocation != nil)
+        #expect(try scene.cluster.apply(.timeline(.voidTokens), at: 0).revocation != nil)
         #expect(try scene.living().isEmpty)
     }
 }
