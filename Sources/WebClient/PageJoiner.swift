@@ -36,17 +36,18 @@ public struct PageJoiner: Sendable {
         )
     }
 
-    /// Empties the lines of a script that have only a comment. All lines keep their numbers.
+    /// Removes a script's indentation, and empties the lines that have only a comment. All lines
+    /// keep their numbers.
     ///
-    /// It does not parse the script, so no line within a string may begin like a comment.
-    public static func withoutComments(_ script: Bytes) -> Bytes {
+    /// It does not parse the script, so no string may span lines.
+    public static func compacted(_ script: Bytes) -> Bytes {
         var isInBlock = false
         let lines = lines(of: script.array).map { line -> String in
             let text = line.drop { $0 == " " }
             let isWholeBlock = text.hasSuffix("*/") && text.split(separator: "*/").count == 1
             if text == "/**" || (text.hasPrefix("/** ") && isWholeBlock) { isInBlock = true }
             defer { if text.hasSuffix("*/") { isInBlock = false } }
-            return isInBlock || text.hasPrefix("//") ? "" : line
+            return isInBlock || text.hasPrefix("//") ? "" : String(text)
         }
         return Bytes(lines.joined(separator: "\n"))
     }

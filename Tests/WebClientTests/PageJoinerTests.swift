@@ -48,8 +48,9 @@ struct PageJoinerTests {
         let code = ["a(\"http://b\"); // c", "/** @type {D} */ (d).e(); /** f */", "  * 2;"]
         let comments = ["// a", "  /** b */", "/**", " * c", " */"]
         let script = Bytes((comments + code).joined(separator: "\n"))
-        let expected = (comments.map { _ in "" } + code).joined(separator: "\n")
-        #expect(PageJoiner.withoutComments(script).text == expected)
+        let unindented = code.map { String($0.drop { $0 == " " }) }
+        let expected = (comments.map { _ in "" } + unindented).joined(separator: "\n")
+        #expect(PageJoiner.compacted(script).text == expected)
     }
 
     @Test("may be style sheets, also ones that import each other")

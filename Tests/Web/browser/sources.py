@@ -50,6 +50,8 @@ def joined(file, included):
 def with_source(head, file):
     """An answer with the head of the node's answer, and the file as its body."""
     body = COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), served(file)).encode()
+    if file.suffix == ".js":
+        body = re.sub(rb"(?m)^ +", b"", body)
     if b"content-encoding: gzip" in head.lower():
         body = gzip.compress(body)
     headers = BODY_HEADERS.sub(b"", head).removesuffix(b"\r\n")
