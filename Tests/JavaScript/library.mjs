@@ -278,6 +278,46 @@ check("chunks fit a line of 400 kbit/s, and grow on a fast one", async () => {
   assert.equal((await chunksAt(10_000))[1], 2 << 20);
 });
 
+check("a log-in is announced, listed and ended, and a wrong proof ends none", async () => {
+  const anna = await person();
+  const { name, account_version = 0 } = await anna.account.fetch();
+  const announced = next(anna, "account");
+  const other = await open({ name, password });
+  assert.equal(await announced, "login");
+  await anna.account.fetch();
+  assert.ok(anna.account.version > account_version);
+  const { login } = (await anna.account.logIns()).find(({ current }) => !current);
+  const wrong = anna.account.beginTOTP({ password: "not her password" });
+  await assert.rejects(wrong, { code: "wrong_credentials" });
+  await Promise.all([next(other, "logout"), anna.account.endLogIn(login, { password })]);
+  assert.deepEqual((await anna.account.logIns()).map(({ current }) => current), [true]);
+});
+
+check("a long wait after wrong codes is thrown at once", async () => {
+  const anna = await person();
+  const limit = { op: "error", code: "rate_limited", retry: "same", field: "otp", after_ms: 9e5 };
+  rewriteFrames((frame) => [frame.code === "wrong_credentials" ? { ...frame, ...limit } : frame]);
+  const change = anna.account.changePassword({ old: "a guess", new: "battery staple 7", otp: "1" });
+  await assert.rejects(change, { code: "rate_limited", after_ms: 9e5 });
+});
+
+check("an identity is linked, gives a new log-in, and is unlinked", async () => {
+  const { account } = await person();
+  const assertion = sign(randomUUID());
+  const id = await account.link({ assertion }, { password });
+  assert.deepEqual((await account.identities()).map((identity) => identity.id), [id]);
+  const [before] = await account.logIns();
+  const foreign = account.logInAgain({ assertion: sign(randomUUID()) });
+  await assert.rejects(foreign, { code: "wrong_credentials" });
+  await account.logInAgain({ assertion });
+  const [after, ...others] = await account.logIns();
+  assert.deepEqual([after.current, after.device, others], [true, before.device, []]);
+  assert.notEqual(after.login, before.login);
+  await account.unlink(id);
+  assert.deepEqual(await account.identities(), []);
+  await assert.rejects(account.removePassword({ password }), { code: "not_allowed" });
+});
+
 check("the calls for the account, own data, friends and receipts work", async () => {
   const { anna, ben, chat } = await pair();
   await anna.account.changePassword({ old: password, new: "battery staple 7" });

@@ -7,6 +7,11 @@ await connect({ token: "secret" });
 // @ts-expect-error
 await connect({ name: "anna" });
 // @ts-expect-error
+await connect({ exchange: { code: "without its verifier" } });
+// @ts-expect-error
+await client.account.endOtherLogIns("correct horse");
+await client.account.endOtherLogIns({ password: "correct horse", otp: "123456" });
+// @ts-expect-error
 (await connect()).close();
 // @ts-expect-error
 client.send(17, "Hello");

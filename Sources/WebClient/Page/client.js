@@ -31,6 +31,7 @@
  *     presence                somebody came or went
  *     typing      chat        somebody began or stopped typing
  *     receipts    chat        the positions of other members moved
+ *     account     change      another log-in began, or changed the account: "login", "email", ...
  *     features                the answers of `client.supports` changed
  *     frame       frame       any frame that is not an answer, such as `signal` and `data`
  *     reset                   the cluster asked the client to discard its chats
@@ -84,9 +85,11 @@ const MESSAGE_FILES_MAXIMUM = 16;
  * @param {object} [options]
  * @param {string} [options.name]
  * @param {string} [options.password]
+ * @param {string} [options.otp] A code of the second factor, or a recovery code.
  * @param {boolean | {display_name?: string, email?: string}} [options.register] Creates the
  *     account first.
  * @param {string | (() => string | Promise<string>)} [options.assertion] From the app's server.
+ * @param {import("./client/own-account.js").Exchange} [options.exchange] From a provider.
  * @param {string} [options.key] A server key.
  * @param {string | string[]} [options.url] Any nodes. Default: the one that served this file.
  * @param {boolean} [options.cookie] Keeps the refresh token in a cookie that scripts cannot read.
@@ -163,7 +166,7 @@ class Client {
     this.front = new Front(context);
     this.push = new Push(context);
     this.inbox = new Inbox(context, this.chats);
-    this.account = new OwnAccount(context);
+    this.account = new OwnAccount(context, account);
     this.data = new OwnData(context);
     this.backEnd = new BackEnd(account, this);
     events.on("refused", ({ chat }) => this.people.outdate(this.chats.get(chat)?.users ?? []));
@@ -187,8 +190,8 @@ class Client {
 
   /**
    * `false` once the node of this session has answered `unknown_op` for the feature: "edit",
-   * "delete", "react", "pin", "groups", "invites", "reports", "requests", "bans", "uploads" or
-   * "sealed". "directory" is also `false` once a search has found it turned off.
+   * "delete", "react", "pin", "groups", "invites", "reports", "requests", "bans", "uploads",
+   * "sealed" or "security". "directory" is also `false` once a search has found it turned off.
    */
   supports(feature) {
     return this.#context.features.has(feature);
@@ -299,9 +302,9 @@ class Client {
     else await this.#end("/v1/sessions/current");
   }
 
-  /** Deletes the account for good, and the local data. A wrong `password` deletes nothing. */
-  deleteAccount(password) {
-    return this.#end("/v1/users/me", password === undefined ? undefined : { password });
+  /** Deletes the account for good, and the local data. A wrong proof deletes nothing. */
+  deleteAccount(password, otp) {
+    return this.#end("/v1/users/me", password === undefined ? undefined : { password, otp });
   }
 
   /**

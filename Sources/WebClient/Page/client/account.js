@@ -38,24 +38,33 @@ export class Account {
     return [...new Set([...(this.#state.nodes ?? []), ...this.#urls])];
   }
 
-  async logIn({ name, password, register, assertion, key }) {
+  async logIn({ name, password, otp, register, assertion, exchange, key }) {
     if (key) return this.#useKey(key);
-    let credentials = { name, password };
+    let credentials = exchange ?? { name, password, otp };
     if (assertion !== undefined) {
       ({ subject: name, ...credentials } = await fetchAssertion(assertion));
       this.#assertionSource = assertion;
     } else if (register) {
-      const body = { ...credentials, display_name: register.display_name, email: register.email };
+      const body = { name, password, display_name: register.display_name, email: register.email };
       await this.endpoints.fetch("POST", "/v1/users", { body });
     }
     const earlier = await this.#store.get("account");
-    const device = earlier?.name === name ? earlier.device : undefined;
+    const device = name && earlier?.name === name ? earlier.device : undefined;
     const { gateway, ...login } = await this.#createSession({ ...credentials, device });
     if (!earlier) await this.#store.clear();
     else if (earlier.user !== login.user) await this.#store.recreate();
     this.#state = { ...login, name, refreshedAt: Date.now() };
     await this.#store.put("account", this.#state);
     await this.rememberNodes([gateway?.url, ...(gateway?.others ?? [])]);
+  }
+
+  /** @param {object} credentials Of the same user. They give this device a new log-in. */
+  async replace(credentials) {
+    const { device } = this.#state;
+    const { gateway, ...login } = await this.#createSession({ ...credentials, device });
+    if (login.user === this.user) return this.#save({ ...login, refreshedAt: Date.now() });
+    const message = "the log-in is of another account";
+    throw new RookeryError({ code: "wrong_credentials", retry: "no", message });
   }
 
   /** Reads the stored log-in. Without a database, only the cookie outlives the page. */

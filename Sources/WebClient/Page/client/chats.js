@@ -310,6 +310,7 @@ export class Chats {
     }
     for (const row of page.chats ?? []) this.#takeRow(row);
     this.#people.add(page.people);
+    this.#context.events.emit("synced", page);
     if (!page.done) return;
     this.#cursor = page.cursor;
     this.isLoaded = true;

@@ -1,6 +1,9 @@
 import { fetchJSON } from "./http.js";
 
-/** @typedef {{registration: boolean, password_reset: boolean, providers: any[]}} LogInWays */
+/**
+ * @typedef {{registration: boolean, password_reset: boolean, email_confirmation?: boolean,
+ *     strict?: boolean, providers: any[]}} LogInWays
+ */
 
 /** The calls for a user who is not logged in. */
 export class LogIns {

@@ -1,5 +1,5 @@
-const LOG_IN_OPTIONS = /** @type {const} */ (["name", "assertion", "key"]);
-const OTHER_OPTIONS = ["password", "register", "url", "cookie", "storage", "app", "resume"];
+const LOG_IN_OPTIONS = /** @type {const} */ (["name", "assertion", "exchange", "key"]);
+const OTHER_OPTIONS = ["password", "otp", "register", "url", "cookie", "storage", "app", "resume"];
 const OPTIONS = [...LOG_IN_OPTIONS, ...OTHER_OPTIONS];
 
 /**
@@ -9,7 +9,7 @@ const OPTIONS = [...LOG_IN_OPTIONS, ...OTHER_OPTIONS];
  * @param {string} origin Where the library came from.
  */
 export function readOptions(options, origin) {
-  const { key, assertion, cookie = false } = options;
+  const { key, assertion, exchange, cookie = false } = options;
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
   demand(!unknown, `unknown option "${unknown}"; the options are ${OPTIONS.join(", ")}`);
   const ways = LOG_IN_OPTIONS.filter((name) => options[name] !== undefined);
@@ -22,6 +22,8 @@ export function readOptions(options, origin) {
   } else if (isMeant("assertion")) {
     const isUsable = ["string", "function"].includes(typeof assertion);
     demand(isUsable, '"assertion" must be a text, or a function that fetches one');
+  } else if (isMeant("exchange")) {
+    demand(Object(exchange).code, '"exchange" needs issuer, code, verifier and redirect_uri');
   }
   const urls = [options.url ?? origin].flat().map((url) => String(url).replace(/\/$/, ""));
   const logsIn = ways.length > 0;

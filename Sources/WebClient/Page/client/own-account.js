@@ -1,32 +1,152 @@
-/** `client.account`: the user's account and devices. */
-export class OwnAccount {
-  #server;
+/**
+ * @typedef {{password?: string, otp?: string}} Proof A log-in of the last ten minutes needs none.
+ * @typedef {{issuer: string, code: string, verifier: string, redirect_uri: string,
+ *     nonce?: string}} Exchange An authorization code, which the node exchanges at its provider.
+ * @typedef {{assertion?: string, exchange?: Exchange}} Identity
+ * @typedef {{login: string, device: string, client?: {name: string}, began?: number,
+ *     refreshed?: number, ip?: string, current?: boolean}} LogIn
+ */
 
-  /** @param {import("./waiting.js").Context} context */
-  constructor({ server }) {
-    this.#server = server;
+/** `client.account`: the user's account, its devices and log-ins, and the ways into it. */
+export class OwnAccount {
+  /** @type {number | undefined} The highest `account_version` of a `sync` or a `fetch`. */
+  version = undefined;
+  #context;
+  #tokens;
+
+  /**
+   * @param {import("./waiting.js").Context} context
+   * @param {import("./account.js").Account} tokens
+   */
+  constructor(context, tokens) {
+    const { events } = (this.#context = context);
+    this.#tokens = tokens;
+    events.onFrame("account", (/** @type {any} */ { change }) => events.emit("account", change));
+    events.on("synced", (/** @type {object} */ page) => this.#noteVersion(page));
+    events.on("tokens", () => events.background(tokens.restore({ resume: false })));
   }
 
   /** Resolves to the profile, with the fields that only the user sees. */
-  fetch() {
-    return this.#server.call("GET", "/v1/users/me");
+  async fetch() {
+    return this.#noteVersion(await this.#call("GET", "users/me"));
   }
 
-  /** @param {{old: string, new: string}} passwords */
+  /** @param {{old: string, new: string, otp?: string}} passwords */
   async changePassword(passwords) {
-    await this.#server.call("PUT", "/v1/users/me/password", passwords);
+    await this.#call("PUT", "users/me/password", passwords);
+  }
+
+  /** @param {Proof} [proof] */
+  async removePassword(proof) {
+    await this.#secure("DELETE", "users/me/password", proof);
   }
 
   async devices() {
-    return (await this.#server.call("GET", "/v1/devices")).devices ?? [];
+    return (await this.#call("GET", "devices")).devices ?? [];
   }
 
-  /** @param {string} device */
-  async removeDevice(device) {
-    await this.#server.call("DELETE", `/v1/devices/${encodeURIComponent(device)}`);
+  /** @type {(device: string, proof?: Proof) => Promise<void>} */
+  async removeDevice(device, proof) {
+    await this.#call("DELETE", `devices/${encodeURIComponent(device)}`, proof);
+  }
+
+  /** @returns {Promise<LogIn[]>} */
+  async logIns() {
+    return (await this.#secure("GET", "sessions")).sessions ?? [];
+  }
+
+  /** @type {(login: string, proof?: Proof) => Promise<void>} */
+  async endLogIn(login, proof) {
+    await this.#secure("DELETE", `sessions/${encodeURIComponent(login)}`, proof);
+  }
+
+  /** @param {Proof} [proof] */
+  endOtherLogIns(proof) {
+    return this.endLogIn("others", proof);
+  }
+
+  /**
+   * Replaces the log-in of all tabs by a new one, which is proof for an account without a password.
+   *
+   * @param {Identity} identity
+   */
+  async logInAgain({ assertion, exchange }) {
+    const old = (await this.logIns()).find(({ current }) => current);
+    await this.#tokens.replace({ assertion, ...exchange });
+    this.#context.link.broadcast("tokens");
+    // The node closes the old log-in's session, and the next one begins with the new token.
+    await this.endLogIn(old?.login ?? "").catch((error) => {
+      if (error.code !== "not_found") throw error;
+    });
+  }
+
+  /** @type {(email: string, proof?: Proof) => Promise<void>} */
+  async changeEmail(email, proof) {
+    await this.#call("PATCH", "users/me", { ...proof, email });
+  }
+
+  async sendEmailCode() {
+    await this.#secure("POST", "users/me/email", {});
+  }
+
+  /** @param {string} code */
+  async confirmEmail(code) {
+    await this.#secure("PUT", "users/me/email", { code });
+  }
+
+  /** @type {(proof?: Proof) => Promise<{secret: string, uri: string}>} */
+  beginTOTP(proof) {
+    return this.#secure("POST", "users/me/totp", { ...proof });
+  }
+
+  /** @type {(otp: string, proof?: Proof) => Promise<string[]>} Resolves to the recovery codes. */
+  async enableTOTP(otp, proof) {
+    return (await this.#secure("PUT", "users/me/totp", { ...proof, otp })).recovery_codes;
+  }
+
+  /** @param {Proof} [proof] */
+  async disableTOTP(proof) {
+    await this.#secure("DELETE", "users/me/totp", proof);
+  }
+
+  /** @returns {Promise<{id: string, issuer?: string, linked?: number}[]>} */
+  async identities() {
+    return (await this.#secure("GET", "users/me/identities")).identities ?? [];
+  }
+
+  /** @type {(identity: Identity, proof?: Proof) => Promise<string>} */
+  async link({ assertion, exchange }, proof) {
+    const body = { ...proof, assertion, ...exchange };
+    return (await this.#secure("POST", "users/me/identities", body)).id;
+  }
+
+  /** @type {(id: string, proof?: Proof) => Promise<void>} */
+  async unlink(id, proof) {
+    await this.#secure("DELETE", `users/me/identities/${encodeURIComponent(id)}`, proof);
+  }
+
+  /** @returns {Promise<import("./log-ins.js").LogInWays>} */
+  ways() {
+    return this.#tokens.endpoints.fetch("GET", "/v1/logins", {});
   }
 
   homeNode() {
-    return this.#server.call("GET", "/v1/gateway");
+    return this.#call("GET", "gateway");
+  }
+
+  /** @type {(answer: any) => any} */
+  #noteVersion(answer) {
+    this.version = Math.max(this.version ?? 0, answer.account_version ?? 0);
+    return answer;
+  }
+
+  /** @type {(method: string, path: string, body?: object) => Promise<any>} */
+  #call(method, path, body) {
+    return this.#context.server.call(method, `/v1/${path}`, body);
+  }
+
+  /** @type {(method: string, path: string, body?: object) => Promise<any>} */
+  #secure(method, path, body) {
+    return this.#context.features.use("security", this.#call(method, path, body));
   }
 }

@@ -64,8 +64,20 @@ export class People {
 
   /** Resolves to the user with exactly this name, and to those whom the directory finds. */
   async search(words) {
-    const [exact, listed] = await Promise.all([this.find(words), this.#askDirectory(words)]);
-    return [exact, ...listed.filter(({ user }) => user !== exact?.user)].filter(Boolean);
+    return (await this.searchPage(words)).users;
+  }
+
+  /**
+   * Like `search`, page by page. Resolves to `{users, cursor, done}`.
+   *
+   * @param {string} words
+   * @param {string} [after] The `cursor` of the previous page.
+   */
+  async searchPage(words, after) {
+    const answers = [!after && this.find(words), this.#askDirectory(words, after)];
+    const [exact, { users = [], cursor, done = !cursor }] = await Promise.all(answers);
+    const others = users.filter(({ user }) => user !== exact?.user);
+    return { users: exact ? [exact, ...others] : others, cursor, done };
   }
 
   /** Resolves to the user's own `{reach, presence, directory}`. */
@@ -108,18 +120,19 @@ export class People {
     this.#context.events.emit("people");
   }
 
-  async #askDirectory(words) {
+  async #askDirectory(words, cursor) {
     const { server, features } = this.#context;
-    if (!words || !features.has("directory")) return [];
+    if (!words || !features.has("directory")) return {};
     try {
-      const answer = server.call("GET", `/v1/users?q=${encodeURIComponent(words.toWellFormed())}`);
-      const { users = [] } = await features.use("directory", answer, "not_allowed");
-      this.add(users);
-      return users;
+      const rest = cursor ? `&cursor=${encodeURIComponent(cursor)}` : "";
+      const path = `/v1/users?q=${encodeURIComponent(words.toWellFormed())}${rest}`;
+      const page = await features.use("directory", server.call("GET", path), "not_allowed");
+      this.add(page.users);
+      return page;
     } catch (error) {
       // The directory is off, the node has none, or no name can begin with these words.
       if (!["not_allowed", "unknown_op", "invalid_field"].includes(error.code)) throw error;
-      return [];
+      return {};
     }
   }
 

@@ -22,8 +22,9 @@ export class Requests {
         return await this.#link.request(frame);
       } catch (error) {
         if (!error.isTemporary || attempt === ATTEMPTS_MAXIMUM) throw error;
-        // Somebody waits for the answer to a POST, and should learn of a long wait at once.
-        if (frame.method === "POST" && error.after_ms > SESSION_WAIT_MILLISECONDS) throw error;
+        // Somebody waits for the answer to a POST or a proof, and should learn of a long wait.
+        const isAwaited = frame.method === "POST" || frame.body?.password || error.field === "otp";
+        if (isAwaited && error.after_ms > SESSION_WAIT_MILLISECONDS) throw error;
         if (error.retry === "same") await pause(error.after_ms ?? 250 * attempt);
       }
     }
