@@ -4,7 +4,7 @@ from playwright.sync_api import expect
 
 from browser.check import PHONE, Check
 from browser.cluster import Cluster
-from browser.users import PASSWORD, User
+from browser.users import PASSWORD, User, in_parallel
 from browser.waiting import wait_for
 
 MARKUP = "<img src=x onerror='ran=1'>"
@@ -109,6 +109,7 @@ class Choices(Check):
         self.cluster = Cluster("directory", size=1, directory=True)
         self.addCleanup(self.cluster.kill)
         anna, _ = (User(name, cluster=self.cluster) for name in ("Anna", "Benedikt Ode"))
+        in_parallel(lambda n: User(f"Kim {n}", f"kim-{n}", self.cluster), range(28))
         tab = self.log_in(anna)
         tab.button("New chat").click()
         for words in ("bene", "Benedikt Ode", "ode"):
@@ -116,6 +117,14 @@ class Choices(Check):
             tab.expect_text("Try the start of a name")
             tab.dialog.get_by_role("textbox").fill(words)
             expect(tab.dialog.get_by_role("button", name="Benedikt Ode")).to_be_visible()
+        tab.dialog.get_by_role("textbox").fill("kim")
+        namesakes = tab.dialog.get_by_role("button", name="Kim")
+        for count in (6, 26):
+            expect(namesakes).to_have_count(count)
+            tab.button("Show more").click()
+            expect(namesakes.nth(count)).to_be_focused()
+        expect(namesakes).to_have_count(28)
+        expect(tab.button("Show more")).to_have_count(0)
 
     def test_a_chat_with_a_deleted_account_says_why_one_cannot_write(self):
         tab = self.log_in(self.anna, self.chat)

@@ -1,21 +1,15 @@
 """Log-ins at an OpenID Connect provider, and with an assertion in the address."""
 
-import subprocess
-import sys
-import tempfile
 import unittest
 import urllib.parse
-import urllib.request
 
 from browser.check import Check
 from browser.cluster import Cluster
-from browser.settings import OUTPUT, ROOT
-from browser.tab import Tab
+from browser.issuer import HAS_PROVIDER, Issuer, sign_in
 from browser.users import User
 from playwright.sync_api import expect
 from harness.apps import assertion
 
-HAS_PROVIDER = (ROOT / ".build/python/oauth2_provider").exists()
 CHANGE_VISIT = """(member) => {
     const store = Storage.prototype.setItem;
     Storage.prototype.setItem = function (key, value) {
@@ -28,51 +22,31 @@ CHANGE_VISIT = """(member) => {
 class Providers(Check):
     @classmethod
     def setUpClass(cls) -> None:
-        folder = cls.enterClassContext(tempfile.TemporaryDirectory())
-        log = cls.enterClassContext(open(OUTPUT / "provider.log", "w"))
-        command = [sys.executable, "-I", ROOT / "Tests/Web/browser/provider.py", folder]
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": log}
-        process = cls.enterClassContext(subprocess.Popen(command, **pipes))
-        cls.provider = f"http://127.0.0.1:{int(process.stdout.readline())}"
-        iss = f"{cls.provider}/o"
-        web = {"authorizationEndpoint": f"{iss}/authorize/", "tokenEndpoint": f"{iss}/token/"}
-        issuer = {"name": "work", "iss": iss, "aud": "rookery", "web": web | {"title": "Work"}}
-        issuer["keys"] = f"{iss}/.well-known/jwks.json"
-        cls.cluster = Cluster("providers", 1, issuers=[issuer], appKeys=["app"])
+        cls.issuer = cls.enterClassContext(Issuer("provider"))
+        cls.cluster = Cluster("providers", 1, issuers=[cls.issuer.settings()], appKeys=["app"])
         cls.addClassCleanup(cls.cluster.kill)
-        cls.ask_provider(f"register?page={cls.cluster.url}/&origin={cls.cluster.proxies[0].origin}")
-
-    @classmethod
-    def ask_provider(cls, path: str) -> bytes:
-        with urllib.request.urlopen(f"{cls.provider}/{path}") as answer:
-            return answer.read()
+        cls.issuer.register(cls.cluster)
 
     def setUp(self) -> None:
         self.tabs, self.errors = [], []
-
-    def sign_in(self, tab: Tab) -> None:
-        tab.button("Log in with Work").click()
-        tab.input("Username:").fill("oda")
-        tab.input("Password:").fill("at the provider")
-        tab.button("Sign in").click()
 
     def test_a_provider_logs_in_before_and_after_a_rotation(self) -> None:
         host = User("Hana Host", cluster=self.cluster)
         chat = host.group("Choir")
         link = host.call("POST", f"/v1/chats/{chat}/invites", uses=1)["invite"]
         first = self.new_tab(url=f"{self.cluster.url}/#/join/{link}")
-        self.sign_in(first)
+        sign_in(first)
         first.dialog.get_by_role("button", name="Join").click()
         first.write("Before the rotation")
         self.assertNotIn("code=", first.page.url)
 
-        keys = self.ask_provider("o/.well-known/jwks.json")
-        self.ask_provider("rotate")
-        self.assertNotEqual(self.ask_provider("o/.well-known/jwks.json"), keys)
+        keys = self.issuer.ask("o/.well-known/jwks.json")
+        self.issuer.ask("rotate")
+        self.assertNotEqual(self.issuer.ask("o/.well-known/jwks.json"), keys)
         second = self.new_tab()
         expect(second.button("Log in with Work")).to_be_visible()
         self.examine(second, "provider")
-        self.sign_in(second)
+        sign_in(second)
         second.row(chat).click()
         second.expect_newest("Before the rotation")
         second.write("After it")
@@ -85,7 +59,7 @@ class Providers(Check):
         for member in ["state", "nonce"]:
             tab.page.context.clear_cookies()
             tab.page.evaluate(CHANGE_VISIT, member)
-            self.sign_in(tab)
+            sign_in(tab)
             expect(tab.alert).to_contain_text(unasked)
 
         tab.page.context.clear_cookies()

@@ -1,6 +1,7 @@
 // The web client. It knows the client library, and no frames.
 import { LogIns, connect } from "./client.js";
 import { guardComposition } from "./page/composition.js";
+import { withScreens } from "./page/loader.js";
 import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
 import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
@@ -19,9 +20,8 @@ function describeBrowser() {
   return t("{browser} on {system}", { browser, system });
 }
 
-function findClient() {
+function findClient(arrival) {
   const logIn = (credentials) => connect({ ...CLIENT_OPTIONS, ...credentials });
-  const arrival = takeArrival();
   const ask = (error) => showLogIn(logIn, new LogIns(fullAddress(".")), error, arrival);
   if (currentRoute().reset) return ask();
   const stored = logIn({ resume: wasLoggedIn() });
@@ -29,7 +29,8 @@ function findClient() {
 }
 
 async function start() {
-  const client = await findClient();
+  const arrival = takeArrival();
+  const client = await findClient(arrival);
   rememberLogIn();
   // Each change of the history costs the browser milliseconds.
   if (history.state?.logout) history.replaceState(null, "");
@@ -41,6 +42,7 @@ async function start() {
   });
   addEventListener("hashchange", takeArrival);
   new Messenger(client).show();
+  if (arrival) withScreens((screens) => screens.finishVisit(client, arrival.answer));
 }
 
 document.documentElement.lang = pageLanguage;

@@ -1,4 +1,6 @@
 // The screens that are not part of the first load. `page/loader.js` loads them.
+import { watchAccount } from "./screens/account-notice.js";
+import { openConfirmation } from "./screens/address.js";
 import { installAlerts } from "./screens/alerts.js";
 import { requestControls } from "./screens/consent.js";
 import { openNewChat, openNewGroup } from "./screens/creation.js";
@@ -11,10 +13,12 @@ import { openInvitation, shareInvite } from "./screens/invites.js";
 import { openMessageMenu, openReactionChoice } from "./screens/menus.js";
 import { openReactionRemoval } from "./screens/moderation.js";
 import { offerNotifications } from "./screens/offer.js";
+import { resetForm, resetRequestForm } from "./screens/password-reset.js";
 import { followProfiles } from "./screens/profiles.js";
 import { openRecorder } from "./screens/recorder.js";
 import { assertionQuestion, providerButton, returnFromProvider } from "./screens/providers.js";
 import { openReport } from "./screens/reports.js";
+import { finishVisit, openSecurity } from "./screens/security.js";
 import { openSettings } from "./screens/settings.js";
 import { openShortcuts } from "./screens/shortcuts.js";
 import { ThreadView } from "./screens/thread-view.js";
@@ -26,6 +30,7 @@ export { ChatDetails, openFriends, openInvitation, openNewChat, openReactionRemo
 export { installAlerts, offerNotifications, openReport, openSettings, openShortcuts };
 export { openMessageMenu, openReactionChoice, openUnsent, requestControls };
 export { FileTray, ThreadView, openEmoji, openForwarding, openRecorder };
+export { finishVisit, openConfirmation, openSecurity, resetForm, resetRequestForm, watchAccount };
 
 // After a failure, this file can load under two addresses.
 if (!customElements.get("file-view")) customElements.define("file-view", FileView);

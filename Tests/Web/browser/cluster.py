@@ -40,7 +40,7 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, name, size, gateway=None, events=None, **accounts):
+    def __init__(self, name, size, gateway=None, events=None, kind=nodes.Cluster, **accounts):
         """A hook posts the `events` to the push service."""
         folder = OUTPUT / "clusters" / name
         shutil.rmtree(folder, ignore_errors=True)
@@ -48,7 +48,7 @@ class Cluster:
         # The site of an app that uses the client library.
         self.site = Proxy(None)
         self.push = PushService()
-        self.servers = nodes.Cluster(
+        self.servers = kind(
             size,
             folder=folder,
             cluster=name,

@@ -18,14 +18,22 @@ export function section(title, ...children) {
 }
 
 /** A labelled input. Its `name` is the field that the server names in a refusal. */
-export function field(label, { hint = undefined, ...attributes }, tag = "input", ...children) {
+export function field(label, { hint = "", ...attributes }, tag = "input", ...children) {
   const id = `field-${++lastFieldNumber}`;
+  const described = { "aria-describedby": hint ? `${id}-hint` : undefined };
   return element(
     "div.field",
     element("label", { for: id }, label),
-    element(tag, { id, "aria-describedby": hint && `${id}-hint`, ...attributes }, children),
+    element(tag, { id, ...described, ...attributes }, children),
     hint && element("small", { id: `${id}-hint` }, hint),
   );
+}
+
+/** For a code of the second factor. Recovery codes have letters. */
+export function otpField(attributes = {}) {
+  const hint = t("From your authenticator app, or a recovery code.");
+  const typing = { autocomplete: "one-time-code", spellcheck: "false", dir: "ltr" };
+  return field(t("Code"), { name: "otp", required: true, hint, ...typing, ...attributes });
 }
 
 /** A labelled list to choose from. Each choice is `[value, text]`. */
@@ -36,7 +44,8 @@ export function choiceField(label, attributes, choices, chosen) {
 
 /**
  * A form that calls `submit(values, button)` and shows the text that it returns. `fieldOf` maps
- * error codes to field names, and `words` maps them to explanations.
+ * error codes to field names, and `words` maps them to explanations. If the cluster asks for a
+ * code of the second factor, the form gains a field for it.
  */
 export function form({ submit, fieldOf = {}, words = {} }, ...children) {
   const outcome = element("p.outcome", { role: "status" });
@@ -53,7 +62,8 @@ export function form({ submit, fieldOf = {}, words = {} }, ...children) {
     try {
       outcome.textContent = await submit(Object.fromEntries(new FormData(node)), submitter);
     } catch (error) {
-      showRefusal(error);
+      if (error.field === "otp" && !node.elements.otp) askForCode(submitter);
+      else showRefusal(error);
     }
     node.ariaBusy = null;
     submitter.textContent = label;
@@ -65,8 +75,14 @@ export function form({ submit, fieldOf = {}, words = {} }, ...children) {
     for (const input of node.elements) input.removeAttribute("aria-invalid");
   }
 
+  function askForCode(submitter) {
+    (submitter.closest(".buttons") ?? submitter).before(otpField());
+    node.elements.otp.focus();
+  }
+
   function showRefusal(error) {
-    const input = node.elements.namedItem(fieldOf[error.code] ?? error.field?.split(".")[0]);
+    const named = node.elements.namedItem(error.field?.split(".")[0]);
+    const input = named ?? node.elements.namedItem(fieldOf[error.code]);
     (input ?? outcome).after(problem(explain(error, words)));
     if (!input) return;
     setAttributes(input, { "aria-invalid": true });

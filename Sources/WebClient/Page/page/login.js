@@ -1,13 +1,13 @@
 // The forms for a user who is not logged in.
 import { element, fill } from "./elements.js";
-import { button, field, form, problem } from "./forms.js";
+import { actionButton, button, field, form, problem } from "./forms.js";
 import { icon } from "./icons.js";
 import { loadScreens } from "./loader.js";
 import { isolated } from "./names.js";
 import { removeNotifications } from "./notifications.js";
+import { setPreference } from "./preferences.js";
 import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
 import { currentRoute, takeArrival } from "./routes.js";
-import { replaceAddress } from "./steps.js";
 import { t } from "./texts.js";
 
 /** For a node that does not say what it offers. */
@@ -26,6 +26,7 @@ export function showLogIn(logIn, logIns, error, arrival) {
   return new Promise((resolve) => {
     async function enter(credentials) {
       resolve(await logIn(credentials));
+      for (const name of ["account version", "account notice"]) setPreference(name, "");
       onhashchange = null;
       otherTabs.postMessage(null);
       otherTabs.close();
@@ -54,7 +55,7 @@ class Door {
   async open(error, arrival) {
     const { invite, reset } = currentRoute();
     if (arrival) this.#arrive(arrival).catch((failure) => this.#showLogIn(failure));
-    else if (reset) this.#showReset(reset);
+    else if (reset) this.#showReset(reset).catch((failure) => this.#showLogIn(failure));
     else if (invite && !error && (await this.#ways).registration) this.#showRegistration();
     else this.#showLogIn(error);
   }
@@ -86,22 +87,27 @@ class Door {
 
   /** The form does not wait for the node's answer. The other ways appear below it. */
   async #showLogIn(error) {
-    const submit = ({ name, password }) => this.#enter({ name: name.trim(), password });
+    const submit = ({ name, ...proof }) => this.#enter({ name: name.trim(), ...proof });
+    const hint = element("span");
+    // Another account may have no second factor.
+    const oninput = () => content.elements.otp?.parentNode.remove();
     const content = form(
       { submit, fieldOf: { wrong_credentials: "password" } },
       error && problem(explain(error)),
-      accountNameField({ value: this.#typedName }),
+      accountNameField({ value: this.#typedName, hint, oninput }),
       passwordControls(t("Password"), { autocomplete: "current-password" }),
       element("button.primary", t("Log in")),
     );
     const others = element("div.stack");
     this.#show(null, content, others);
     const ways = await this.#ways;
+    const request = () => this.#showRequest();
+    fill(hint, addressHint(ways));
     fill(
       others,
       await this.#providerButtons(),
       ways.registration && button(t("Create account"), () => this.#showRegistration()),
-      ways.password_reset && button(t("Forgot your password?"), () => this.#showRequest(), "link"),
+      ways.password_reset && actionButton(t("Forgot your password?"), request, "link"),
       !ways.registration && element("small", t("For an account, ask the operator of this server.")),
     );
   }
@@ -114,12 +120,13 @@ class Door {
     const words = { not_allowed: t("For an account, ask the operator of this server.") };
     const nameHint = `${t("You log in with it.")} ${NAME_RULE}`;
     const hint = t("Others see it beside your messages.");
+    const ways = await this.#ways;
     const content = form(
       { submit, words, fieldOf: { name_taken: "name" } },
       field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
       accountNameField({ value: this.#typedName, hint: nameHint }),
       passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
-      (await this.#ways).password_reset && emailField(),
+      (ways.password_reset || ways.email_confirmation) && emailField(),
       element("button.primary", t("Create account")),
     );
     const other = button(t("I have an account"), () => this.#showLogIn(), "link");
@@ -127,44 +134,34 @@ class Door {
     this.#show(t("New account"), content, others);
   }
 
-  #showRequest() {
-    const submit = async ({ name }) => {
-      await this.#logIns.requestReset(name.trim());
-      return t("If this account has an e-mail address, a link is on its way.");
-    };
-    const send = element("button.primary", t("Send me a link"));
-    const content = form({ submit }, accountNameField({ value: this.#typedName }), send);
+  async #showRequest() {
+    const name = { value: this.#typedName, hint: addressHint(await this.#ways) };
+    const content = (await loadScreens()).resetRequestForm(this.#logIns, name);
     const back = button(t("Back to the log-in"), () => this.#showLogIn(), "link");
     this.#show(t("Forgot your password?"), content, back);
   }
 
-  #showReset({ name, code }) {
-    const submit = async ({ password }) => {
-      await this.#logIns.reset({ name, code, password });
-      replaceAddress("#/");
-      // The code is used up, so a second attempt needs the usual form.
-      await this.#enter({ name, password }).catch((error) => this.#showLogIn(error));
-    };
-    const words = { wrong_credentials: t("This link is no longer valid. Ask for a new one.") };
-    const content = form(
-      { submit, words },
-      accountNameField({ value: name, readonly: true }),
-      passwordControls(t("New password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
-      element("button.primary", t("Save and log in")),
-    );
+  async #showReset(link) {
+    const next = { enter: this.#enter, giveUp: (error) => this.#showLogIn(error) };
+    const content = (await loadScreens()).resetForm(this.#logIns, link, next);
     const back = button(t("Back to the log-in"), () => location.replace("."), "link");
     this.#show(t("Choose a password"), content, back);
   }
 }
 
+function addressHint(ways) {
+  return ways.email_confirmation && t("Or your confirmed e-mail address.");
+}
+
 /** The title comes from the link. The cluster names the group after the log-in, before joining. */
 function invitationNotice() {
-  const { invite, title } = currentRoute();
+  const { invite, title, confirm } = currentRoute();
+  if (confirm) return element("p.invitation", t("Log in to confirm your e-mail address."));
   const name = title && element("b", isolated(title));
   return invite && element("p.invitation", t("You are invited to a group"), name);
 }
 
-function accountNameField(attributes) {
+export function accountNameField(attributes) {
   const typing = { autocomplete: "username", autocapitalize: "none", spellcheck: "false" };
   return field(t("Name"), { name: "name", required: true, dir: "ltr", ...typing, ...attributes });
 }
@@ -175,7 +172,7 @@ export function emailField(value) {
   return field(t("E-mail address"), { name: "email", value, hint, ...typing });
 }
 
-function passwordControls(label, attributes) {
+export function passwordControls(label, attributes) {
   const typing = { type: "password", autocapitalize: "none", spellcheck: "false", dir: "ltr" };
   const box = field(label, { name: "password", required: true, ...typing, ...attributes });
   const input = box.querySelector("input");

@@ -59,10 +59,11 @@ export class Messenger {
     screens.followProfiles(this.#client);
     screens.installAlerts(this.#client);
     screens.offerNotifications(this.#client, this.sidebar.node);
+    screens.watchAccount(this.#client, this.sidebar, () => screens.openSecurity(this.#client));
   }
 
   #navigate() {
-    const { chat, seq, name, invite, reset } = currentRoute();
+    const { chat, seq, name, invite, reset, confirm } = currentRoute();
     if (reset) return location.reload();
     const previous = this.view;
     closeDialogs();
@@ -72,6 +73,10 @@ export class Messenger {
     if (previous && previous === this.view) previous.reveal(seq);
     if (previous && !chat) this.sidebar.list.focus(previous.chat);
     if (name || invite) withScreens((screens) => this.#followLink(screens, { name, invite }));
+    if (confirm) {
+      replaceAddress(addressOf());
+      withScreens((screens) => screens.openConfirmation(this.#client, confirm));
+    }
     setPreference("chat", chat ?? "");
   }
 

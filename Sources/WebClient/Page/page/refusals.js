@@ -49,6 +49,7 @@ const FIELD_REFUSALS = {
 
 /** Says in words why something failed. `special` has better words for some codes. */
 export function explain(error, special = {}) {
+  if (error.field === "otp" && error.retry === "no") return t("This code is wrong or used up.");
   const known = error.explanation ?? special[error.code] ?? REFUSALS[error.code];
   if (typeof known === "string") return known;
   if (error.code === "invalid_field") {

@@ -1,5 +1,6 @@
 // Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user,
-// `#/join/kX3vPq8ZtB1m?group=Choir` an invite, and `#reset=CODE&name=anna` sets a password.
+// `#/join/kX3vPq8ZtB1m?group=Choir` an invite. `#reset=CODE&name=anna` sets a password, and
+// `#confirm=CODE` confirms an e-mail address.
 import { pushAddress, replaceAddress } from "./steps.js";
 
 const LINKED_TITLE_LENGTH_MAXIMUM = 60;
@@ -12,7 +13,8 @@ export function currentRoute() {
   const code = fields.get("reset");
   const reset = code && { code, name: fields.get("name") ?? "" };
   const title = linkedTitle(fields.get("group") ?? "");
-  return { chat, seq: Number(seq) || undefined, name, invite, title, reset };
+  const confirm = fields.get("confirm");
+  return { chat, seq: Number(seq) || undefined, name, invite, title, reset, confirm };
 }
 
 /** Takes `#assertion=JWT` or a provider's answer out of the address, where others could read it. */

@@ -3,7 +3,7 @@ import { element, fill, walkByKey } from "./elements.js";
 import { actionButton, loading, section } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { chatTitle, describeEntry, handleOf, partnerOf } from "./names.js";
-import { TYPING_PAUSE_MILLISECONDS, findPeople, includesText, personButton } from "./picker.js";
+import { TYPING_PAUSE_MILLISECONDS, findPeople, includesText } from "./picker.js";
 import { goTo, linkTo } from "./routes.js";
 import { addLayer } from "./steps.js";
 import { t } from "./texts.js";
@@ -105,12 +105,11 @@ export class Search {
 
   async #findPeople(words) {
     const client = this.#client;
-    const users = await findPeople(client, words, this.#rows.map(partnerOf));
     const open = async (user) => {
       goTo(await client.chats.openDirect(user));
       this.end();
     };
-    const hits = users.map((user) => personButton(client, user, open));
+    const hits = await findPeople(client, words, this.#rows.map(partnerOf), open);
     return hits.length > 0 ? [section(t("People"), hits)] : [];
   }
 

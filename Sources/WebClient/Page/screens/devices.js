@@ -2,6 +2,7 @@ import { element } from "../page/elements.js";
 import { actionButton, loading } from "../page/forms.js";
 import { t } from "../page/texts.js";
 import { dayName } from "../page/times.js";
+import { withProof } from "./proof.js";
 
 export function deviceList(client) {
   function row({ device, client: app, last_seen }, reload) {
@@ -9,7 +10,8 @@ export function deviceList(client) {
     const lastUse = last_seen && t("Last used: {day}", { day: dayName(last_seen) });
     const use = isThis ? t("This device") : lastUse;
     const name = app?.name ?? t("Unnamed app");
-    const remove = () => client.call("DELETE", `/v1/devices/${device}`).then(reload);
+    const removeDevice = (proof) => client.account.removeDevice(device, proof);
+    const remove = () => withProof(client, removeDevice).then(reload);
     return element(
       "div.row",
       element("span.lines", element("b.line", name), element("small", use)),

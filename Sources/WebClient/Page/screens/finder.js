@@ -1,6 +1,6 @@
 import { element, fill, walkByKey } from "../page/elements.js";
 import { field, problem } from "../page/forms.js";
-import { TYPING_PAUSE_MILLISECONDS, findPeople, personButton } from "../page/picker.js";
+import { TYPING_PAUSE_MILLISECONDS, findPeople } from "../page/picker.js";
 import { explain } from "../page/refusals.js";
 import { t } from "../page/texts.js";
 
@@ -43,21 +43,21 @@ export function peoplePicker(client, { label, choose, excluded, name = "" }) {
     await draw();
   }
 
-  /** @param {string[]} users */
-  function rows(users) {
-    if (users.length === 0 && input.value.trim()) {
+  /** @param {HTMLElement[]} buttons */
+  function rows(buttons) {
+    if (buttons.length === 0 && input.value.trim()) {
       const advice = client.supports("directory")
         ? t("Nobody found. Try the start of a name.")
         : t("Nobody found. Type the whole account name.");
       return element("small", { role: "status" }, advice);
     }
-    return users.map((user) => personButton(client, user, pick));
+    return buttons;
   }
 
   async function draw() {
     clearTimeout(timer);
     const words = input.value.trim();
-    const found = findPeople(client, words, excluded());
+    const found = findPeople(client, words, excluded(), pick);
     const nodes = await found.then(rows, (error) => problem(explain(error)));
     if (words === input.value.trim()) fill(results, nodes);
   }

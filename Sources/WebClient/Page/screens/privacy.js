@@ -1,11 +1,12 @@
 // The settings that say who reaches and sees the user, and what the server keeps of hers.
-import { dangerButton, openDialog } from "../page/dialogs.js";
+import { confirmAction, dangerButton, openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton, attempt, choiceField, field, form } from "../page/forms.js";
 import { loading, toggle } from "../page/forms.js";
 import { fileSize, isolated } from "../page/names.js";
 import { t } from "../page/texts.js";
 import { calendarDate } from "../page/times.js";
+import { withProof } from "./proof.js";
 
 const REACH_CHOICES = [
   ["everybody", t("Everybody, as a request")],
@@ -111,15 +112,20 @@ export function openUploads(client) {
 }
 
 /** @param {import("../client.js").RookeryClient} client */
-export function openAccountDeletion(client) {
-  /** @param {{password: string}} values */
-  const submit = ({ password }) => client.deleteAccount(password);
+export async function openAccountDeletion(client) {
+  const consequence = t("You leave all groups and cannot log in again. Your messages remain.");
+  if ((await client.account.fetch()).password === false) {
+    const erase = () => withProof(client, () => client.deleteAccount());
+    return confirmAction(t("Delete account"), consequence, erase);
+  }
+  /** @param {{password: string, otp?: string}} values */
+  const submit = ({ password, otp }) => client.deleteAccount(password, otp);
   const wrong = t("This is not your password.");
   const words = { wrong_credentials: wrong, invalid_field: wrong };
   const secret = { name: "password", type: "password", autocomplete: "current-password" };
   const content = form(
     { submit, words, fieldOf: { wrong_credentials: "password" } },
-    element("p", t("You leave all groups and cannot log in again. Your messages remain.")),
+    element("p", consequence),
     field(t("Password"), { ...secret, required: true, autofocus: true }),
     element("div.buttons", element("button.plain.danger", t("Delete account"))),
   );

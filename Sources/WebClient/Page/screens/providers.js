@@ -7,9 +7,12 @@ import { replaceAddress } from "../page/steps.js";
 import { t } from "../page/texts.js";
 
 /**
- * @typedef {Record<"title" | "client_id" | "scope" | "authorization_endpoint" | "token_endpoint",
- *     string>} Provider
- * @typedef {(credentials: {assertion: string}) => Promise<void>} Enter
+ * @typedef {Record<"name" | "title" | "client_id" | "scope" | "authorization_endpoint" |
+ *     "token_endpoint", string> & {exchange?: boolean}} Provider
+ * @typedef {import("../client/own-account.js").Identity} Identity
+ * @typedef {(credentials: Identity) => Promise<void>} Enter
+ * @typedef {{purpose?: "link" | "proof", user?: string}} Reason Empty for a log-in.
+ * @typedef {Reason & {provider: Provider, nonce: string, verifier: string, place: string}} Visit
  */
 
 /** Names what a tab remembers while it is at the provider. */
@@ -23,8 +26,11 @@ export function providerButton(provider) {
   return actionButton(label, () => visitProvider(provider), "plain", {});
 }
 
-/** @param {Provider} provider Gets the request of RFC 6749 §4.1.1, with PKCE (RFC 7636). */
-async function visitProvider(provider) {
+/**
+ * @param {Provider} provider Gets the request of RFC 6749 §4.1.1, with PKCE (RFC 7636).
+ * @param {Reason} [reason]
+ */
+export async function visitProvider(provider, reason = {}) {
   if (!crypto.subtle) throw logInFailure(t("This log-in needs an https address."));
   const secret = () => encodeURLSafe(crypto.getRandomValues(new Uint8Array(32)));
   const [state, nonce, verifier] = [secret(), secret(), secret()];
@@ -41,7 +47,9 @@ async function visitProvider(provider) {
   };
   const address = new URL(provider.authorization_endpoint);
   for (const [name, value] of Object.entries(fields)) address.searchParams.set(name, value);
-  const visit = { provider, state, nonce, verifier, place: location.hash };
+  // A browser that was left open is often logged in at the provider too.
+  if (reason.purpose === "proof") address.searchParams.set("max_age", "0");
+  const visit = { ...reason, provider, state, nonce, verifier, place: location.hash };
   sessionStorage.setItem(VISIT_KEY, JSON.stringify(visit));
   location.assign(address);
 }
@@ -53,17 +61,35 @@ async function visitProvider(provider) {
  * @param {Enter} enter
  */
 export async function returnFromProvider(answer, enter) {
+  const visit = takeVisit(answer);
+  if (!visit || visit.purpose) throw unaskedAnswer();
+  replaceAddress(visit.place || "#/");
+  await enterWithIdentity(await identityFromProvider(visit, answer), enter);
+}
+
+/** @type {(answer: URLSearchParams) => Visit | undefined} Each visit gets one answer. */
+export function takeVisit(answer) {
   const visit = JSON.parse(sessionStorage.getItem(VISIT_KEY) ?? "null");
   sessionStorage.removeItem(VISIT_KEY);
-  const unasked = logInFailure(t("This log-in did not begin here. Try again."));
-  if (!visit || visit.state !== answer.get("state")) throw unasked;
-  replaceAddress(visit.place || "#/");
+  return visit && visit.state === answer.get("state") ? visit : undefined;
+}
+
+/** @type {(visit: Visit, answer: URLSearchParams) => Promise<Identity>} */
+export async function identityFromProvider({ provider, verifier, nonce }, answer) {
   const code = answer.get("code");
   if (!code) throw refusedLogIn(answer.get("error") ?? "code");
-  const assertion = await fetchIDToken(visit.provider, code, visit.verifier);
+  if (provider.exchange) {
+    const redirect_uri = fullAddress(".");
+    return { exchange: { issuer: provider.name, code, verifier, redirect_uri, nonce } };
+  }
+  const assertion = await fetchIDToken(provider, code, verifier);
   // The node checks the signature, the issuer and the audience. Only this tab knows the nonce.
-  if (unverifiedClaims(assertion).nonce !== visit.nonce) throw unasked;
-  await enterWithAssertion(assertion, enter);
+  if (unverifiedClaims(assertion).nonce !== nonce) throw unaskedAnswer();
+  return { assertion };
+}
+
+function unaskedAnswer() {
+  return logInFailure(t("This log-in did not begin here. Try again."));
 }
 
 /** @type {(provider: Provider, code: string, code_verifier: string) => Promise<string>} */
@@ -94,14 +120,15 @@ export function assertionQuestion(assertion, enter) {
   return element(
     "div.stack",
     element("p", t("Continue only if you came here from your own app.")),
-    actionButton(label, () => enterWithAssertion(assertion, enter), "primary", {}),
+    actionButton(label, () => enterWithIdentity({ assertion }, enter), "primary", {}),
   );
 }
 
-/** @type {(assertion: string, enter: Enter) => Promise<void>} */
-function enterWithAssertion(assertion, enter) {
-  return enter({ assertion }).catch((error) => {
-    throw error.field === "assertion" ? refusedLogIn(error.message) : error;
+/** @type {(identity: Identity, enter: Enter) => Promise<void>} */
+function enterWithIdentity(identity, enter) {
+  return enter(identity).catch((error) => {
+    const isRefused = ["assertion", "code"].includes(error.field);
+    throw isRefused || error.code === "wrong_credentials" ? refusedLogIn(error.message) : error;
   });
 }
 

@@ -7,25 +7,35 @@ import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
 import { PASSWORD_RULE } from "../page/refusals.js";
 import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
+import { changeOwnAccount } from "./account-notice.js";
 import { deviceList } from "./devices.js";
 import { alertControls } from "./offer.js";
 import { pictureChoice } from "./portraits.js";
 import { openAccountDeletion, openUploads, privacyControls } from "./privacy.js";
 import { announceProfile } from "./profiles.js";
+import { withProofFirst } from "./proof.js";
+import { securityEntry } from "./security.js";
 import { openShortcuts } from "./shortcuts.js";
 
 export function openSettings(client) {
+  const passwordChange = button(t("Change password"), () => openPasswordChange(client));
+  const profile = loading(async () => {
+    const own = await client.account.fetch();
+    passwordChange.hidden = own.password === false;
+    return profileControls(client, own);
+  });
   const accountButtons = element(
     "div.buttons",
     actionButton(t("Log out"), () => logOut(client)),
-    button(t("Change password"), () => openPasswordChange(client)),
+    securityEntry(client),
+    passwordChange,
     client.supports("uploads") && button(t("Your uploads"), () => openUploads(client)),
-    button(t("Delete account"), () => openAccountDeletion(client), "plain.danger"),
+    actionButton(t("Delete account"), () => openAccountDeletion(client), "plain.danger"),
   );
   const shortcuts = element("div.buttons", button(t("Keyboard shortcuts"), openShortcuts));
   openDialog(
     t("Settings"),
-    section(t("Profile"), loading(() => profileControls(client))),
+    section(t("Profile"), profile),
     section(t("Privacy"), loading(() => privacyControls(client))),
     section(t("This browser"), lookControls(), alertControls(client), shortcuts),
     section(t("Devices"), deviceList(client)),
@@ -33,10 +43,14 @@ export function openSettings(client) {
   );
 }
 
-async function profileControls(client) {
-  const own = await client.call("GET", "/v1/users/me");
+function profileControls(client, own) {
   const change = (changes) => client.people.changeOwn(changes).then(() => announceProfile(client));
-  async function submit({ status, ...changes }) {
+  async function submit({ status, email: typed, ...changes }) {
+    const email = typed.trim();
+    if (email !== (own.email ?? "").trim()) {
+      await withProofFirst(client, (proof) => client.account.changeEmail(email, proof));
+      own.email = email;
+    }
     const newStatus = status ? { ...own.status, text: status } : {};
     await change({ ...changes, status: newStatus });
     return t("Saved.");
@@ -82,7 +96,7 @@ function lookControls() {
 
 function openPasswordChange(client) {
   async function submit(passwords, pressed) {
-    await client.call("PUT", "/v1/users/me/password", passwords);
+    await changeOwnAccount(client, () => client.account.changePassword(passwords));
     pressed.form.reset();
     return t("Changed. Your other devices are logged out.");
   }

@@ -39,6 +39,12 @@ export async function updateSubscription(client) {
   }
 }
 
+/** @param {import("../client.js").RookeryClient} client Keeps its subscription. */
+export function registerPushAgain(client) {
+  if (preference("subscription")) setPreference("subscription", "unconfirmed");
+  return updateSubscription(client);
+}
+
 /** @param {Error & {code?: string, retry?: string}} error */
 function describePushFailure({ name, code, retry }) {
   if (name !== "RookeryError") return REACH_WORDS.withoutBrowser;

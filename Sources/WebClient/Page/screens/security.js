@@ -1,0 +1,86 @@
+// The dialog with everything that leads into the account.
+import { openDialog, showToast } from "../page/dialogs.js";
+import { button, loading, section } from "../page/forms.js";
+import { t } from "../page/texts.js";
+import { changeOwnAccount } from "./account-notice.js";
+import { addressControls } from "./address.js";
+import { identityControls, linkIdentity } from "./identities.js";
+import { logInControls } from "./log-in-list.js";
+import { logInsIfListed } from "./proof.js";
+import { identityFromProvider, takeVisit } from "./providers.js";
+import { secondFactorControls } from "./second-factor.js";
+
+/**
+ * @typedef {object} Security What the parts of the dialog share.
+ * @property {import("../client.js").RookeryClient} client
+ * @property {Record<string, any>} own The user's profile.
+ * @property {import("../client/log-ins.js").LogInWays} ways
+ * @property {(outcome: string) => Promise<void>} finish Says what has changed, and draws anew.
+ */
+
+const OUTCOME_MILLISECONDS = 5000;
+
+/**
+ * The way from the settings to the dialog. It appears once the cluster has shown that it can do so.
+ *
+ * @param {import("../client.js").RookeryClient} client
+ */
+export function securityEntry(client) {
+  const open = button(t("Log-ins and security"), () => openSecurity(client));
+  open.hidden = true;
+  logInsIfListed(client).then(
+    (logIns) => (open.hidden = !logIns),
+    (error) => console.info("The settings for security need a connection.", error),
+  );
+  return open;
+}
+
+/** @param {import("../client.js").RookeryClient} client */
+export function openSecurity(client) {
+  const { account } = client;
+  /** @param {() => Promise<void>} reload */
+  async function sections(reload) {
+    const [own, ways, logIns, identities] = await Promise.all([
+      account.fetch(), account.ways(), account.logIns(), account.identities(),
+    ]);
+    /** @param {string} outcome */
+    async function finish(outcome) {
+      await reload();
+      showToast(outcome, OUTCOME_MILLISECONDS);
+    }
+    const security = { client, own, ways, finish };
+    const hasProviders = ways.providers.length + identities.length > 0;
+    return [
+      section(t("Log-ins"), logInControls(security, logIns)),
+      section(t("E-mail address"), addressControls(security)),
+      own.password !== false && section(t("Second factor"), secondFactorControls(security)),
+      hasProviders && section(t("Ways to log in"), identityControls(security, identities)),
+    ].filter(Boolean);
+  }
+  const content = loading(sections);
+  content.classList.add("sections");
+  openDialog(t("Log-ins and security"), content);
+}
+
+/**
+ * Goes on after a visit at a provider that this user has begun while she was logged in.
+ *
+ * @param {import("../client.js").RookeryClient} client
+ * @param {URLSearchParams} answer
+ */
+export async function finishVisit(client, answer) {
+  const visit = takeVisit(answer);
+  if (!visit?.purpose || visit.user !== client.user) return;
+  const identity = await identityFromProvider(visit, answer);
+  let outcome = t("Thank you. You can repeat your change now.");
+  if (visit.purpose === "link") {
+    outcome = await linkIdentity(client, visit.provider, identity);
+  } else {
+    await changeOwnAccount(client, () => client.account.logInAgain(identity)).catch((error) => {
+      const explanation = t("This log-in was refused, or belongs to another account.");
+      throw error.code === "wrong_credentials" ? Object.assign(error, { explanation }) : error;
+    });
+  }
+  openSecurity(client);
+  showToast(outcome, OUTCOME_MILLISECONDS);
+}
