@@ -68,7 +68,8 @@ export function watchAccount(client, sidebar, review) {
  * @param {() => Promise<Result>} change
  */
 export async function changeOwnAccount(client, change) {
-  if (client.account.version === undefined) await client.account.fetch();
+  // The version after the change would hide what no `sync` has reported yet.
+  await client.account.fetch();
   if (runningOwnChanges === 0) noteMissedChanges(client);
   const result = await withoutNotice(client, change);
   // The token ends with the log-in that has registered it, which may be an earlier one.
@@ -85,16 +86,16 @@ export async function changeOwnAccount(client, change) {
  */
 async function withoutNotice(client, work) {
   runningOwnChanges += 1;
-  try {
-    const result = await work();
+  const outcome = work();
+  // A refused change can count too, for its wrong code.
+  if (await outcome.then(() => true, (error) => error.code !== "offline")) {
     await client.account.fetch().catch((error) => {
       console.info("A change that the user knows of may cause another notice.", error);
     });
     raiseKnownVersion(client);
-    return result;
-  } finally {
-    runningOwnChanges -= 1;
   }
+  runningOwnChanges -= 1;
+  return outcome;
 }
 
 /** @param {import("../client.js").RookeryClient} client */
