@@ -103,7 +103,7 @@ let modules: [Module] = [
         name: "PushSender", layer: .senders, kind: .io,
         uses: ["PushWire", "HTTPWire", "SystemIO", "Base", "Settings"]),
     Module(
-        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "Base"],
+        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
         optimization: .size),
     // Descriptions: a protocol as data, for the tools of others or for the parts of a node.
     Module(
@@ -118,7 +118,8 @@ let modules: [Module] = [
         uses: ["ZooKeeperWire", "Base", "Settings"]),
     Module(
         name: "Membership", layer: .stateMachines, kind: .pure,
-        uses: ["MembershipWire", "ChatTypes", "Base", "Settings"], testUses: ["CrossGroup"]),
+        uses: ["MembershipWire", "Credentials", "ChatTypes", "Base", "Settings"],
+        testUses: ["CrossGroup"]),
     Module(
         name: "Messages", layer: .stateMachines, kind: .pure,
         uses: ["MessageWire", "Placement", "ChatTypes", "Base", "Settings"]),
@@ -154,7 +155,8 @@ let modules: [Module] = [
         servesClients: true, testUses: ["ChatTypes"]),
     Module(
         name: "Configuration", layer: .services, kind: .io,
-        uses: ["PushSender", "Placement", "SystemIO", "Base", "Settings"], optimization: .none),
+        uses: ["PushSender", "Placement", "SystemIO", "ChatTypes", "Base", "Settings"],
+        optimization: .none),
     // Components: parts of a node that read its replicas.
     Module(
         name: "NodeReplicas", layer: .components, kind: .pure,

@@ -79,7 +79,8 @@ public enum WorkRequest: Sendable {
     case history(HistoryWork)
     case post(HookPost)
     case push(PushNotice)
-    case check(SignatureCheck)
+    case mail(Mail)
+    case check(IssuerTask)
 }
 
 public enum WorkResult: Sendable {
@@ -91,7 +92,9 @@ public enum WorkResult: Sendable {
     case history(HistoryResult)
     case posted(HookAnswer)
     case pushed(PushAnswer)
-    case checked(SignatureCheck.Verdict)
+    /// Nil if the mail server has accepted the mail.
+    case mailed(DeliveryFailure?)
+    case checked(IssuerAnswer)
     case failed
 }
 

@@ -23,8 +23,9 @@ extension NodePlan {
             ring: ring, urls: urls, tokens: secrets.signer, settings: settings.gateway,
             random: random, push: push)
         gateway.assertions = AssertionVerifier(keys: secrets.appKeys)
-        gateway.issuers = settings.issuers
-        gateway.sendResetCodes(to: settings.hooks)
+        gateway.issuers = settings.issuers.map { $0.completed(by: secrets) }
+        gateway.sendNotices(to: settings.hooks, mail: settings.mail)
+        gateway.serviceName = cluster
         return gateway
     }
 

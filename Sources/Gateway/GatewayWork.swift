@@ -7,17 +7,18 @@ public enum GatewayWork: Hashable, Sendable {
     /// Whether `password` matches the crypt(3) string `hash`. Nil means an unknown user, which must
     /// take the same time.
     case verify(password: Bytes, hash: Bytes?)
-    indirect case check(SignatureCheck)
+    indirect case check(IssuerTask)
     /// - Parameter event: a JSON object.
     indirect case post(event: Bytes, to: HookSettings)
+    indirect case mail(Mail)
 }
 
 public enum GatewayWorkResult: Hashable, Sendable {
     case hashed(Bytes)
     case verified(Bool)
-    case checked(SignatureCheck.Verdict)
-    /// Nil if the hook has accepted the event.
-    case posted(failure: String?)
+    case checked(IssuerAnswer)
+    /// Nil if the hook has accepted the event, or the mail server the mail.
+    case posted(failure: DeliveryFailure?)
     /// The worker failed.
     case failed
 }

@@ -1,4 +1,5 @@
 import Base
+import Credentials
 import MessageWire
 
 /// What continues when the answer to a request arrives.
@@ -8,7 +9,7 @@ enum PendingOperation: Sendable {
     indirect case key(KeyCheck)
     /// An operation that waits for an issuer's worker.
     indirect case signature(any RunningOperation, RequestContext)
-    indirect case resetCode(PasswordResets.Notice)
+    indirect case resetCode(NoticeQueue.Notice)
     /// A message on the busy path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
     /// The same for a deletion or the removal of a reaction, which the audit log may need.
@@ -19,6 +20,8 @@ enum PendingOperation: Sendable {
     indirect case deleted(Post)
     indirect case download(Download, RequestContext)
     indirect case part(PendingPart, since: Instant)
+    /// The account that is to get a code. The caller has its answer already.
+    case code(AccountCode.Purpose)
     /// Nobody waits for the answer.
     case unanswered
 

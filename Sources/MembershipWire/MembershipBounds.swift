@@ -7,8 +7,7 @@ public enum MembershipBounds {
     /// The length of an account's name. A longer one is refused with `invalid_field`.
     static let nameBytesMaximum = 64
     public static let displayNameBytesMaximum = 256
-    /// RFC 5321 §4.5.3.1.3, without the angle brackets.
-    public static let emailBytesMaximum = 254
+    public static let emailBytesMaximum = EmailAddress.bytesMaximum
     static let aboutBytesMaximum = 1_024
     static let emojiBytesMaximum = 64
     static let statusBytesMaximum = 256
@@ -27,7 +26,7 @@ public enum MembershipBounds {
     public static let logInDays: Int64 = 30
     /// Devices of one user. One more replaces the one that was not used for the longest time.
     public static let devicesMaximum = 32
-    /// Log-ins of one device, with known refresh tokens.
+    /// Log-ins of one device. One more ends the one that was not used for the longest time.
     public static let logInsMaximum = 8
     /// How long the refresh token that was used last is accepted again, before format 3.
     public static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000
@@ -60,8 +59,10 @@ public enum MembershipBounds {
     public static let profilesMaximum = 100
     /// Short profiles in one answer: of friends, or of the users in a page.
     public static let peopleMaximum = 1_000
-    /// Accounts in one answer of the directory, and in all answers to one search.
+    /// Accounts in one answer of the directory, and in one page of a search.
     public static let directoryMatchesMaximum = 20
+    /// Accounts in all pages of one search, so that no text lists a large cluster.
+    public static let directoryResultsMaximum = 200
 
     /// How much older revocations become with a command.
     public static func step(from last: WallTime, to time: WallTime) -> UInt64 {

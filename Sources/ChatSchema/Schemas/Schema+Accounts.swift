@@ -41,7 +41,12 @@ extension Schema {
         "UserProfile", extending: shownUser,
         with: ["name?": text, "deleted?": flag, "external?": text.noting("Only for server keys.")])
 
-    public static let usersAnswer: Schema = object("UsersAnswer", ["users": list(userProfile)])
+    public static let usersAnswer: Schema = object(
+        "UsersAnswer",
+        [
+            "users": list(userProfile), "cursor?": cursor,
+            "done?": flag.noting("Only with `q`: whether this is the last page."),
+        ])
 
     private static let choices: Schema = object(
         "Choices",
@@ -51,10 +56,11 @@ extension Schema {
         ])
 
     public static let ownUserAnswer: Schema = object(
-        "OwnUserAnswer", extending: shownUser, choices, with: ["name": text, "email?": text])
+        "OwnUserAnswer", extending: shownUser, choices, accessStatus,
+        with: ["name": text, "email?": text])
 
     public static let profileRequest: Schema = object(
-        "ProfileRequest", extending: contact, choices,
+        "ProfileRequest", extending: contact, choices, proof,
         with: [
             "about?": text(bytes: 0...1_024), "status?": status, "avatar?": pictureID,
             "disabled?": flag.noting("Only for server keys."),
@@ -67,12 +73,22 @@ extension Schema {
             "cookie?": flag.noting("Puts the refresh token into a cookie."),
         ])
 
+    public static let authorizationCode: Schema = object(
+        "AuthorizationCode",
+        [
+            "issuer": text(bytes: 1...64).noting("The `name` of a provider with `exchange`."),
+            "code": text(bytes: 1...4_096), "verifier": text(matching: "^[A-Za-z0-9._~-]{43,128}$"),
+            "redirect_uri": text(bytes: 1...2_048), "nonce?": text(bytes: 1...256),
+        ])
+
     public static let logIn: Schema = union(
         "LogIn",
         [
             object(
-                "SessionRequest", extending: logInOptions, with: ["name": text, "password": text]),
+                "SessionRequest", extending: logInOptions,
+                with: ["name": text, "password": text, "otp?": oneTimeCode]),
             object("AssertionRequest", extending: logInOptions, with: ["assertion": text]),
+            object("CodeRequest", extending: logInOptions, authorizationCode, with: [:]),
         ])
 
     public static let provider: Schema = object(
@@ -80,6 +96,7 @@ extension Schema {
         [
             "name": text, "title": text, "client_id": text, "scope": text,
             "authorization_endpoint": text, "token_endpoint": text,
+            "exchange?": flag.noting("Clients log in with the code, and the node exchanges it."),
         ])
 
     public static let emptyAnswer: Schema = object("EmptyAnswer", [:])

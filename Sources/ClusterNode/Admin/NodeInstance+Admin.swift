@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterRequests
+import Gateway
 import HistoryStorage
 import Placement
 
@@ -12,6 +13,7 @@ extension NodeInstance {
         for (key, notice) in admin.pushTests.takeNotices() {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
+        sendTestMail(at: moment, into: &directives)
         guard
             let (connection, steps) = admin.takeOperation(
                 pages: monitor.pages, at: agreed(moment), into: &directives)
@@ -30,6 +32,8 @@ extension NodeInstance {
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
+        var response = response
+        gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard var steps = admin.takeWaiting(of: connection) else { return }
         let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
         // If the operator has left, the operation ends. What it has changed is still audited.
@@ -93,12 +97,31 @@ extension NodeInstance {
             case .rebuild(let request):
                 rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)
             case .testPush(let test): admin.pushTests.begin(test, for: connection)
+            case .testMail(let recipient): admin.mailTest = .unsent(to: recipient, for: connection)
             }
         }
     }
 
     private mutating func note(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
         if let change { observations.append(.audit(AuditedChange(change, result))) }
+    }
+
+    // MARK: Test mails
+
+    private mutating func sendTestMail(at moment: Moment, into directives: inout [NodeDirective]) {
+        guard case .unsent(let recipient, let connection) = admin.mailTest else { return }
+        var mail: Mail?
+        gateway.call { gateway, _ in mail = gateway.testMail(to: recipient, at: moment.wall) }
+        guard let mail else { unreachable("a mail test on a node without a mail server") }
+        admin.mailTest = .running
+        startWork(.mail(mail), for: .mailTest(connection), into: &directives)
+    }
+
+    mutating func testMailEnded(
+        with failure: DeliveryFailure?, for connection: ConnectionID, at now: Instant
+    ) {
+        gateway.call { gateway, _ in gateway.testMailEnded(with: failure, at: now) }
+        admin.mailTest = .ended(failure, for: connection)
     }
 
     // MARK: Backups

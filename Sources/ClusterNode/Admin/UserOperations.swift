@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatTypes
 import ClusterRequests
 import Credentials
 import CrossGroup
@@ -14,7 +15,7 @@ extension AdminOperations {
     static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
         IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
-        ListAccounts.self, MakeResetLink.self,
+        TestMail.self, ListAccounts.self, MakeResetLink.self,
     ]
 }
 
@@ -105,7 +106,7 @@ struct ChangeUser: AdminOperation {
         let show = ShowUser(input: .id(user))
         return switch response {
         case .found(.account), .membership(.unfinished):
-            [.ask(.decide(.account(AccountCommand(user, AccountCommand.Change(input.body)))))]
+            [.ask(.decide(.access(.change(user, AccessChange(input.body), by: .trusted))))]
         case .membership(.revoked) where input.body.action == .erase:
             [.run(TellEveryGroup(.erase(user), as: change, then: show))]
         case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
@@ -122,23 +123,31 @@ struct ImportUser: AdminOperation {
         .userImport(name: input.name)
     }
 
+    /// A line break in an address would add a header to a mail. The account is still created, since
+    /// the `clusterctl` of earlier releases passes such a text on.
+    private var email: String? {
+        input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
+    }
+
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let hash = Bytes(input.hash)
         guard let external = input.external else {
             let command = MembershipCommand.register(
-                name: input.name, displayName: input.displayName, email: input.email ?? "",
+                name: input.name, displayName: input.displayName, email: email ?? "",
                 hash: hash)
             return [.ask(.decide(command))]
         }
         var user = AppUser(external: Bytes(external))
-        user.profile = ProfileChange(displayName: input.displayName, email: input.email)
+        user.profile = ProfileChange(displayName: input.displayName, email: email)
         return [.ask(.decide(.app(.createUser(user, name: input.name, hash: hash))))]
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
         switch response {
         case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
-            return [.audit, respond(UserImported(user: user), status: 201)]
+            var imported = UserImported(user: user)
+            imported.isEmailLeftOut = email != input.email
+            return [.audit, respond(imported, status: 201)]
         case .membership(.app(.user(let user, isNew: false))):
             let message = "the account \(user) has this external id, and stays as it is"
             return [.refuse(409, AdminError(code: "name_taken", message: message))]
@@ -171,17 +180,13 @@ struct IssueToken: AdminOperation {
         switch (response, user) {
         case (.found(.account(let account)), _):
             user = account.user
-            let logIn = AccountCommand.Change.logIn(nil, PasswordMark(account.hash))
-            return [.ask(.decide(.account(AccountCommand(account.user, logIn))))]
+            return [.ask(.decide(.access(.issueToken(account.user, PasswordMark(account.hash)))))]
         case (.membership(.deviceOpened(let device)), let user?):
             return [.audit, .issueToken(user, device, .first)]
         case (.membership(.loggedIn(let device, _, _)), let user?):
-            // The list of devices shows the operator's name for this one.
-            let client = ClientDescription(name: input.device, version: "")
-            let naming = AccountCommand(user, .describeDevice(device, client))
-            self.device = device
-            let group = node.tables.accounts.accountsGroup(of: user)
-            return [.tell(.record(.account(naming))), askEpoch(of: group)]
+            return name(device, of: user, on: node)
+        case (.membership(.opened(let logIn)), let user?):
+            return name(logIn.id.device, of: user, on: node)
         case (.failed(.groupEnded), let user?) where asked != nil:
             let successor = node.tables.accounts.accountsGroup(of: user)
             return successor == asked ? nil : [askEpoch(of: successor)]
@@ -190,6 +195,17 @@ struct IssueToken: AdminOperation {
             return [.audit, .issueToken(user, device, epoch)]
         default: return nil
         }
+    }
+
+    /// The list of devices shows the operator's name for the new one.
+    private mutating func name(_ device: DeviceID, of user: UserID, on node: borrowing NodeInstance)
+        -> [AdminDirective]
+    {
+        let client = ClientDescription(name: input.device, version: "")
+        let naming = AccountCommand(user, .describeDevice(device, client))
+        self.device = device
+        let group = node.tables.accounts.accountsGroup(of: user)
+        return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
     /// Each membership group has its own epoch of tokens.
@@ -225,16 +241,17 @@ extension IssuedToken {
     }
 }
 
-extension AccountCommand.Change {
+extension AccessChange {
     fileprivate init(_ change: AccountChange) {
-        switch change.action {
-        case .disable: self = .setDisabled(true)
-        case .enable: self = .setDisabled(false)
-        case .resetPassword:
-            self = .setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil)
-        case .erase: self = .erase
-        case .revoke: self = change.device.map { .removeDevice($0) } ?? .removeDevices
-        }
+        self =
+            switch change.action {
+            case .disable: .account(.setDisabled(true))
+            case .enable: .account(.setDisabled(false))
+            case .resetPassword:
+                .account(.setPassword(hash: Bytes(change.hash ?? ""), replacing: nil, keeping: nil))
+            case .erase: .account(.erase)
+            case .revoke: .account(change.device.map { .removeDevice($0) } ?? .removeDevices)
+            }
     }
 }
 

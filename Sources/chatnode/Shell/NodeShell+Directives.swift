@@ -46,12 +46,15 @@ extension NodeShell {
             case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
-            case .check(let check): issuers[check.issuer]?.tasks.post((work, check))
+            case .check(let check): issuers[check.issuer]?.begin(work, check)
             case .push(let notice):
                 guard let worker = pushWorkers[notice.provider.rawValue] else {
                     unreachable("\(notice.provider) is off")
                 }
                 worker.tasks.post((work, notice))
+            case .mail(let mail):
+                guard let mailWorker else { unreachable("mail is off") }
+                mailWorker.tasks.post((work, mail))
             }
         case .observe(let observation): printer.print(observation)
         case .halt(let reason):

@@ -70,7 +70,7 @@ enum LargestSamples {
         user: user, device: DeviceID(.max), bytes: bytes(KeyPackageBounds.bytesMaximum),
         isLastResort: true)
     private static let storedKeyPackages = KeyPackageCommand.store(
-        of: user, by: Revocation.Valid(device: DeviceID(.max), generation: .max),
+        of: user, by: LogInID(device: DeviceID(.max), generation: .max),
         oneTime: [Bytes](repeating: keyPackage.bytes, count: KeyPackageBounds.oneTimeMaximum),
         lastResort: keyPackage.bytes)
 
@@ -161,6 +161,7 @@ enum LargestSamples {
         .pushRecipients(among: recipients, at: entry.time),
         .filteringRecipients(among: recipients, at: entry.time),
         .privacy(.absencesHidden(among: blocks)),
+        .privacy(.directoryMatches(title, among: recipients, for: Viewer(user))),
         .privacy(
             .withheld(members.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) })),
     ]
@@ -219,7 +220,7 @@ enum LargestSamples {
                 repeating: Revocation(
                     user: user, index: LogIndex(.max), newestDevice: DeviceID(.max),
                     valid: (1...32).map {
-                        Revocation.Valid(device: DeviceID($0), generation: .max)
+                        LogInID(device: DeviceID($0), generation: .max)
                     }, isDisabled: true, lastIssued: WallTime(milliseconds: .max)), count: 512)),
         .devices(
             [DeviceDescription](
