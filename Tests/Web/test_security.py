@@ -110,7 +110,7 @@ class Security(Check):
         tab.press("Enter")
         expect(tab.input("Code")).to_be_focused()
         # The present code may be the one that has turned the factor on.
-        tab.type(app.at(int(time.time()), 1) + "\n")
+        tab.type(app.at(int(time.time()) + app.interval) + "\n")
         tab.expect_text("Nobody here yet")
 
     def end_log_in_of_stranger(self, tab: Tab, stranger: Tab, codes: list[str]) -> None:
