@@ -7,6 +7,7 @@ from browser.check import Check
 from browser.frames import FrameFilter
 from browser.proxy import PREFIX
 from browser.push import Worker
+from browser.users import PASSWORD
 from browser.waiting import wait_for
 from playwright.sync_api import expect
 
@@ -18,6 +19,10 @@ NOTE_TONES = """self.tones = 0; void (OscillatorNode = class extends OscillatorN
 })"""
 NO_CONTENT = "Rookery: Open the app to see what is new. (silent)"
 SWITCH = "Notify me of new messages"
+LOG_IN_AGAIN = """async ([name, password]) => {
+    const { connect } = await import("./client.js");
+    await (await connect({ name, password, cookie: true })).close();
+}"""
 
 
 class NotificationCheck(Check):
@@ -206,6 +211,19 @@ class Subscriptions(NotificationCheck):
         worker.change_subscription(None)
         expect_replaced(stale)
         self.assertEqual(self.subscription(tab)["serverKey"], first["serverKey"])
+
+    def test_the_subscription_outlasts_the_log_in_that_has_registered_it(self) -> None:
+        tab = self.subscribed_tab()
+        first = self.subscription(tab)
+        tab.page.evaluate(LOG_IN_AGAIN, [self.anna.name, PASSWORD])
+        tab.reload()
+        tab.button("Settings").click()
+        tab.button("Log-ins and security").click()
+        tab.button("End all other log-ins").click()
+        tab.expect_text("All other log-ins have ended.")
+        self.anna.token = tab.stored("store.account.token")
+        wait_for(self.has_token)
+        self.assertEqual(self.subscription(tab), first)
 
     def test_the_worker_registers_a_changed_subscription_without_a_tab(self):
         tab = self.subscribed_tab()
