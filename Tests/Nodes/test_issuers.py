@@ -103,9 +103,10 @@ class Issuers(unittest.TestCase):
             file.write_text(secret + "\n")
         cls.cluster.start()
 
-    def call(self, line: str, body: JSON | None = None) -> JSON:
+    def call(self, line: str, body: JSON | None = None, token: str = "") -> JSON:
         with closing(http.client.HTTPConnection(*self.cluster.address("client"), 60)) as node:
-            node.request(*line.split(), body and json.dumps(body))
+            headers = {"Authorization": f"Bearer {token}"} if token else {}
+            node.request(*line.split(), body and json.dumps(body), headers)
             return json.load(node.getresponse())
 
     def log_in(self, body: JSON) -> JSON:
@@ -136,6 +137,14 @@ class Issuers(unittest.TestCase):
         self.cluster.await_line("cannot exchange a code at issuer stale: invalid_client")
         for secret in [SECRET, VERIFIER] + [body["code"] for body, _ in rows]:
             self.assertNotIn(secret, self.cluster.log())
+
+    def test_a_wrong_password_does_not_use_up_the_code_of_a_link(self) -> None:
+        account = {"name": "anna", "password": "correct horse"}
+        self.call("POST /v1/users", account)
+        token, code = self.log_in(account)["token"], self.provider.code()
+        answer = self.call("POST /v1/users/me/identities", code | {"password": "mistyped"}, token)
+        self.assertEqual((answer["code"], answer.get("field")), ("wrong_credentials", None))
+        self.assertIn("token", self.log_in(code))
 
     def test_five_algorithms_log_in_while_the_token_endpoint_hangs(self) -> None:
         with ThreadPoolExecutor(1) as pool:

@@ -45,53 +45,74 @@ struct ListIdentities: Operation {
 
 /// Nothing is merged, or linked by an e-mail address: whoever controls an address at one provider
 /// would get the account.
-struct LinkIdentity: Operation, ProvenOperation {
+struct LinkIdentity: Operation {
     static let endpoint = Endpoint("POST /v1/users/me/identities", .user, onBehalf: .needs(.users))
     static let contract = Contract(
         "linkIdentity", body: .linkRequest, answers: [201: .linkedIdentity],
         errors: [.wrongCredentials, .nameTaken])
 
     struct Use: AssertionUse {
-        let check: ProofCheck
-
-        init(_ request: OperationRequest) throws(ErrorReport) {
-            try request.requireFourthFormat(for: LinkIdentity.endpoint)
-            check = try ProofCheck(request)
-        }
+        let user: UserID
+        let caller: Caller
 
         func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
-            LinkIdentity(assertion, after: check)
+            LinkIdentity(assertion, self)
         }
     }
 
-    var check: ProofCheck
+    private let use: Use
     private var identity: OutsideIdentity
     private var field = "external"
 
-    /// For a server key. A request with an assertion goes through `Use`.
+    /// For a server key. A request with an assertion goes through `ProvenLink`.
     init(_ request: OperationRequest) throws(ErrorReport) {
         guard let external = try request.body(ExternalRequest.self).external else {
             throw .invalidField("assertion", "is missing")
         }
         try request.require(.users)
-        (identity, check) = (OutsideIdentity(external), ProofCheck(Proof(), of: request))
+        (identity, use) = (OutsideIdentity(external), Use(user: request.user, caller: .trusted))
     }
 
-    private init(_ assertion: VerifiedAssertion, after check: ProofCheck) {
-        (identity, self.check) = (OutsideIdentity(assertion.claims.subject), check)
+    private init(_ assertion: VerifiedAssertion, _ use: Use) {
+        (identity, self.use) = (OutsideIdentity(assertion.claims.subject), use)
         (identity.issuer, field) = (assertion.issuer, "assertion")
     }
 
-    func begin() -> Step {
-        check.decide(.link(external: identity.external, issuer: identity.issuer, sameAs: nil))
+    func start() -> Step {
+        let link = AccessChange.link(
+            external: identity.external, issuer: identity.issuer, sameAs: nil)
+        return .ask(.decide(.access(.change(use.user, link, by: use.caller))))
     }
 
-    func resume(_ answer: ClusterResponse) -> Step? {
+    func next(_ answer: ClusterResponse) -> Step? {
         if answer == .membership(.refused(.nameTaken)) {
             return .end(.refused(ErrorReport(.nameTaken, in: field, "belongs to another account")))
         }
         guard answer == .membership(.recorded) else { return nil }
         return .end(.body(status: 201, LinkedIdentity(identity).encoded()))
+    }
+}
+
+/// Checks the password before it verifies the assertion. A provider's code works once, so a
+/// mistyped password must not use it up.
+struct ProvenLink: ProvenOperation {
+    var check: ProofCheck
+    /// Verifies the assertion, and goes on as a `LinkIdentity`.
+    var linking: any RunningOperation
+
+    mutating func begin() -> Step { addingProof(to: linking.start()) }
+
+    mutating func resume(_ answer: ClusterResponse) -> Step? {
+        linking.next(answer).map(addingProof)
+    }
+
+    mutating func resume(_ result: GatewayWorkResult) -> Step? {
+        linking.next(result).map(addingProof)
+    }
+
+    private func addingProof(to step: Step) -> Step {
+        guard case .ask(.decide(.access(.change(_, let change, _)))) = step else { return step }
+        return check.decide(change)
     }
 }
 

@@ -37,7 +37,10 @@ extension GatewayInstance {
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> (any RunningOperation)? {
         if type is LinkIdentity.Type {
-            return try verifyingAssertion(in: request, for: try LinkIdentity.Use(request))
+            try request.requireFourthFormat(for: LinkIdentity.endpoint)
+            let use = LinkIdentity.Use(user: request.user, caller: request.caller)
+            guard let linking = try verifyingAssertion(in: request, for: use) else { return nil }
+            return ProvenLink(check: try ProofCheck(request), linking: linking)
         }
         if type is OpenSession.Type {
             return try verifyingAssertion(in: request, for: try AssertedLogIn.Use(request))
