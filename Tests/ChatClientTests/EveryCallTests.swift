@@ -265,7 +265,9 @@ private struct Tour {
         let first = try await gus.linkIdentity(
             assertion: cluster.assertion(for: "gus-1"), proof: .password(ProxiedCluster.password))
         let second = try await cluster.bot().linkIdentity(external: "gus-2", onBehalfOf: gus.user)
-        #expect(try await gus.identities().map(\.id) == [first.id, second.id])
+        // The id that a key has linked is the app's, so its user neither sees nor unlinks it.
+        #expect(try await gus.identities().map(\.id) == [first.id])
+        #expect(try await failure { try await gus.unlinkIdentity(second.id) }?.code == .notAllowed)
         try await gus.unlinkIdentity(first.id)
         try await gus.removePassword()
         #expect(try await gus.account().hasPassword == false)

@@ -95,8 +95,8 @@ class Fitter:
             case.query, case.body = fitted(case.query, values), fitted(case.body, values)
             if "On-Behalf-Of" in headers:
                 headers["On-Behalf-Of"] = self.scene.anna["user"]
-        if self.name == "linkIdentity":
-            # The cluster has no issuer, so only a key's `external` can be linked.
+        if self.name in ("linkIdentity", "unlinkIdentity"):
+            # The cluster has no issuer, so only a key can link an identity, and unlink it again.
             headers.setdefault("On-Behalf-Of", self.scene.anna["user"])
         is_key = "On-Behalf-Of" in headers or self.name in ("importEntries", "createUser")
         case.headers = headers | headers_of(call.key if is_key else self.scene.anna)

@@ -200,8 +200,10 @@ class Tour(Scene):
         call({}, "POST /v1/sessions", proof | {"name": user["name"]}, error="wrong_credentials")
         call(user, f"DELETE {me}/totp")
         first, _ = call.link_identity(user), call.link_identity(user)
-        call(user, f"GET {me}/identities")
-        call(user, f"DELETE {me}/identities/{first}", proof)
+        on_behalf = {"On-Behalf-Of": user["user"]}
+        call(call.key, f"GET {me}/identities", **on_behalf)
+        call(user, f"DELETE {me}/identities/{first}", proof, error="not_allowed")
+        call(call.key, f"DELETE {me}/identities/{first}", **on_behalf)
         call(user, f"DELETE {me}/password", proof)
         call(user, f"GET {me}")
 
