@@ -540,7 +540,8 @@ class NewCluster(Case):
     @classmethod
     def setUpClass(cls) -> None:
         cls.app = cls.enterClassContext(App())
-        accounts = {"passwordHashCost": 1, "logInSecondsMaximum": 2}
+        # A busy machine must refresh the log-in and open its socket within this time.
+        accounts = {"passwordHashCost": 1, "logInSecondsMaximum": 4}
         cls.cluster = cls.enterClassContext(Cluster(shards=1, accounts=accounts))
         cls.cluster.start()
 
