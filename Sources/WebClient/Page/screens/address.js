@@ -26,10 +26,11 @@ export function addressControls(security) {
   const state = own.email_confirmed
     ? t("{address} is confirmed. You can log in with it.", { address })
     : t("The address for a forgotten password is {address}.", { address });
-  // An address that was entered without proof gets no mail.
+  // An address that was entered without proof gets no mail. Only the password changes that.
+  const canUse = own.password !== false;
   const unused = email && email !== recovery && email !== unconfirmed && [
     element("p", t("{address} is only in your profile.", { address: isolated(email) })),
-    element("div.buttons", actionButton(t("Use this address"), use, "plain", {})),
+    canUse && element("div.buttons", actionButton(t("Use this address"), use, "plain", {})),
   ];
   const canConfirm = unconfirmed && ways.email_confirmation;
   const hasState = recovery && !(canConfirm && recovery === unconfirmed);
