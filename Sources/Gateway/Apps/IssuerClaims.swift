@@ -5,7 +5,6 @@ import Settings
 
 /// The rules for what an issuer's token says. They apply once its signature is verified.
 struct IssuerClaims: Sendable {
-
     let issuer: IssuerSettings
     let token: SignedClaims
     let claims: JSONObject

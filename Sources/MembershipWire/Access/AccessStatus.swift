@@ -36,7 +36,7 @@ public struct OutsideIdentity: Hashable, Sendable {
         return external.count == prefix.count + 64 && external.array.starts(with: prefix)
     }
 
-    /// Apps and imports find the account by the ids that they gave, so its user cannot unlink those.
+    /// Apps and imports find the account by their ids, so its user cannot unlink those.
     public var isUsersOwn: Bool { isLinkedByUser || isIssuers }
 
     /// Names it to the user, who must not see the app's own ids.
