@@ -38,17 +38,19 @@ struct UserExportCommand: Command {
         let devices = try UserOperand.ask(AdminRoutes.userDevices(.id(account.user)), options)
         let calls = ExportCalls(try options.endpoints(), for: account.user)
         var export = UserExport(calls, folder: folder)
-        try export.write(devices, try Self.logIns(of: account, options), to: &console)
+        try export.write(devices, try Self.access(of: account, options), to: &console)
         return .good
     }
 
     /// Nil before format 4.
-    private static func logIns(
+    private static func access(
         of account: UserStatus, _ options: GlobalOptions
-    ) throws(ControlFailure) -> LogInStatusList? {
+    ) throws(ControlFailure) -> UserExport.Access? {
         guard account.access != nil else { return nil }
-        switch try options.endpoints().askAny(AdminRoutes.userLogIns(.id(account.user))) {
-        case .success(let list): return list
+        let user = UserReference.id(account.user)
+        switch try options.endpoints().askAny(AdminRoutes.userLogIns(user)) {
+        case .success(let logIns):
+            return (logIns, try UserOperand.ask(AdminRoutes.userIdentities(user), options))
         case .failure(let failure) where failure.needsUpgrade: return nil
         case .failure(let failure): throw failure.asControlFailure()
         }

@@ -4,6 +4,9 @@ import SystemIO
 
 /// Passes the objects of the client protocol on as they are, one page at a time.
 struct UserExport {
+    /// These are the operator's lists, since the user's own leaves out the ids of apps and imports.
+    typealias Access = (logIns: LogInStatusList, identities: IdentityList)
+
     private let folder: Folder?
     private var calls: ExportCalls
     private var attachments = Set<AttachmentID>()
@@ -14,14 +17,14 @@ struct UserExport {
     /// - Parameter folder: for the files; nil to leave them out.
     init(_ calls: ExportCalls, folder: Folder?) { (self.calls, self.folder) = (calls, folder) }
 
-    /// - Parameter logIns: nil before format 4, which has no list of identities either.
+    /// - Parameter access: nil before format 4.
     mutating func write(
-        _ devices: DeviceList, _ logIns: LogInStatusList?, to console: inout some Console
+        _ devices: DeviceList, _ access: Access?, to console: inout some Console
     ) throws(ControlFailure) {
         try writeAccount(devices, to: &console)
-        if let logIns {
-            console.write(logIns.encoded().line)
-            console.write(try get("/v1/users/me/identities").encoded().line)
+        if let access {
+            console.write(access.logIns.encoded().line)
+            console.write(access.identities.encoded().line)
         }
         try writeUploads(to: &console)
         try writeChats(to: &console)
