@@ -1,24 +1,27 @@
 import Base
 import Credentials
+import MembershipWire
 import Settings
 
 /// The rules for what an issuer's token says. They apply once its signature is verified.
 struct IssuerClaims: Sendable {
-    fileprivate static let externalPrefix = "issuer:"
-
     let issuer: IssuerSettings
     let token: SignedClaims
     let claims: JSONObject
     /// The setting `accounts.strict`.
     let isStrict: Bool
+    let format: ClusterFormat
     /// What the client that asked for the token has put into its request.
     var nonce: String?
 
     func verified(at now: WallTime) throws(AssertionFailure) -> VerifiedAssertion {
         try checkAudience()
         try checkPurpose()
+        var taken = claims
+        // Format 3 would replace the picture that the user has uploaded, at each log-in.
+        if format < .fourth { taken.set("picture", to: .null) }
         var assertion = try Assertion(
-            claims: claims, from: .issuer, nameClaim: issuer.nameClaim, at: now)
+            claims: taken, from: .issuer, nameClaim: issuer.nameClaim, at: now)
         if let nonce, claims["nonce"] != .text(nonce) {
             throw .refused("nonce is not that of this log-in")
         }
@@ -88,23 +91,16 @@ struct IssuerClaims: Sendable {
     private func hashedID(of user: [UInt8]) -> Bytes {
         // The configuration allows no zero byte in `iss`, so no two pairs give the same bytes.
         let pair = Bytes(Array(issuer.identifier.utf8) + [0] + user)
-        return Bytes(Self.externalPrefix + HexDigits.encode(SHA256.hash(pair)))
+        return Bytes(OutsideIdentity.issuersPrefix + HexDigits.encode(SHA256.hash(pair)))
     }
 
     private func sharedID(_ id: Bytes, in claim: String) throws(AssertionFailure) -> Bytes {
         let maximum = Assertion.Signer.app.subjectBytesMaximum
-        guard id.count <= maximum, !id.isIssuersID else {
+        guard id.count <= maximum, !OutsideIdentity(id).isIssuers else {
             throw .invalid(
                 "with sharesUsers, \(claim) must have \(maximum) bytes at most and not be the id of"
                     + " another issuer's user")
         }
         return id
-    }
-}
-
-extension Bytes {
-    var isIssuersID: Bool {
-        let prefix = IssuerClaims.externalPrefix.utf8
-        return count == prefix.count + 64 && array.starts(with: prefix)
     }
 }

@@ -50,6 +50,7 @@ extension MembershipMachine {
             }
             guard list.next < .max else { return nil }
             var logIn = LogIn(generation: list.next, began: now)
+            logIn.authenticated = min(now, terms?.authenticated ?? now)
             logIn.use(on: terms, at: now)
             if list.add(logIn) { isRevoking = true }
             users[index].devices.update(place) { $0.logIns = list }
@@ -192,6 +193,20 @@ extension MembershipMachine {
         endPush(with: id, of: index) { left.accepts($0 ?? left.generation) && left.logIns != nil }
         if left.logIns?.packagesGeneration.map(left.accepts) != true {
             dropKeyPackages(on: id, of: index)
+        }
+    }
+
+    /// All tokens are void, so no list may show their log-ins. Devices from before format 4 stay as
+    /// they are, because earlier releases apply this command too.
+    mutating func endAllLogIns() {
+        for index in 0..<users.count {
+            for (place, device) in users[index].devices.all.enumerated()
+            where device.logIns != nil && !apps.isBot(user(at: index)) {
+                users[index].devices.update(place) {
+                    $0.endSharedLogIns()
+                    $0.logIns?.all = []
+                }
+            }
         }
     }
 

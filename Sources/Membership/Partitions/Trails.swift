@@ -44,15 +44,15 @@ struct Trails: Sendable {
         for sender in due { keep(of: sender) { $0.age >= oldest } }
     }
 
-    /// Notices have the user's name and addresses, and a quiet group forgets no trail.
-    mutating func removeNotices(of user: UserID) {
-        for sender in trails.keys {
-            trails[sender] = trails[sender]?.map { trail in
+    /// A notice has a name and addresses, which must not outlast a deleted account.
+    mutating func dropNotices(of user: UserID) {
+        for (sender, all) in trails {
+            for (place, trail) in all.enumerated() {
                 guard case .noticed(let notice, let reply)? = trail.reply, notice.user == user
-                else { return trail }
-                var bare = trail
-                bare.reply = reply
-                return bare
+                else {
+                    continue
+                }
+                trails[sender]?[place].reply = reply
             }
         }
     }

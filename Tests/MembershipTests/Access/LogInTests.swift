@@ -188,4 +188,11 @@ struct LogInTests {
             #expect(scene.cluster.effects.contains(.accountChanged(scene.anna, event, except: id)))
         }
     }
+
+    @Test("leave the list when all tokens are voided")
+    mutating func voided() throws {
+        try scene.logIn()
+        #expect(try scene.cluster.apply(.timeline(.voidTokens), at: 0).revocation != nil)
+        #expect(try scene.living().isEmpty)
+    }
 }
