@@ -243,7 +243,8 @@ let modules: [Module] = [
             "FaultTesting", "ClusterNode", "Backup", "Hooks", "Gateway", "Replication",
             "HistoryStorage", "Peering", "CoordinationService", "ClientCore", "Configuration",
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",
-            "Placement", "Raft", "LogStorage", "PushWire", "ChatTypes", "Base", "Settings",
+            "Placement", "Raft", "LogStorage", "PushWire", "Credentials", "ChatTypes", "Base",
+            "Settings",
         ]),
     Module(
         name: "chaos", layer: .programs, kind: .test,

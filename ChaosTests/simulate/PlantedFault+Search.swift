@@ -304,6 +304,20 @@ extension PlantedFault {
         case .tokenAcceptedBeforeList:
             (.plan("split_backups"), "a token waits for the revocations of its user's group")
         case .notesSentInHold: (.plan("split_backups"), "no note travels in a backup's hold")
+        case .ownDeviceKeepsLogIns:
+            (.plan("stolen_tokens"), "a new password ends the other log-ins of its device")
+        case .endedLogInKeepsPush: (.plan("stolen_tokens"), "an ended log-in gets no push")
+        case .endedLogInKeepsSocket: (.plan("stolen_tokens"), "an ended log-in gets no frame")
+        case .refreshedLogInIsProof: (.plan("stolen_tokens"), "a refreshed log-in is no proof")
+        case .addressFollowsWithoutProof:
+            (.plan("stolen_tokens"), "codes go only to an address that had proof")
+        case .stepWorksTwice: (.plan("stolen_tokens"), "a step of the second factor works once")
+        case .recoveryCodeWorksTwice: (.plan("stolen_tokens"), "a recovery code works once")
+        case .idTokenWorksTwice: (.plan("stolen_tokens"), "an ID token opens one log-in")
+        case .endedCodeReturns: (.plan("stolen_tokens"), "an ended code stays ended")
+        case .keyTakenWithoutClaim:
+            (.plan("stolen_tokens"), "an identity or address has one account")
+        case .claimNeverDropped: (.plan("stolen_tokens"), "a refused command drops its claim")
         case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:
             (.plan("going_back"), "a backup replaces none of another timeline")

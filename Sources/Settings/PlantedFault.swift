@@ -354,6 +354,31 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A chat's position moves before its notifications are sent.
     case positionMovesBeforeNotifying
 
+    // MARK: Accounts
+
+    /// A new password does not end the other log-ins on the caller's device.
+    case ownDeviceKeepsLogIns
+    /// A log-in ends, and its device keeps the push token that it has registered.
+    case endedLogInKeepsPush
+    /// The sockets of an ended log-in stay open.
+    case endedLogInKeepsSocket
+    /// A log-in counts as proof after it was refreshed.
+    case refreshedLogInIsProof
+    /// An address becomes the recovery address, although the call is refused for lack of proof.
+    case addressFollowsWithoutProof
+    /// The second factor accepts the code of a step again.
+    case stepWorksTwice
+    /// A recovery code stays valid after its use.
+    case recoveryCodeWorksTwice
+    /// Each use of an ID token opens a log-in.
+    case idTokenWorksTwice
+    /// A mailed code works again when the account returns to its earlier address or password.
+    case endedCodeReturns
+    /// An identity or an address goes to its account's group without a claim.
+    case keyTakenWithoutClaim
+    /// A claim stays after its command was refused.
+    case claimNeverDropped
+
     // MARK: Growth
 
     /// A group answers a read after its end.

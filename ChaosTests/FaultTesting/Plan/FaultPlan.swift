@@ -31,6 +31,8 @@ public struct FaultPlan: Sendable {
     public var acquaintances = 0
     /// Whether three further users try expiry, threads and a sealed chat.
     public var hasCorrespondents = false
+    /// Whether further users and thieves try log-ins, proof, codes and identities.
+    public var hasThefts = false
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0

@@ -54,17 +54,33 @@ private struct PlanReader {
         }
         if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
         if plan.scenes > 0 { checkScenes() }
+        if plan.hasThefts { checkThefts() }
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
     }
 
     /// Scenes need the hook. Their tokens and declined requests must not expire.
     private mutating func checkScenes() {
         if !plan.isLive { refuse("scenes", "needs \"live\": true") }
-        let drawn = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
-        let kinds = drawn + plan.steps.map(\.kind)
         if kinds.contains(.weekPasses) || kinds.contains(.clocksAhead) {
             refuse("scenes", "needs \"nemeses\" without \"weekPasses\" and \"clocksAhead\"")
         }
+    }
+
+    /// No token or code may expire. The other scripted users act while the faults last, too, and
+    /// do not give the proof that `accounts.strict` needs.
+    private mutating func checkThefts() {
+        let jumps: [NemesisKind] = [.wallJump, .weekPasses, .clocksAhead, .oneClockAhead]
+        if kinds.contains(where: jumps.contains) {
+            refuse("thefts", "needs \"nemeses\" without jumps of clocks")
+        }
+        if plan.acquaintances > 0 || plan.hasCorrespondents || plan.scenes > 0 {
+            refuse("thefts", "does not fit \"acquaintances\", \"correspondents\" or \"scenes\"")
+        }
+    }
+
+    /// All faults that a run may have.
+    private var kinds: [NemesisKind] {
+        (plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])) + plan.steps.map(\.kind)
     }
 
     private mutating func refuse(_ key: String, _ why: String) {

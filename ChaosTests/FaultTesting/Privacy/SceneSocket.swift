@@ -1,12 +1,12 @@
-import Base
+public import Base
 import HTTPWire
 
-/// The WebSocket of one user of a scene. It keeps the frames as JSON, with all their fields.
-struct SceneSocket: Sendable {
+/// The WebSocket of one user of a scene, or of a thief. It keeps the frames as JSON.
+public struct SceneSocket: Sendable {
     private static let mask: UInt32 = 0x5CE7_E001
 
     let connection: ConnectionID
-    let node: Int
+    public let node: Int
     /// When `hello` was sent.
     var greeted: WorldTime?
     /// Nil before `welcome`.
@@ -19,25 +19,25 @@ struct SceneSocket: Sendable {
     private var decoder = WebSocketDecoder(
         role: .client, limits: WebSocketLimits(messageBytesMaximum: 1 << 20))
 
-    init(_ connection: ConnectionID, to node: Int) {
+    public init(_ connection: ConnectionID, to node: Int) {
         (self.connection, self.node) = (connection, node)
     }
 
-    static var upgradeRequest: Bytes {
+    public static var upgradeRequest: Bytes {
         let fields = WebSocketHandshake.requestFields(
             nonce: "sixteen bytes ok", subprotocol: "rookery.v1")
         let lines = fields.map { "\($0.name): \($0.value)\r\n" }.joined()
         return Bytes("GET /v1/socket HTTP/1.1\r\nHost: scene\r\n\(lines)\r\n")
     }
 
-    static func encode(_ frame: JSONValue) -> Bytes {
+    public static func encode(_ frame: JSONValue) -> Bytes {
         WebSocketEncoder.text(frame.encoded(), mask: mask)
     }
 
-    var isUpgraded: Bool { upgrade == nil }
+    public var isUpgraded: Bool { upgrade == nil }
 
     /// Returns the frames that the bytes complete.
-    mutating func receive(_ bytes: Bytes) throws -> [JSONValue] {
+    public mutating func receive(_ bytes: Bytes) throws -> [JSONValue] {
         if upgrade != nil {
             upgrade?.append(bytes)
             guard try upgrade?.next()?.status == 101 else { return [] }

@@ -1,5 +1,5 @@
-/// What the correspondents and the checkers of safety have checked. The simulator adds it up
-/// over all seeds, and `chaos` has the correspondents' counts in its history.
+/// What the correspondents and the checkers of safety and accounts have checked. The simulator adds
+/// it up over all seeds, and `chaos` has the correspondents' counts in its history.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles
@@ -28,6 +28,20 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// All voters were wiped, and had empty replicas afterwards or none.
     case groupsWiped, groupsWithoutReplica
     case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
+
+    /// What living log-ins have got, and what ended ones have asked or waited for.
+    case livingCalls, livingFrames, livingPushes
+    case endedCalls, endedRefreshes, endedSockets, endedPushTokens, listsAfterEnd
+    /// Calls without proof, and codes that were mailed although a thief had entered an address.
+    case thievesRefused, mailsAfterTheft
+    /// Several nodes had one secret at the same time, and one accepted it.
+    case mailedCodeRaces, stepRaces, recoveryCodeRaces, idTokenRaces
+    case usedCodesTried, endedCodesTried
+    /// Keys that went to one of several rivals, to a second account, or to one after a thief.
+    case identityRaces, addressRaces, keysPassedOn, keysAfterRefusal
+
+    /// Each run with `thefts` must reach these, whatever its faults.
+    public static let ofAccounts = Array(allCases.drop { $0 != .livingCalls })
 
     /// The simulator prints all of these, also if a search has not reached them.
     public static let ofCorrespondents = Array(allCases.prefix { $0 != .green })

@@ -29,6 +29,7 @@ extension FaultPlan {
             found.append(problem(with: "nodes", "chaos runs at most \(Self.nodesMaximum) nodes"))
         }
         if scenes > 0 { found.append(problem(with: "scenes", "chaos does not have \"scenes\"")) }
+        if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
         for nemesis in known {
             for (index, step) in steps.enumerated() where step.kind == nemesis.kind {
                 found += step.problems(for: nemesis, isLast: index == steps.count - 1)

@@ -86,6 +86,7 @@ public struct Simulation: Sendable {
             (people, gone) = (circle.people, circle.gone)
         }
         if plan.hasCorrespondents { correspond() }
+        if plan.hasThefts { perform(Thefts(self)) }
         while phase != .done, !hasViolations, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }

@@ -51,6 +51,7 @@ extension GatewayInstance {
             guard let address = access.recovery.unconfirmed else { return nil }
             writer.write(address.text, account.isDisabled)
         }
+        if isPlanted(.endedCodeReturns) { return writer.take() }
         // Codes from before format 4 stay valid.
         if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()

@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
+internal import Settings
 
 // Changes of the password, the address and the second factor, and what each of them ends.
 
@@ -148,6 +149,7 @@ extension MembershipMachine {
         let isNew = !text.utf8.elementsEqual(users[index].email.utf8)
         guard isNew || caller.proof != nil else { return .recorded }
         let refusal = refusalOfProof(from: caller, for: index, into: &effects)
+        if isPlanted(.addressFollowsWithoutProof) { store(.init(text, .entered), of: index) }
         if let refusal, case .logIn(_, let proof, let isStrict) = caller, isStrict || proof != nil {
             return refusal
         }

@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
+internal import Settings
 
 // Outside identities: logging in with one, and linking more of them to an account.
 
@@ -69,6 +70,7 @@ extension MembershipMachine {
     /// Nil if the assertion may open a new log-in.
     private func replyToUsed(_ asserted: AssertedUser, of index: Int) -> MembershipReply? {
         guard !asserted.fingerprint.isEmpty else { return nil }
+        if isPlanted(.idTokenWorksTwice) { return nil }
         let now = applied.time
         // Log time decides when a use is forgotten, so it must also decide when the token expires.
         guard now < asserted.expires else { return .refused(.access(.assertionUsed)) }

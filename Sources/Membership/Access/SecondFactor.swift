@@ -1,6 +1,7 @@
 internal import Base
 internal import Credentials
 internal import MembershipWire
+internal import Settings
 
 /// A TOTP secret with its recovery codes.
 ///
@@ -40,10 +41,12 @@ struct SecondFactor: Hashable, Sendable {
         case nil: return .needsCode
         case .recovery(let hash):
             guard let place = recoveryHashes.firstIndex(of: hash) else { return .wrongCode }
+            if isPlanted(.recoveryCodeWorksTwice) { return nil }
             recoveryHashes.remove(at: place)
         case .timed(let digits):
             guard wrongCount < AccessBounds.wrongCodesMaximum else { return .needsRecoveryCode }
             if let wait = wait(at: now) { return .codesDelayed(milliseconds: wait) }
+            if isPlanted(.stepWorksTwice) { usedStep = 0 }
             guard useStep(of: digits, at: now) else {
                 (wrongCount, lastWrong) = (wrongCount + 1, now)
                 return .wrongCode

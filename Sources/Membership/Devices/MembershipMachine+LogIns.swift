@@ -1,5 +1,6 @@
 internal import Base
 internal import MembershipWire
+internal import Settings
 
 // How log-ins begin, go on and end.
 //
@@ -173,6 +174,7 @@ extension MembershipMachine {
             return removeDevices(of: index)
         }
         removeDevices(of: index, except: kept.device)
+        if isPlanted(.ownDeviceKeepsLogIns) { return }
         endLogIns(on: kept.device, of: index) { $0 != kept.generation }
     }
 
@@ -189,6 +191,7 @@ extension MembershipMachine {
             device.logIns?.catchUp(with: WallTime(milliseconds: now.milliseconds &+ 1_000))
             return device
         }
+        if isPlanted(.endedLogInKeepsPush) { return }
         endPush(with: id, of: index) { left.accepts($0 ?? left.generation) && left.logIns != nil }
         if left.logIns?.packagesGeneration.map(left.accepts) != true {
             dropKeyPackages(on: id, of: index)

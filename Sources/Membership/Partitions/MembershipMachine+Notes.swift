@@ -198,6 +198,7 @@ extension MembershipMachine {
         case .point(let key, let pointer): point(key, to: pointer)
         case .take(let key, let pointer): handOver(key, to: pointer)
         case .release(let key, let id): release(key, by: id)
+        case .dropClaim where isPlanted(.claimNeverDropped): break
         case .dropClaim(let key): if pointers[key] == .claim { pointers[key] = nil }
         case .identityEnded(let key, _):
             apps.isUsed = true

@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
+internal import Settings
 
 // Keeps names, external ids, addresses, push tokens and server keys unique across groups.
 extension MembershipMachine {
@@ -104,6 +105,7 @@ extension MembershipMachine {
         let reply = carryOut(keyed: command, into: &effects)
         guard case .partition(.referred(let referral)) = reply else { return reply }
         pointers[key] = .claim
+        if isPlanted(.keyTakenWithoutClaim) { pointers[key] = nil }
         return forward(command, by: referral)
     }
 

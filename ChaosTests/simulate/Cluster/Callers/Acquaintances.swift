@@ -63,13 +63,6 @@ struct Acquaintances: Caller {
 
     mutating func chooseNode() -> Int { chooseServingNode() }
 
-    private mutating func aimAtNotes() {
-        guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,
-            !cluster.aim.armed.contains(.notesInFlight), random.chance(0.06)
-        else { return }
-        cluster.aim.armed.append(.notesInFlight)
-    }
-
     /// The first of `people` acts, and the second is the other user.
     private mutating func act() throws(Violation) {
         switch random.below(40) {

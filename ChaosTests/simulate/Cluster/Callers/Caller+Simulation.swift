@@ -18,6 +18,14 @@ extension Caller where World == Simulation {
 
     // MARK: Processes
 
+    /// At times, makes the next leader crash that has notes on their way.
+    mutating func aimAtNotes() {
+        guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,
+            !cluster.aim.armed.contains(.notesInFlight), random.chance(0.06)
+        else { return }
+        cluster.aim.armed.append(.notesInFlight)
+    }
+
     mutating func stop(_ nodes: [Int]) {
         for node in nodes {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: 3_600 * Nanoseconds.second)

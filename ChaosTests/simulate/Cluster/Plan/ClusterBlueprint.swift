@@ -44,6 +44,7 @@ struct ClusterBlueprint: Sendable {
         }
         if plan.isLive { settings.hooks = SimulatedHook.settings }
         if plan.hasPush { settings.push = SimulatedReceivers.settings }
+        if plan.hasThefts { TheftLedger.prepare(&settings) }
         if plan.scenes > 0 { settings.gateway.hasDirectory = true }
         if isPlanted(.termUsedTwice) { settings.replica.raft.termsSkippedMaximum = 0 }
         if !plan.settings.isEmpty { Self.apply(plan.settings, to: &settings) }

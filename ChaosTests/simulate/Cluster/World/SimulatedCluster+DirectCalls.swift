@@ -35,14 +35,22 @@ extension SimulatedCluster {
 
     /// The caller removes the call from `directCalls`. Returns nil if the node is down.
     mutating func beginDirectCall(_ request: Request, to node: Int) -> ConnectionID? {
+        guard let connection = connectDirectly(to: node, isAdmin: request.isAdmin) else {
+            return nil
+        }
+        directCalls[connection] = DirectCall()
+        notify(node, .clientReceived(connection, DirectCall.bytes(of: request)))
+        return connection
+    }
+
+    /// Returns nil if the node is down.
+    mutating func connectDirectly(to node: Int, isAdmin: Bool) -> ConnectionID? {
         guard nodes[node].isUp else { return nil }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)
-        directCalls[connection] = DirectCall()
         // Each call has its own address, so that no limit of an address applies.
         let address = ClientAddress(host: "caller\(operatorsCount)")
-        notify(node, .clientConnected(connection, request.isAdmin ? .admin : .chat(from: address)))
-        notify(node, .clientReceived(connection, DirectCall.bytes(of: request)))
+        notify(node, .clientConnected(connection, isAdmin ? .admin : .chat(from: address)))
         return connection
     }
 

@@ -42,6 +42,7 @@ extension SimulatedCluster {
             violations.append(Violation("AnswersAreWellFormed", "to a hook: \(error)"))
             return (.posted(.status(400)), now)
         }
+        if plan.hasThefts { thefts.note(events, at: now) }
         if plan.scenes > 0, !plan.hasPush {
             hook.unseenBodies.append(HookBody(events: events, at: now))
         }

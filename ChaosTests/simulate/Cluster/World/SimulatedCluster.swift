@@ -48,6 +48,7 @@ public struct SimulatedCluster: Sendable {
     /// Those whose responses somebody waits for.
     var directCalls = SortedMap<ConnectionID, DirectCall>()
     var revoked = RevokedTokens()
+    var thefts = TheftLedger()
     var noChangesBefore = WorldTime.start
     /// No fault begins before then.
     var quietUntil = WorldTime.start
@@ -293,6 +294,7 @@ public struct SimulatedCluster: Sendable {
         switch directive {
         case .sendToClient(let connection, let bytes):
             receiveForDirectCall(bytes, over: connection)
+            receiveForTheftSocket(bytes, over: connection)
             send(bytes, node, connection)
         case .sendToPeer(let connection, let bytes):
             send(bytes, node, connection)

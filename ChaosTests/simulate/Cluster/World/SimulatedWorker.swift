@@ -1,5 +1,6 @@
 import Base
 import ClusterNode
+import Gateway
 
 /// Does the work of a node's workers at once. The cluster simulates the duration.
 ///
@@ -14,7 +15,8 @@ enum SimulatedWorker {
             .restored(restoration.restore())
         case .release: .released
         case .mail: unreachable("no simulated cluster has a mail server")
-        case .check: unreachable("no simulated cluster has an issuer")
+        case .check(.signature): .checked(.signature(.valid))
+        case .check(.code): unreachable("no simulated issuer exchanges codes")
         case .history: unreachable("a node's `HistoryWorker` reads its disk")
         case .post, .push: unreachable("`SimulatedReceivers` answers for hooks and push services")
         }

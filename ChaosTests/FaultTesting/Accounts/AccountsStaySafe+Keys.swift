@@ -1,0 +1,70 @@
+import Base
+
+// An identity or a confirmed address has one account at most, and is free if it has none.
+
+extension AccountsStaySafe {
+    private static let rule = "KeyHasOneAccount"
+
+    mutating func checkKeys(in history: AccountHistory) {
+        for key in history.calls.compactMap(\.wantedKey).withoutRepeats {
+            let requests = history.calls.filter { $0.wantedKey == key }
+            let releases = history.calls.filter { $0.action == .release(key) && $0.mayBeAccepted }
+            checkHolders(history.calls.filter { $0.heldKey == key }, of: key, releases)
+            for refused in requests where refused.status == 409 {
+                check(refused, among: requests, releases)
+            }
+            // Every request for a claimed key waits. Callers end with one request for each key.
+            guard let last = requests.last, let calm = history.faultsEnded, last.invoked > calm
+            else { continue }
+            if last.status == nil { report(Self.rule, "the claim of \(key) stays open", [last]) }
+            if last.isAccepted, requests.contains(where: { $0.status == 403 }) {
+                count(.keysAfterRefusal)
+            }
+        }
+    }
+
+    private mutating func checkHolders(
+        _ signs: [AccountCall], of key: AccountCall.Key, _ releases: [AccountCall]
+    ) {
+        func mayRelease(after first: AccountCall, before second: AccountCall) -> Bool {
+            releases.contains {
+                $0.user == first.user && !$0.precedes(first) && !second.precedes($0)
+            }
+        }
+        for (index, one) in signs.enumerated() {
+            for other in signs[..<index] where other.user != one.user {
+                guard mayRelease(after: other, before: one) || mayRelease(after: one, before: other)
+                else { return report(Self.rule, "two accounts have \(key)", [other, one]) }
+                if one.action == .take(key), other.action == one.action { count(.keysPassedOn) }
+            }
+        }
+    }
+
+    /// `name_taken` needs another account that may have the key.
+    private mutating func check(
+        _ refused: AccountCall, among requests: [AccountCall], _ releases: [AccountCall]
+    ) {
+        let rivals = requests.filter { rival in
+            rival.user != refused.user && rival.mayBeAccepted && !refused.precedes(rival)
+                && !releases.contains {
+                    $0.user == rival.user && rival.precedes($0) && $0.precedes(refused)
+                }
+        }
+        if rivals.isEmpty { report(Self.rule, "a key without an account is taken", [refused]) }
+        guard rivals.contains(where: { $0.times.overlaps(refused.times) }) else { return }
+        if case .identity? = refused.wantedKey {
+            count(.identityRaces)
+        } else {
+            count(.addressRaces)
+        }
+    }
+}
+
+extension AccountCall {
+    /// The key that the account had at some moment of this call.
+    var heldKey: Key? {
+        guard isAccepted else { return nil }
+        if case .find(let key) = action { return isFound ? key : nil }
+        return wantedKey
+    }
+}

@@ -1,0 +1,139 @@
+import Base
+
+// An ended log-in gets nothing, a living one is not refused, and the list tells them apart.
+
+/// What the calls of its account say about one log-in.
+private struct LogInLife {
+    let id: String
+    /// An ID token can return its log-in again; this is the first call that did.
+    let opening: AccountCall
+    /// The calls that may have ended it.
+    private let threats: [AccountCall]
+    /// Those of them after whose answer it has surely ended.
+    private let ends: [AccountCall]
+
+    init(_ id: String, openedBy opening: AccountCall, among calls: [AccountCall]) {
+        let threats = calls.filter { $0.mayEnd(id) && !$0.precedes(opening) }
+        (self.id, self.opening, self.threats) = (id, opening, threats)
+        ends = threats.filter { call in
+            // A log-in that had ended before gets the same answer, which then waits for no node.
+            if call.action == .reuseRefresh { return call.status == 401 && threats.count == 1 }
+            // A log-in with the old password is either refused or ended, also in a race.
+            let replacesPassword =
+                call.action == .changePassword && opening.password != nil
+                && call.password == opening.password
+            return call.isAccepted && (opening.precedes(call) || replacesPassword)
+        }
+    }
+
+    func end(before call: AccountCall) -> AccountCall? { ends.first { $0.precedes(call) } }
+
+    func surelyLives(during call: AccountCall) -> Bool {
+        opening.precedes(call) && threats.allSatisfy(call.precedes)
+    }
+}
+
+extension AccountsStaySafe {
+    private static let rule = "EndedLogInStaysOut"
+
+    /// - Parameter unplaced: log-ins with an unknown outcome that may be of this account.
+    mutating func checkLogIns(of account: AccountHistory, _ unplaced: [AccountCall]) {
+        let openings = account.calls.filter { $0.action == .logIn }
+        var lives: [LogInLife] = []
+        for opening in openings {
+            guard let id = opening.logIn, !lives.contains(where: { $0.id == id }) else { continue }
+            lives.append(LogInLife(id, openedBy: opening, among: account.calls))
+        }
+        for life in lives {
+            checkCalls(of: life, in: account)
+            checkDeliveries(to: life, in: account)
+        }
+        let unknown = openings.filter { $0.status == nil } + unplaced
+        for list in account.calls where list.action == .listLogIns && list.isAccepted {
+            check(
+                list, lives, strangersMaximum: unknown.count { $0.invoked <= list.times.upperBound }
+            )
+        }
+    }
+
+    private mutating func checkCalls(of life: LogInLife, in account: AccountHistory) {
+        for call in account.calls
+        where call.logIn == life.id && call.action != .logIn && call.status != nil {
+            if let end = life.end(before: call) {
+                count(call.action == .refresh ? .endedRefreshes : .endedCalls)
+                if call.status != 401 {
+                    report(Self.rule, "an ended log-in is served", [life.opening, end, call])
+                }
+            } else if life.surelyLives(during: call), [.use, .refresh].contains(call.action) {
+                count(.livingCalls)
+                if !call.isAccepted {
+                    report(Self.rule, "a living log-in is refused", [life.opening, call])
+                }
+            }
+        }
+    }
+
+    /// Only a message that was sent after the end counts: an earlier one may be on its way.
+    private mutating func checkDeliveries(to life: LogInLife, in account: AccountHistory) {
+        var tokens: [String] = []
+        for call in account.calls where call.logIn == life.id && call.mayBeAccepted {
+            if case .registerPush(let token) = call.action { tokens.append(token) }
+        }
+        var hadFrames = false
+        for post in account.calls where post.mayBeAccepted {
+            guard case .post(let text) = post.action else { continue }
+            let hasFrame = account.deliveries.contains {
+                $0.content == .frame(text: text, logIn: life.id)
+            }
+            let hasPush = account.deliveries.contains { delivery in
+                tokens.contains { delivery.content == .push(text: text, token: $0) }
+            }
+            // A repeated attempt has the text of the first one.
+            let first = account.calls.first { $0.action == post.action } ?? post
+            guard let end = life.end(before: first) else {
+                if hasFrame { count(.livingFrames) }
+                if hasPush { count(.livingPushes) }
+                hadFrames = hadFrames || hasFrame
+                continue
+            }
+            if post.isAccepted, hadFrames { count(.endedSockets) }
+            if post.isAccepted, !tokens.isEmpty { count(.endedPushTokens) }
+            guard hasFrame || hasPush else { continue }
+            let what = hasFrame ? "frame" : "push"
+            report(Self.rule, "an ended log-in gets a \(what)", [life.opening, end, post])
+        }
+    }
+
+    /// - Parameter strangersMaximum: how many log-ins may exist whose callers got no answer.
+    private mutating func check(_ list: AccountCall, _ lives: [LogInLife], strangersMaximum: Int) {
+        for life in lives {
+            let isListed = list.listed.contains(life.id)
+            if let end = life.end(before: list) {
+                count(.listsAfterEnd)
+                if isListed { report(Self.rule, "an ended log-in is listed", [end, list]) }
+            } else if life.surelyLives(during: list), !isListed {
+                report(Self.rule, "a living log-in is not listed", [life.opening, list])
+            }
+        }
+        let knownCount = lives.count { list.listed.contains($0.id) }
+        if list.listed.count - knownCount > strangersMaximum {
+            report(Self.rule, "the list \(list.listed) has more than was opened", [list])
+        }
+    }
+}
+
+extension AccountCall {
+    fileprivate func mayEnd(_ id: String) -> Bool {
+        switch action {
+        case .end(let ended): mayBeAccepted && ended == id
+        case .endOthers, .changePassword, .enableFactor: mayBeAccepted && logIn != id
+        case .resetPassword, .deleteAccount: mayBeAccepted
+        case .reuseRefresh: logIn == id
+        // If it arrives after the next refresh, it is a reuse.
+        case .refresh: status == nil && logIn == id
+        case .logIn, .use, .listLogIns, .beginFactor, .setAddress, .take, .release, .find,
+            .registerPush, .post:
+            false
+        }
+    }
+}

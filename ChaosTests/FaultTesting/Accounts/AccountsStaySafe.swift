@@ -1,0 +1,159 @@
+import Base
+
+/// Judges what users and thieves have got from accounts, under `accounts.strict`. The article
+/// <doc:Accounts> has the four rules.
+///
+/// A call with an unknown outcome excuses what it could explain, and proves nothing.
+public struct AccountsStaySafe: Sendable {
+    public private(set) var violations: [Violation] = []
+    /// How often each situation has happened in which a rule could have been broken.
+    public private(set) var checked: [CheckedCase: Int] = [:]
+
+    public init(_ history: AccountHistory) {
+        var accounts = SortedMap<UserID, AccountHistory>()
+        for call in history.calls {
+            if let user = call.user { accounts[user, default: AccountHistory()].calls.append(call) }
+        }
+        for delivery in history.deliveries {
+            accounts[delivery.user, default: AccountHistory()].deliveries.append(delivery)
+        }
+        // An ID token whose answer was lost may have opened a log-in of any account with its key.
+        let unplaced = history.calls.filter { $0.user == nil && $0.status == nil }
+        for account in accounts.values {
+            let keys = account.calls.compactMap(\.wantedKey)
+            checkLogIns(of: account, unplaced.filter { $0.wantedKey.map(keys.contains) == true })
+            checkProof(of: account)
+            checkSecrets(of: account)
+        }
+        checkKeys(in: history)
+    }
+
+    /// The situations that no call has reached so far.
+    public var missing: [CheckedCase] { CheckedCase.ofAccounts.filter { checked[$0] == nil } }
+
+    mutating func count(_ reached: CheckedCase) { checked[reached, default: 0] += 1 }
+
+    mutating func report(_ rule: String, _ text: String, _ calls: [AccountCall]) {
+        let sentences = calls.map(\.description)
+        var violation = Violation(rule, ([text] + sentences).joined(separator: "; "))
+        violation.operations = sentences
+        violations.append(violation)
+    }
+
+    // MARK: Proof
+
+    private mutating func checkProof(of account: AccountHistory) {
+        let rule = "TokenIsNoProof"
+        let unproven = account.calls.filter { $0.needsProof && !account.mayHaveProof($0) }
+        for call in unproven where call.status != nil {
+            if call.isAccepted { report(rule, "a call without proof is accepted", [call]) }
+            if call.status == 403 { count(.thievesRefused) }
+        }
+        let proven = account.calls.filter { $0.mayBeAccepted && account.mayHaveProof($0) }
+        for delivery in account.deliveries {
+            guard case .mail(_, let address) = delivery.content else { continue }
+            let entry = AccountCall.Action.setAddress(address)
+            if !unproven.allSatisfy({ $0.action == entry || !$0.action.setsAddress }) {
+                count(.mailsAfterTheft)
+            }
+            guard !proven.contains(where: { $0.action == entry }) else { continue }
+            report(
+                rule, "a code of \(delivery.user) goes to \(address)",
+                account.calls.filter { $0.action == entry })
+        }
+        // An account without a password was created by its identity.
+        guard account.calls.contains(where: { $0.password != nil }) else { return }
+        for call in account.calls {
+            guard let key = call.heldKey, !proven.contains(where: { $0.action == .take(key) })
+            else { continue }
+            report(rule, "the account has \(key), which nobody with proof has added", [call])
+        }
+    }
+
+    // MARK: Codes and ID tokens
+
+    private mutating func checkSecrets(of account: AccountHistory) {
+        let rule = "CodesWorkOnce"
+        for secret in account.calls.flatMap(\.secrets).withoutRepeats {
+            guard let race = secret.race else { continue }
+            let uses = account.calls.filter { $0.secrets.contains(secret) && $0.status != nil }
+            let accepted = uses.filter(\.isAccepted)
+            guard let first = accepted.first else { continue }
+            if uses.count(where: { $0.times.overlaps(first.times) }) > 1 { count(race) }
+            if uses.contains(where: first.precedes) { count(.usedCodesTried) }
+            // A repeated ID token may get the log-in that it has opened.
+            let others = accepted.dropFirst()
+            if others.contains(where: { race != .idTokenRaces || $0.logIn != first.logIn }) {
+                report(rule, "\(secret) works twice", accepted)
+            }
+        }
+        for delivery in account.deliveries {
+            guard case .mail(let code, let address) = delivery.content else { continue }
+            let end = account.calls.first {
+                $0.isAccepted && $0.invoked >= delivery.time && $0.endsCodes(sentTo: address)
+            }
+            guard let end else { continue }
+            for use in account.calls
+            where use.secrets.contains(.mailedCode(code)) && end.precedes(use) && use.status != nil
+            {
+                count(.endedCodesTried)
+                if use.isAccepted { report(rule, "an ended code works", [end, use]) }
+            }
+        }
+    }
+}
+
+extension AccountHistory {
+    /// No log-in of a run is too old to be proof, so only a refresh ends that.
+    fileprivate func mayHaveProof(_ call: AccountCall) -> Bool {
+        !call.needsProof || call.password != nil
+            || !calls.contains {
+                $0.action == .refresh && $0.logIn == call.logIn && $0.isAccepted
+                    && $0.precedes(call)
+            }
+    }
+}
+
+extension AccountCall.Action {
+    fileprivate var setsAddress: Bool { if case .setAddress = self { true } else { false } }
+}
+
+extension AccountCall {
+    fileprivate var needsProof: Bool {
+        switch action {
+        case .end(let ended): ended != logIn
+        case .endOthers, .changePassword, .beginFactor, .enableFactor, .deleteAccount, .setAddress,
+            .take(.identity), .release:
+            true
+        case .logIn, .use, .refresh, .reuseRefresh, .listLogIns, .resetPassword, .take(.address),
+            .find, .registerPush, .post:
+            false
+        }
+    }
+
+    fileprivate func endsCodes(sentTo address: String) -> Bool {
+        action == .changePassword || action == .resetPassword
+            || action.setsAddress && action != .setAddress(address)
+    }
+}
+
+extension AccountCall.Secret {
+    /// What calls count as that show it at the same time. Nil if it may be used again and again.
+    fileprivate var race: CheckedCase? {
+        switch self {
+        case .password: nil
+        case .mailedCode: .mailedCodeRaces
+        case .step: .stepRaces
+        case .recoveryCode: .recoveryCodeRaces
+        case .idToken: .idTokenRaces
+        }
+    }
+}
+
+extension Array where Element: Hashable {
+    /// The first of all equal elements, in their order.
+    var withoutRepeats: [Element] {
+        var seen = Set<Element>()
+        return filter { seen.insert($0).inserted }
+    }
+}
