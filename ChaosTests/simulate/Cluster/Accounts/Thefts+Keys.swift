@@ -60,7 +60,7 @@ extension Thefts {
                 continue
             }
             // A split may still be under way. If a claim is open, one such key is enough.
-            guard try submit(order) ?? submit(order) != nil else { return }
+            if try submit(order) == nil, try submit(order) == nil { return }
         }
     }
 }

@@ -18,7 +18,7 @@ extension Thefts {
         else { return }
         if random.chance(0.5), try !refresh(&owner.logIn) { return }
         let opened = try call(Request.openChat(with: owner.user).with(sender.logIn.token))
-        let chat = try decode(opened, ChatAnswer.init(decoding:)).chat
+        let chat = try decode(opened, ConversationAnswer.init(decoding:)).chat
 
         var others = [thief, tablet]
         defer { cluster.closeTheftSockets() }
