@@ -111,4 +111,6 @@ public struct AccountHistory: Sendable {
     public var faultsEnded: WorldTime?
 
     public init() {}
+
+    func isCalm(during call: AccountCall) -> Bool { faultsEnded.map { $0 < call.invoked } ?? false }
 }

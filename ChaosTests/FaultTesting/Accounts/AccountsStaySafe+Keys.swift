@@ -14,8 +14,7 @@ extension AccountsStaySafe {
                 check(refused, among: requests, releases)
             }
             // Every request for a claimed key waits. Callers end with one request for each key.
-            guard let last = requests.last, let calm = history.faultsEnded, last.invoked > calm
-            else { continue }
+            guard let last = requests.last, history.isCalm(during: last) else { continue }
             if last.status == nil { report(Self.rule, "the claim of \(key) stays open", [last]) }
             if last.isAccepted, requests.contains(where: { $0.status == 403 }) {
                 count(.keysAfterRefusal)

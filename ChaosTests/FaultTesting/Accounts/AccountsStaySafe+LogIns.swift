@@ -12,12 +12,15 @@ private struct LogInLife {
     /// Those of them after whose answer it has surely ended.
     private let ends: [AccountCall]
 
-    init(_ id: String, openedBy opening: AccountCall, among calls: [AccountCall]) {
-        let threats = calls.filter { $0.mayEnd(id) && !$0.precedes(opening) }
+    init(_ id: String, openedBy opening: AccountCall, in account: AccountHistory) {
+        let threats = account.calls.filter { $0.mayEnd(id) && !$0.precedes(opening) }
         (self.id, self.opening, self.threats) = (id, opening, threats)
         ends = threats.filter { call in
             // A log-in that had ended before gets the same answer, which then waits for no node.
-            if call.action == .reuseRefresh { return call.status == 401 && threats.count == 1 }
+            // So does a refresh that the router has repeated after a fault.
+            if call.action == .reuseRefresh {
+                return call.status == 401 && threats.count == 1 && account.isCalm(during: call)
+            }
             // A log-in with the old password is either refused or ended, also in a race.
             let replacesPassword =
                 call.action == .changePassword && opening.password != nil
@@ -42,7 +45,7 @@ extension AccountsStaySafe {
         var lives: [LogInLife] = []
         for opening in openings {
             guard let id = opening.logIn, !lives.contains(where: { $0.id == id }) else { continue }
-            lives.append(LogInLife(id, openedBy: opening, among: account.calls))
+            lives.append(LogInLife(id, openedBy: opening, in: account))
         }
         for life in lives {
             checkCalls(of: life, in: account)

@@ -19,7 +19,8 @@ public struct AccountsStaySafe: Sendable {
         }
         // An ID token whose answer was lost may have opened a log-in of any account with its key.
         let unplaced = history.calls.filter { $0.user == nil && $0.status == nil }
-        for account in accounts.values {
+        for var account in accounts.values {
+            account.faultsEnded = history.faultsEnded
             let keys = account.calls.compactMap(\.wantedKey)
             checkLogIns(of: account, unplaced.filter { $0.wantedKey.map(keys.contains) == true })
             checkProof(of: account)
@@ -53,7 +54,7 @@ public struct AccountsStaySafe: Sendable {
         for delivery in account.deliveries {
             guard case .mail(_, let address) = delivery.content else { continue }
             let entry = AccountCall.Action.setAddress(address)
-            if !unproven.allSatisfy({ $0.action == entry || !$0.action.setsAddress }) {
+            if unproven.contains(where: { $0.action.setsAddress && $0.invoked < delivery.time }) {
                 count(.mailsAfterTheft)
             }
             guard !proven.contains(where: { $0.action == entry }) else { continue }

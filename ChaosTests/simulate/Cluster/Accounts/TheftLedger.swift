@@ -25,7 +25,7 @@ struct TheftLedger: Sendable {
     static func prepare(_ settings: inout NodeSettings) {
         settings.gateway.isStrict = true
         settings.issuers = [issuer]
-        settings.hooks = SimulatedHook.settings
+        settings.hooks = SimulatedHook.settings(for: HookSettings.kinds)
     }
 
     /// A request counts whatever the hook answers, because it has left the node.

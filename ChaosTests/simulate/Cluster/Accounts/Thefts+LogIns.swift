@@ -24,6 +24,10 @@ extension Thefts {
         defer { cluster.closeTheftSockets() }
         for logIn in others { try listen(on: listening, as: logIn) }
         try alarm(owner, in: chat, from: sender)
+        // A token is looked up when its notification is due.
+        if listening == .push, random.chance(0.5) {
+            pass(nanoseconds: 300 * Nanoseconds.millisecond)
+        }
         try endSome(of: &others, for: owner)
         for logIn in others + [owner.logIn] {
             try race(Array(repeating: .use(logIn), count: world.nodesCount))

@@ -9,8 +9,14 @@ import Settings
 
 /// The operator's server that gets all events. `SimulatedReceivers` decides its answers.
 struct SimulatedHook: Sendable {
-    static let settings = [HookAddress("http://hook")].compactMap { address in
-        address.map { HookSettings(name: "app", address: $0, events: HookSettings.kinds) }
+    /// Codes and notices have a queue of their own, to which the rules of the other events do not
+    /// apply. Only `Thefts` ask for them.
+    static let settings = settings(
+        for: HookSettings.kinds.filter { !HookSettings.accountKinds.contains($0) })
+
+    static func settings(for events: [String]) -> [HookSettings] {
+        HookAddress("http://hook").map { [HookSettings(name: "app", address: $0, events: events)] }
+            ?? []
     }
 
     /// It also has the notifications that push services have taken.
