@@ -1,7 +1,6 @@
 import Base
 import ChatWire
 import ClusterNode
-import Credentials
 import FaultTesting
 import HTTPWire
 import Settings
@@ -67,14 +66,12 @@ struct Thefts: Caller {
     /// Sends the messages that ended log-ins must not get.
     var sender: Account?
     private var namesCount = 0
-    private let signer: TokenSigner
 
     /// Shorter than that of other clients: the whole episode waits for one call.
     let answerTimeout = 2 * Nanoseconds.second
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 20)
-        signer = TokenSigner(key: world.cluster.plans[0].secrets.tokens, keyID: 1)
         self.world = world
     }
 
@@ -173,18 +170,13 @@ struct Thefts: Caller {
         let text = "\(call): \(response.status) \(response.body.text ?? "")"
         // A malformed request would be refused whatever the rules say, and so prove nothing.
         guard response.status != 400 else { throw Violation("NothingIsRefusedWrongly", text) }
-        var (body, logIn) = (JSONValue.null, LogIn?.none)
+        var body = JSONValue.null
         do {
             if !response.body.isEmpty { body = try JSONValue.parse(response.body) }
-            if let token = body["token"]?.string, let refresh = body["refresh"]?.bytes {
-                let claims = try signer.verify(token, at: world.wall)
-                logIn = LogIn(
-                    id: "\(claims.device.digits)-\(claims.generation)", user: claims.user,
-                    device: claims.device, token: Bytes(token), refresh: refresh)
-            }
         } catch {
             throw Violation("AnswersAreWellFormed", "\(text): \(error)")
         }
+        let logIn = LogIn(answer: body)
         call.status = response.status
         if call.action == .logIn, let logIn { (call.user, call.logIn) = (logIn.user, logIn.id) }
         call.listed = body["sessions"]?.array?.compactMap { $0["login"]?.string } ?? []
@@ -257,5 +249,22 @@ struct Thefts: Caller {
         return IDToken(
             name: name, subject: subject,
             text: parts.map { Base64URL.encode($0) }.joined(separator: "."))
+    }
+}
+
+extension Thefts.LogIn {
+    /// Nil for an answer without tokens. Only the tokens name their log-in; `TokenSigner` describes
+    /// their bytes.
+    fileprivate init?(answer: JSONValue) {
+        guard let token = answer["token"]?.bytes, let refresh = answer["refresh"]?.string,
+            let bytes = Base64URL.decode(refresh)?.array
+        else { return nil }
+        func number(_ range: Range<Int>) -> UInt64 {
+            bytes[range].reduce(0) { $0 << 8 | UInt64($1) }
+        }
+        let device = DeviceID(number(10..<18))
+        self.init(
+            id: "\(device.digits)-\(number(42..<46))", user: UserID(number(2..<10)), device: device,
+            token: token, refresh: Bytes(refresh))
     }
 }
