@@ -24,11 +24,9 @@ extension Thefts {
         defer { cluster.closeTheftSockets() }
         for logIn in others { try listen(on: listening, as: logIn) }
         try alarm(owner, in: chat, from: sender)
-        // A token is looked up when its notification is due.
-        if listening == .push, random.chance(0.5) {
-            pass(nanoseconds: 300 * Nanoseconds.millisecond)
-        }
-        try endSome(of: &others, for: owner)
+        // Notifications wait for some seconds. Only a tablet that stays shows that they come at all.
+        let sparesTablet = listening == .push && world.faultsEnded != nil
+        try endSome(of: &others, for: owner, way: sparesTablet ? 0 : random.below(7))
         for logIn in others + [owner.logIn] {
             try race(Array(repeating: .use(logIn), count: world.nodesCount))
         }
@@ -51,7 +49,7 @@ extension Thefts {
         }
     }
 
-    /// Sends the owner a message, and gives its frames and notifications a moment.
+    /// Sends the owner a message, and gives its frames a moment.
     private mutating func alarm(
         _ owner: Account, in chat: ChatID, from sender: Account
     ) throws(Violation) {
@@ -67,8 +65,10 @@ extension Thefts {
     }
 
     /// Ends the thief's log-in, which is the first, in one of six ways. Most end the tablet's too.
-    private mutating func endSome(of others: inout [LogIn], for owner: Account) throws(Violation) {
-        switch random.below(7) {
+    private mutating func endSome(of others: inout [LogIn], for owner: Account, way: Int)
+        throws(Violation)
+    {
+        switch way {
         case 0: try submit(.end(others[0], by: owner.logIn).proven(by: owner))
         case 1: try submit(.endOthers(by: owner.logIn).proven(by: owner))
         case 2:

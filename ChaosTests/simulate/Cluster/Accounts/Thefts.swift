@@ -90,7 +90,7 @@ struct Thefts: Caller {
             for episode in Episode.allCases { try play(episode) }
             try askForAllKeys()
             // The last notifications are on their way.
-            pass(seconds: 2)
+            pass(seconds: 6)
             let checker = AccountsStaySafe(cluster.thefts.history)
             if let violation = checker.violations.first { throw violation }
             missing = checker.missing
