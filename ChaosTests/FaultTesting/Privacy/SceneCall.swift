@@ -125,7 +125,8 @@ struct CallWriter {
 
     // MARK: Bodies
 
-    private var namePrefix: String { "scene\(record.number)-" }
+    /// The directory finds the beginnings of words, so that of scene 1 must not begin scene 17's.
+    private var namePrefix: String { "scene\(record.number)x-" }
     private var name: String { "\(namePrefix)\(deed.user)" }
     private var credentials: JSONValue { ["name": .text(name), "password": "what a scene needs"] }
     private var marker: JSONValue { .text(Marker(scene: record.number, deed: deed.index).text) }
