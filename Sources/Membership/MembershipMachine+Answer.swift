@@ -44,7 +44,10 @@ extension MembershipMachine {
         case .devices(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .devices(descriptions(of: users[index].devices))
-        case .logIns(let user): return logIns(of: user)
+        case .logIns(let user):
+            guard let index = index(of: user) else { return .refused(.notFound) }
+            // A bot's devices are its server keys.
+            return .logIns(apps.isBot(user) ? [] : users[index].devices.listedLogIns)
         case .friends(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             let relations = users[index].friends.relations
@@ -127,7 +130,7 @@ extension MembershipMachine {
         profile.about = state.about
         profile.status = state.status
         profile.isDeleted = state.isDeleted
-        profile.app = appProfile(of: index)
+        profile.app = apps.profile(of: user, state)
         return profile
     }
 
@@ -186,8 +189,8 @@ extension MembershipMachine {
         account.isDisabled = state.isDisabled
         account.isDeleted = state.isDeleted
         account.sharesReads = state.sharesReads
-        account.app = appProfile(of: index)
-        account.storedAccess = accessStatus(of: index)
+        account.app = apps.profile(of: user, state)
+        account.storedAccess = state.access?.status(withFirstIdentity: apps.externalUsers[user])
         return .account(account)
     }
 

@@ -50,7 +50,7 @@ struct IssuerTests {
     private func outcome(_ rig: inout Rig, on connection: ConnectionID) throws -> String {
         // With `subjectClaim`, the gateway first looks for an account under either id.
         while case .lookUp? = rig.asked.first?.question { rig.answer(.found(.refused(.notFound))) }
-        if case .decide(.access(.assert(let asserted, _, _)))? = rig.asked.popLast()?.question {
+        if case .decide(.access(.assertion(let asserted, _, _)))? = rig.asked.popLast()?.question {
             return try #require(asserted.user.external.text)
         }
         let error = try JSONValue.parse(try #require(try rig.response(on: connection)).body)
@@ -144,7 +144,7 @@ struct IssuerTests {
         rig.finishWork(.checked(.signature(.valid)))
         let user: AppUser? =
             switch rig.asked.last?.question {
-            case .decide(.access(.assert(let asserted, _, _)))?: asserted.user
+            case .decide(.access(.assertion(let asserted, _, _)))?: asserted.user
             case .decide(.app(.logIn(let user, _)))?: user
             default: nil
             }

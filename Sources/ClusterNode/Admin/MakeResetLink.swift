@@ -36,7 +36,7 @@ struct MakeResetLink: AdminOperation {
             return [AdminDirective(failing: .failed(.notReady))]
         }
         let link = ResetLink(
-            link: made.url, name: account.name, code: made.code.text, expires: expires)
+            link: made.url, name: account.name, code: made.code, expires: expires)
         return [.audit, respond(link, status: 201)]
     }
 }

@@ -79,7 +79,7 @@ struct AssertedLogIn: RunningOperation {
     private mutating func logIn(as external: Bytes? = nil) -> Step {
         if let external { asserted.user.external = external }
         stage = .loggingIn
-        return .ask(.decide(.access(.assert(asserted, use.body.device, use.terms))))
+        return .ask(.decide(.access(.assertion(asserted, use.body.device, use.terms))))
     }
 
     private func end(_ opened: OpenedLogIn) -> Step {

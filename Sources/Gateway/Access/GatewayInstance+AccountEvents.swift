@@ -31,9 +31,7 @@ extension GatewayInstance {
 
     mutating func takeNotice(from answer: ClusterResponse) -> ClusterResponse {
         guard case .membership(.noticed(let notice, let reply)) = answer else { return answer }
-        send(
-            .notice(notice.event, version: notice.version, ip: notice.ip),
-            to: (notice.user, notice.name), at: notice.address)
+        send(AccountMessage(notice))
         return .membership(reply)
     }
 }

@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import MembershipWire
 
 /// What a user is told outside the app: by the operator's hooks, and by mail.
 struct AccountMessage: Sendable {
@@ -24,4 +25,21 @@ struct AccountMessage: Sendable {
     /// Nil if no mail may be sent.
     let recipient: EmailAddress?
     let content: Content
+}
+
+extension AccountMessage {
+    init(_ content: Content, to account: (user: UserID, name: String), at address: RecoveryAddress)
+    {
+        // Earlier releases stored any text.
+        let email = EmailAddress.hasControlCharacter(address.text) ? "" : address.text
+        self.init(
+            user: account.user, name: account.name, email: email, recipient: address.recipient,
+            content: content)
+    }
+
+    init(_ notice: AccountNotice) {
+        self.init(
+            .notice(notice.event, version: notice.version, ip: notice.ip),
+            to: (notice.user, notice.name), at: notice.address)
+    }
 }

@@ -42,6 +42,6 @@ package enum NoticeKind: Hashable, Sendable {
 
     /// How long a node tries to deliver it.
     var lifetime: Duration {
-        self == .passwordReset ? GatewayInstance.resetLifetime : .seconds(3_600)
+        self == .passwordReset ? MailedCodes.resetLifetime : .seconds(3_600)
     }
 }

@@ -40,6 +40,25 @@ struct AccountAccess: Hashable, Sendable {
 
     init(recovery: RecoveryAddress) { self.recovery = recovery }
 
+    /// The oldest first.
+    ///
+    /// - Parameter first: the identity that has created the account; empty for none.
+    func identities(after first: Bytes) -> [OutsideIdentity] {
+        var identity = OutsideIdentity(first)
+        identity.issuer = firstIssuer ?? ""
+        return (first.isEmpty ? [] : [identity]) + linked
+    }
+
+    func status(withFirstIdentity first: Bytes) -> AccessStatus {
+        var status = AccessStatus(recovery: recovery)
+        (status.version, status.codesEnded) = (version, codesEnded)
+        if let factor, factor.isOn {
+            status.recoveryCodesCount = UInt8(clamping: factor.recoveryHashes.count)
+        }
+        status.identities = identities(after: first)
+        return status
+    }
+
     /// Those that `MembershipMachine.accessOwners` finds.
     var keys: [UniqueKey] {
         linked.map { UniqueKey(.externalUser, $0.external) }

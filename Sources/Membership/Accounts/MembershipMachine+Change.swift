@@ -176,21 +176,3 @@ extension MembershipMachine {
         return reply
     }
 }
-
-extension UserState {
-    /// Removes everything but the name and the direct chats. The devices are gone already.
-    fileprivate mutating func erase() {
-        isDeleted = true
-        displayName = ""
-        email = ""
-        self.about = ""
-        self.status = nil
-        lastSeenMinute = 0
-        hash = Bytes()
-        self.friends = FriendList()
-        self.settings = SortedMap()
-        self.data = OwnData()
-        self.updates = UserUpdates()
-        self.privacy = UserPrivacy()
-    }
-}

@@ -34,7 +34,7 @@ struct UserState: Sendable {
     /// See `LastSeen`.
     var lastSeenMinute: UInt32 = 0
     var devices = DeviceList()
-    /// Change it with `MembershipMachine.changeAccess`.
+    /// Only an `AccountGuard` changes it.
     @Indirect var access: AccountAccess?
     /// One element. All users share the same until they change it.
     private var extras = UserExtras.unused
@@ -57,6 +57,26 @@ struct UserState: Sendable {
     subscript<Value>(dynamicMember part: WritableKeyPath<UserExtras, Value>) -> Value {
         @inline(__always) _read { yield extras[0][keyPath: part] }
         @inline(__always) _modify { yield &extras[0][keyPath: part] }
+    }
+
+    mutating func take(_ decided: AccountGuard) {
+        (hash, email, displayName) = (decided.hash, decided.email, decided.displayName)
+    }
+
+    /// Removes everything but the name and the direct chats. The devices are gone already.
+    mutating func erase() {
+        isDeleted = true
+        displayName = ""
+        email = ""
+        self.about = ""
+        self.status = nil
+        lastSeenMinute = 0
+        hash = Bytes()
+        self.friends = FriendList()
+        self.settings = SortedMap()
+        self.data = OwnData()
+        self.updates = UserUpdates()
+        self.privacy = UserPrivacy()
     }
 
     mutating func addChat(_ chat: ChatID) {

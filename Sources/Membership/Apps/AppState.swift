@@ -44,6 +44,20 @@ struct AppState: Sendable {
         return profile
     }
 
+    /// The profile that clients see: without a first identity, a linked one is its `external`.
+    func profile(of user: UserID, _ state: UserState) -> AppProfile {
+        var profile = profile(of: user)
+        if profile.external.isEmpty, let linked = state.access?.linked.first {
+            profile.external = linked.external
+        }
+        return profile
+    }
+
+    mutating func set(avatar: Bytes, for user: UserID) {
+        isUsed = true
+        avatars.set(avatar, for: user)
+    }
+
     /// The account was deleted. Its external id is free for a new one.
     mutating func forget(_ user: UserID) {
         externalUsers.set(Bytes(), for: user)

@@ -121,7 +121,7 @@ extension MembershipMachine {
         return reply
     }
 
-    static func isValid(external: Bytes) -> Bool {
+    private static func isValid(external: Bytes) -> Bool {
         (1...AppBounds.externalBytesMaximum).contains(external.count)
     }
 

@@ -56,6 +56,28 @@ struct DeviceList: Sendable {
         }
     }
 
+    /// Those of the living log-ins. Empty if the user has no such device.
+    func generations(of device: DeviceID) -> [UInt32] {
+        index(of: device).map { all[$0].generations } ?? []
+    }
+
+    func opened(_ id: LogInID, of user: UserID) -> OpenedLogIn {
+        var opened = OpenedLogIn(of: user, id)
+        if let logIn = logIn(id) { (opened.serial, opened.ends) = (logIn.serial, logIn.ends) }
+        return opened
+    }
+
+    var listedLogIns: [ListedLogIn] { all.reversed().flatMap(\.listed) }
+
+    /// All tokens are void, so no list may show their log-ins. Devices from before format 4 stay as
+    /// they are, because earlier releases apply that command too.
+    mutating func endListedLogIns() {
+        for place in all.indices where all[place].logIns != nil {
+            all[place].endSharedLogIns()
+            all[place].logIns?.all = []
+        }
+    }
+
     var hasPush: Bool { all.contains { $0.push != nil } }
 
     mutating func removePush(where isEnded: (Device) -> Bool) {

@@ -13,7 +13,7 @@ extension MembershipCommand {
         case .access(.logIn(let user, _, _, _)), .access(.issueToken(let user, _)),
             .access(.refresh(let user, _, _)), .access(.change(let user, _, _)):
             uniqueKey?.partition ?? .inAccounts(user)
-        case .access(.assert): uniqueKey?.partition
+        case .access(.assertion): uniqueKey?.partition
         case .openDevice(let user, _, _): .inAccounts(user)
         case .createDirect(let actor, let other): DirectPair(actor, other).partition
         case .createGroup(let group):

@@ -79,7 +79,7 @@ extension MembershipMachine {
     // MARK: Snapshots
 
     /// No version of a snapshot has this number.
-    fileprivate static let dividedTag: UInt8 = 98
+    static let dividedTag: UInt8 = 98
 
     /// Reads what stands before the state of a divided group, and returns the ids of its users and
     /// chats. Nil for a group with all partitions.
@@ -107,42 +107,6 @@ extension MembershipMachine {
         for index in 0..<chats.count {
             for place in 0..<chats[index].members.count {
                 chats[index].setMarks(try reader.read(), at: place)
-            }
-        }
-    }
-}
-
-/// The state of a group that has some of the partitions.
-struct DividedSnapshot: MachineSnapshot {
-    private let partitions: PartitionRange
-    private let ids: (users: Numbering, chats: Numbering)
-    private let pointers: ChunkedArray<(key: UniqueKey, pointer: Pointer)>
-    private let notes: NoteQueue
-    private let trails: Trails
-    private let hasErased: Bool
-    private let users: ChunkedArray<UserState>
-    private let chats: ChunkedArray<ChatRecord>
-    private let state: any MachineSnapshot
-
-    init(_ machine: MembershipMachine, around state: any MachineSnapshot) {
-        (partitions, ids) = (machine.partitions, (machine.restores.users, machine.restores.chats))
-        (pointers, notes, trails) = (machine.pointers.rows, machine.notes, machine.trails)
-        (hasErased, users, chats) = (machine.knowsOfErasure, machine.users, machine.chats)
-        self.state = state
-    }
-
-    func encode(into writer: inout ByteWriter) {
-        writer.write(MembershipMachine.dividedTag, partitions.lowerBound, partitions.upperBound)
-        ids.users.encodeTable(into: &writer)
-        ids.chats.encodeTable(into: &writer)
-        PointerTable.encode(pointers, into: &writer)
-        writer.write(notes, trails, hasErased)
-        state.encode(into: &writer)
-        users.readEach { $0.encodeCopies(into: &writer) }
-        chats.readEach { chat in
-            let members = chat.members
-            writer.write(atMost: members.count) { pen in
-                for member in members { pen.write(member.marks.rawValue) }
             }
         }
     }

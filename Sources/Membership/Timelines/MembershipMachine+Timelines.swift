@@ -31,7 +31,9 @@ extension MembershipMachine {
         case .voidTokens:
             beginTokenEpoch(in: timeline)
             endAllPush()
-            endAllLogIns()
+            for index in 0..<users.count where !apps.isBot(user(at: index)) {
+                users[index].devices.endListedLogIns()
+            }
             effects.append(.tokensVoided)
             return .revoked(at: applied.index)
         case .repair(let digests):

@@ -9,7 +9,7 @@ public enum AccessCommand: Hashable, Sendable {
     /// A log-in on a new device for the operator, who needs no second factor.
     case issueToken(UserID, PasswordMark)
     /// A log-in with a verified assertion. It creates the account if none has the identity.
-    case assert(AssertedUser, DeviceID?, LogInTerms)
+    case assertion(AssertedUser, DeviceID?, LogInTerms)
     case refresh(UserID, RefreshUse, LogInTerms)
     case change(UserID, AccessChange, by: Caller)
 
@@ -21,7 +21,7 @@ public enum AccessCommand: Hashable, Sendable {
         case .logIn(let user, let device, let proof, _):
             .account(AccountCommand(user, .logIn(device, proof.mark)))
         case .issueToken(let user, let mark): .account(AccountCommand(user, .logIn(nil, mark)))
-        case .assert(let asserted, let device, _): .app(.logIn(asserted.user, device))
+        case .assertion(let asserted, let device, _): .app(.logIn(asserted.user, device))
         case .refresh(let user, let use, _): .account(AccountCommand(user, .refresh(use)))
         case .change(let user, let change, let caller):
             change.earlier(by: caller).map { .account(AccountCommand(user, $0)) }
@@ -35,7 +35,7 @@ public enum AccessCommand: Hashable, Sendable {
         // A repeated code would count as a wrong one.
         case .change(_, .account(let change), let caller):
             (change == .delete || change == .erase) && caller.proof?.code == nil
-        case .register, .logIn, .issueToken, .assert, .change: false
+        case .register, .logIn, .issueToken, .assertion, .change: false
         }
     }
 }
@@ -65,7 +65,7 @@ extension AccessCommand: ByteCodable {
         case .logIn(let user, let device, let proof, let terms):
             writer.write(tag: 1, user, device, proof, terms)
         case .issueToken(let user, let mark): writer.write(tag: 2, user, mark)
-        case .assert(let user, let device, let terms): writer.write(tag: 3, user, device, terms)
+        case .assertion(let user, let device, let terms): writer.write(tag: 3, user, device, terms)
         case .refresh(let user, let use, let terms): writer.write(tag: 4, user, use, terms)
         case .change(let user, let change, let caller): writer.write(tag: 5, user, change, caller)
         }
@@ -76,7 +76,7 @@ extension AccessCommand: ByteCodable {
         case 0: self = try reader.readCase(Self.register)
         case 1: self = try reader.readCase(Self.logIn)
         case 2: self = try reader.readCase(Self.issueToken)
-        case 3: self = try reader.readCase(Self.assert)
+        case 3: self = try reader.readCase(Self.assertion)
         case 4: self = try reader.readCase(Self.refresh)
         case 5: self = try reader.readCase(Self.change)
         case let tag: throw reader.unknown("command of access", tag: tag)

@@ -47,7 +47,7 @@ struct FormatAccessTests {
             .register(name: "anna", displayName: "Anna", email: "a@b", hash: "hash"),
             .logIn(Self.anna, FormatValues.device, proof, Self.terms),
             .issueToken(Self.anna, Self.mark),
-            .assert(Self.asserted, FormatValues.device, Self.terms),
+            .assertion(Self.asserted, FormatValues.device, Self.terms),
             .refresh(Self.anna, use, Self.terms),
             .change(Self.anna, .removeFactor, by: .logIn(Self.logIn, proof, isStrict: true)),
             .change(Self.anna, .removeFactor, by: .trusted),
@@ -132,7 +132,7 @@ struct FormatAccessTests {
             .access(.change(anna, .setEmail("c@d"), by: caller)),
             .account(AccountCommand(anna, push)),
             .keyPackages(.store(of: anna, by: shared, oneTime: ["one"], lastResort: nil)),
-            .access(.refresh(anna, use, terms)), .access(.assert(asserted, nil, terms)),
+            .access(.refresh(anna, use, terms)), .access(.assertion(asserted, nil, terms)),
             .app(.logIn(AppUser(external: "third"), nil)),
             .access(.change(FormatValues.cleo, .account(.delete), by: .trusted)),
         ]

@@ -24,7 +24,7 @@ struct IdentityTests {
     private mutating func logIn(_ asserted: AssertedUser, on device: DeviceID? = nil) throws
         -> MembershipReply
     {
-        try scene.decide(.access(.assert(asserted, device, scene.terms)))
+        try scene.decide(.access(.assertion(asserted, device, scene.terms)))
     }
 
     @discardableResult

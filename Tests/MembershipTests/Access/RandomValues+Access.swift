@@ -18,7 +18,7 @@ extension RandomValues {
         case 0: return .register(name: name(), displayName: text(), email: address(), hash: "x")
         case 1...3: return .logIn(user, optional { $0.device() }, proof(), terms)
         case 4: return .issueToken(user, PasswordMark("x"))
-        case 5, 6: return .assert(assertedUser(), optional { $0.device() }, terms)
+        case 5, 6: return .assertion(assertedUser(), optional { $0.device() }, terms)
         case 7:
             let use = RefreshUse(
                 device: device(), generation: 0, logIn: random.below(2),

@@ -1,0 +1,83 @@
+import Base
+import ChatTypes
+import Credentials
+public import MembershipWire
+import Settings
+
+/// What an operation wants done about a code that goes by hook or mail.
+enum CodeStep: Sendable {
+    /// Refuses a network that has asked for too many codes.
+    case countRequest
+    case sendReset(Account)
+    case sendConfirmation(Account)
+    /// Sends a reset code if an account has this address. The operation does not wait for that.
+    case offerReset(to: String)
+    /// Sends a code if the user has just entered an address. The operation does not wait for that.
+    case offerConfirmation(to: UserID)
+    case check(AccountCode, as: AccountCode.Purpose, Account)
+    case forgiveGuesses(at: String)
+}
+
+/// Makes and checks the codes that reset the password of one account, or confirm its address.
+struct MailedCodes: Sendable {
+    static let resetLifetime: Duration = .seconds(15 * 60)
+    static let confirmationLifetime: Duration = .seconds(24 * 3_600)
+
+    private let account: Account
+    private let epoch: TokenEpoch
+    private let signer: TokenSigner
+    private let url: String
+
+    /// - Parameter url: that of the web client.
+    init(of account: Account, in epoch: TokenEpoch, by signer: TokenSigner, url: String) {
+        (self.account, self.epoch, self.signer, self.url) = (account, epoch, signer, url)
+    }
+
+    /// Nil if the account can have no such code.
+    func make(_ purpose: AccountCode.Purpose, until expires: WallTime) -> AccountMessage.Code? {
+        guard let state = state(for: purpose) else { return nil }
+        let text = AccountCode(purpose, for: state, until: expires, by: signer).text
+        // Neither a code nor a name has a character that needs an escape.
+        let fragment =
+            purpose == .passwordReset ? "reset=\(text)&name=\(account.name)" : "confirm=\(text)"
+        return AccountMessage.Code(text: text, link: "\(url)/#\(fragment)", expires: expires)
+    }
+
+    func accepts(_ code: AccountCode, as purpose: AccountCode.Purpose, at now: WallTime) -> Bool {
+        state(for: purpose).map { code.isValid(as: purpose, for: $0, by: signer, at: now) } ?? false
+    }
+
+    /// A change of any of this ends the account's codes.
+    private func state(for purpose: AccountCode.Purpose) -> Bytes? {
+        let access = account.access
+        var writer = ByteWriter()
+        writer.write(epoch.rawValue, account.user, account.name)
+        switch purpose {
+        case .passwordReset:
+            guard account.resetObstacle == nil else { return nil }
+            writer.write(access.recovery.text, account.hash)
+        case .emailConfirmation:
+            guard let address = access.recovery.unconfirmed else { return nil }
+            writer.write(address.text, account.isDisabled)
+        }
+        // Codes from before format 4 stay valid.
+        if access.codesEnded > 0, !isPlanted(.endedCodeReturns) { writer.write(access.codesEnded) }
+        return writer.take()
+    }
+}
+
+extension Account {
+    /// An issuer has created it. It gets no password, which would still work after the issuer has
+    /// locked the user out.
+    public var belongsToIssuer: Bool {
+        access.identities.contains { $0.linked == nil && $0.isIssuers }
+    }
+
+    /// Why no code can set its password.
+    public var resetObstacle: String? {
+        if belongsToIssuer { return "the account logs in at its issuer, and gets no password" }
+        if app.isBot { return "the account is the bot of a server key" }
+        if isDeleted { return "the account is deleted" }
+        return isDisabled ? "the account is disabled" : nil
+    }
+}

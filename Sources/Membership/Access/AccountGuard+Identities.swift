@@ -1,0 +1,126 @@
+internal import Base
+internal import ChatTypes
+internal import MembershipWire
+internal import Settings
+
+// Outside identities: logging in with one, and linking more of them to an account.
+
+extension AccountGuard {
+    private var identities: [OutsideIdentity] { access.identities(after: app.external) }
+
+    /// The identities with which the user can be expected to log in. Nobody may ever assert the id
+    /// that an import gave. Server keys and the operator know what their ids are good for.
+    func waysIn(for caller: Caller) -> [OutsideIdentity] {
+        identities.filter {
+            caller == .trusted || access.firstIssuer != nil || $0.linked != nil || $0.isIssuers
+        }
+    }
+
+    // MARK: Logging in
+
+    /// Nil if the assertion may open a new log-in.
+    func replyToUsed(_ asserted: AssertedUser) -> MembershipReply? {
+        guard !asserted.fingerprint.isEmpty, !isPlanted(.idTokenWorksTwice) else { return nil }
+        // Log time decides when a use is forgotten, so it must also decide when the token expires.
+        guard now < asserted.expires else { return .refused(.access(.assertionUsed)) }
+        let used = access.usedAssertions.filter { now < $0.expires }
+        guard let id = used.first(where: { $0.fingerprint == asserted.fingerprint })?.logIn else {
+            guard used.count >= AccessBounds.assertionsMaximum, let end = used.map(\.expires).min()
+            else { return nil }
+            let wait = UInt32(clamping: end.milliseconds(since: now))
+            return .refused(.access(.tooManyAssertions(milliseconds: wait)))
+        }
+        guard let logIn = devices.logIn(id), logIn.serial == 0,
+            now.milliseconds(since: logIn.began) <= AccessBounds.repeatedAssertionMilliseconds
+        else { return .refused(.access(.assertionUsed)) }
+        return .opened(devices.opened(id, of: user))
+    }
+
+    /// The assertion has opened this log-in.
+    mutating func use(_ asserted: AssertedUser, for logIn: LogInID) {
+        let isFirst = app.external == asserted.user.external
+        if isFirst { access.firstIssuer = asserted.issuer }
+        access.usedAssertions.removeAll { [now] in $0.expires <= now }
+        if !asserted.fingerprint.isEmpty {
+            access.usedAssertions.append(
+                AccountAccess.UsedAssertion(
+                    fingerprint: asserted.fingerprint.detached(), expires: asserted.expires,
+                    logIn: logIn))
+        }
+        takeProfile(of: asserted, isFirst: isFirst)
+    }
+
+    /// An app owns the profiles of its users. An issuer only suggests a name and a picture, which
+    /// do not replace those that the user has chosen.
+    private mutating func takeProfile(of asserted: AssertedUser, isFirst: Bool) {
+        var (name, avatar) = (asserted.user.profile.displayName, asserted.user.avatar)
+        if !asserted.issuer.isEmpty {
+            let last = access.assertedName
+            if let name { access.assertedName = XXH64.hash(Bytes(name)) }
+            // Earlier releases took a name that is an e-mail address, which everybody could read.
+            if last == nil, isFirst, EmailAddress(displayName) != nil {
+                name = name ?? ""
+            } else if !displayName.isEmpty, last != XXH64.hash(Bytes(displayName)) {
+                name = nil
+            }
+            if !app.avatar.isEmpty, !app.avatar.array.starts(with: "https://".utf8) { avatar = nil }
+        }
+        if let name { displayName = name }
+        if let avatar { app.avatar = avatar }
+    }
+
+    // MARK: Linking
+
+    /// No other account has the identity: this group decides its key, or has the claim.
+    mutating func link(_ external: Bytes, of issuer: String, sameAs same: Bytes?, by own: LogInID?)
+        -> MembershipRefusal?
+    {
+        guard (1...AppBounds.externalBytesMaximum).contains(external.count),
+            issuer.utf8.count <= AccessBounds.labelBytesMaximum
+        else { return .invalidField("external") }
+        guard !identities.contains(where: { $0.external == external }) else { return nil }
+        guard identities.count < AccessBounds.identitiesMaximum else { return .limitReached }
+        var identity = OutsideIdentity(external.detached())
+        (identity.issuer, identity.linked, identity.isLinkedByUser) = (issuer, now, own != nil)
+        if let same {
+            // A reset must unlink both or neither.
+            guard let model = identities.first(where: { $0.external == same }) else {
+                return .notFound
+            }
+            (identity.linked, identity.isLinkedByUser) = (model.linked, model.isLinkedByUser)
+        } else {
+            announce(.identities, except: own)
+        }
+        access.linked.append(identity)
+        return nil
+    }
+
+    mutating func unlink(_ id: String, by caller: Caller) -> MembershipRefusal? {
+        guard let identity = identities.first(where: { $0.id == id }) else { return .notFound }
+        guard identity.isUsersOwn || caller == .trusted else {
+            return .access(.obstacle(.appsIdentity))
+        }
+        guard !hash.isEmpty || waysIn(for: caller).contains(where: { $0 != identity }) else {
+            return .access(.obstacle(.lastWayToLogIn))
+        }
+        access.linked.removeAll { $0 == identity }
+        if app.external == identity.external { app.external = Bytes() }
+        announce(.identities, except: caller.logIn)
+        return nil
+    }
+}
+
+extension AssertedUser {
+    var isWithinBounds: Bool {
+        issuer.utf8.count <= AccessBounds.labelBytesMaximum
+            && fingerprint.count <= SHA256.digestBytes
+    }
+
+    /// `iat` counts whole seconds. An end from a clock that was far ahead refuses nothing, or it
+    /// would lock the user out until that time.
+    func isTooOld(for end: WallTime?, at now: WallTime) -> Bool {
+        guard let issued, let end, end.milliseconds(since: now) < AccessBounds.freshMilliseconds
+        else { return false }
+        return issued.milliseconds / 1_000 < end.milliseconds / 1_000
+    }
+}

@@ -1,0 +1,153 @@
+internal import Base
+internal import ChatTypes
+internal import MembershipWire
+internal import Settings
+
+/// Decides one `AccessCommand` for one account. `AccountAccess` has the rule that it follows.
+///
+/// It works on copies of the account's fields, which the state machine stores afterwards. What
+/// reaches beyond them, such as devices and other groups, it asks for with directives.
+struct AccountGuard: Sendable {
+    enum Directive: Sendable {
+        case tell(AccountEvent, except: LogInID?)
+        // Each of these revokes tokens, and gives the command its reply.
+        case endLogIn(LogInID)
+        case endLogIns(except: LogInID?)
+        case change(AccountCommand.Change)
+    }
+
+    let user: UserID
+    let devices: DeviceList
+    let now: WallTime
+    private let name: String
+    private let isDisabled: Bool
+
+    var access: AccountAccess
+    var hash: Bytes
+    var email: String
+    var displayName: String
+    /// Its `external` is the identity that has created the account, if that is still linked.
+    var app: AppProfile
+
+    var directives: [Directive] = []
+    private(set) var notice: AccountNotice?
+
+    init(of user: UserID, _ state: UserState, _ app: AppProfile, at now: WallTime) {
+        (self.user, devices, self.now) = (user, state.devices, now)
+        (name, isDisabled) = (state.name, state.isDisabled)
+        // An account that has had no `AccessCommand` keeps the address of its earlier format.
+        access = state.access ?? AccountAccess(recovery: RecoveryAddress(state.email, .vouched))
+        (hash, email, displayName, self.app) = (state.hash, state.email, state.displayName, app)
+    }
+
+    // MARK: Log-ins
+
+    /// Returns `recorded` if the log-in may begin. The operator needs no second factor.
+    mutating func admit(_ proof: PasswordProof, isOperator: Bool) -> MembershipReply {
+        guard !isDisabled else { return .refused(.disabled) }
+        guard proof.mark == PasswordMark(hash) else { return .refused(.wrongPassword) }
+        return (isOperator ? nil : refusal(of: proof.code)).map { .refused($0) } ?? .recorded
+    }
+
+    /// Returns `recorded` if the log-in may begin, and `opened` for a repeated one.
+    func admit(_ asserted: AssertedUser) -> MembershipReply {
+        guard !isDisabled else { return .refused(.disabled) }
+        guard !asserted.isTooOld(for: access.assertionsEnded, at: now) else {
+            return .refused(.access(.assertionTooOld))
+        }
+        return replyToUsed(asserted) ?? .recorded
+    }
+
+    mutating func announce(_ logIn: OpenedLogIn) {
+        announce(.logIn, except: logIn.id)
+        notice?.ip = devices.logIn(logIn.id)?.ip ?? ""
+    }
+
+    /// Tells the user's other log-ins, and makes the notice for hooks and mail.
+    mutating func announce(_ event: AccountEvent, except logIn: LogInID?) {
+        access.version &+= 1
+        directives.append(.tell(event, except: logIn))
+        notice = AccountNotice(
+            event, of: (user, name), version: access.version, to: access.recovery)
+    }
+
+    // MARK: Proof
+
+    /// Nil if the change is made.
+    mutating func change(_ change: AccessChange, by caller: Caller) -> MembershipRefusal? {
+        if case .account(let plain) = change, !plain.isAccessChange(for: caller) {
+            return .undecodable
+        }
+        // The log-in may have ended since a node checked its token.
+        if let logIn = caller.logIn, !devices.accepts(logIn) { return .tokenRevoked }
+        if let proof = caller.proof, proof.mark != PasswordMark(hash) { return .wrongPassword }
+        // Nothing of a bot may outlast its keys.
+        if app.isBot, change.addsWayIn { return .access(.obstacle(.bot)) }
+        if change.needsProof(from: caller), let refusal = refusalOfProof(from: caller) {
+            return refusal
+        }
+        return apply(change, by: caller)
+    }
+
+    /// Nil if the caller has proof. This uses up the caller's one-time code, if it is needed.
+    mutating func refusalOfProof(from caller: Caller) -> MembershipRefusal? {
+        guard let id = caller.logIn, devices.logIn(id)?.isFresh(at: now) != true else { return nil }
+        if caller.proof == nil, isPlanted(.refreshedLogInIsProof) { return nil }
+        guard let proof = caller.proof else { return .access(.needsProof) }
+        return refusal(of: proof.code)
+    }
+
+    private mutating func refusal(of code: OneTimeCode?) -> MembershipRefusal? {
+        guard var factor = access.factor, factor.isOn else { return nil }
+        let countBefore = factor.wrongCount
+        let refusal = factor.use(code, at: now)
+        access.factor = factor
+        let thresholds = [AccessBounds.freeWrongCodesCount, AccessBounds.wrongCodesMaximum]
+        if factor.wrongCount > countBefore, thresholds.contains(factor.wrongCount) {
+            announce(.wrongCodes, except: nil)
+        }
+        return refusal.map { .access($0) }
+    }
+}
+
+extension AccountCommand.Change {
+    /// Whether `AccessChange.account` may carry it. Any other change would skip the proof, or run
+    /// in a group that does not decide it.
+    fileprivate func isAccessChange(for caller: Caller) -> Bool {
+        switch self {
+        case .removeDevice, .delete: true
+        case .removeDevices, .setPassword, .setDisabled, .erase: caller == .trusted
+        case .logIn, .refresh, .describeDevice, .logOut, .setPush, .registerPush, .dropPush,
+            .editProfile, .requestFriend, .acceptFriend, .declineFriend, .removeFriend, .block,
+            .unblock, .setChat, .setData, .removeData:
+            false
+        }
+    }
+}
+
+extension AccessChange {
+    fileprivate func needsProof(from caller: Caller) -> Bool {
+        guard case .logIn(let own, _, let isStrict) = caller else { return false }
+        switch self {
+        case .account(.removeDevice(let device)): return isStrict && device != own.device
+        case .endLogIn(let id): return isStrict && id != own
+        case .account, .endOtherLogIns: return isStrict
+        // Proof decides how much of it is done, see `AccountGuard.setEmail`.
+        case .setEmail: return false
+        // The address was entered with proof, and the code shows that it is the user's.
+        case .confirmEmail: return false
+        case .setPassword, .resetPassword, .removePassword, .beginFactor, .enableFactor,
+            .removeFactor, .link, .unlink:
+            return true
+        }
+    }
+
+    fileprivate var addsWayIn: Bool {
+        switch self {
+        case .confirmEmail, .beginFactor, .link: true
+        case .account, .endLogIn, .endOtherLogIns, .setPassword, .resetPassword, .removePassword,
+            .setEmail, .enableFactor, .removeFactor, .unlink:
+            false
+        }
+    }
+}

@@ -1,0 +1,109 @@
+internal import Base
+internal import MembershipWire
+
+// How the log-ins of a device begin, go on and end.
+//
+// Commands before format 4 have no `LogInTerms`. They keep their rules on a device that has no
+// `LogInList`, because nodes of earlier releases apply them too. On other devices they follow the
+// list, since a node may send one before it has heard that the upgrade is finished.
+
+extension Device {
+    enum Outcome: Sendable {
+        /// `hasEvicted` says whether another log-in had to make room.
+        case opened(generation: UInt32, serial: UInt32, hasEvicted: Bool)
+        case refused
+        /// These generations must end.
+        case ended([UInt32])
+    }
+
+    mutating func logIn(isNew: Bool, _ terms: LogInTerms?, at now: WallTime) -> Outcome {
+        guard terms != nil || logIns != nil else {
+            return .opened(generation: generation, serial: 0, hasEvicted: false)
+        }
+        var list = isNew ? LogInList(from: 0, hasShared: false) : listedLogIns
+        if !isNew { list.catchUp(with: now) }
+        var logIn = LogIn(generation: list.next, began: now)
+        logIn.authenticated = min(now, terms?.authenticated ?? now)
+        logIn.use(on: terms, at: now)
+        return add(logIn, to: list)
+    }
+
+    private mutating func add(_ logIn: LogIn, to list: LogInList) -> Outcome {
+        guard list.next < .max else { return .refused }
+        var list = list
+        let hasEvicted = list.add(logIn)
+        logIns = list
+        return .opened(generation: logIn.generation, serial: logIn.serial, hasEvicted: hasEvicted)
+    }
+
+    /// A refresh token works once. The one that was used last is accepted again, because its answer
+    /// may have been lost. An earlier one was copied, so its log-in ends.
+    mutating func refresh(
+        _ use: RefreshUse, _ terms: LogInTerms?, at now: WallTime, in format: ClusterFormat
+    ) -> Outcome {
+        let isShared = use.generation == generation
+        guard var list = logIns,
+            let place = list.index(of: use.generation)
+                ?? list.all.firstIndex(where: { isShared && $0.chain == use.logIn })
+        else { return refreshShared(use, terms, at: now, in: format) }
+
+        var logIn = list.all.remove(at: place)
+        // A recovered group may have lost the latest use.
+        guard use.serial <= logIn.serial, use.serial < .max, !logIn.hasEnded(at: now) else {
+            return .refused
+        }
+        logIn.use(on: terms, at: now)
+        guard use.serial + 1 >= logIn.serial, !logIn.hasEnded(at: now) else {
+            // Its access tokens from before format 4 may still be valid.
+            return .ended([logIn.generation] + (logIn.chain == nil ? [] : [generation]))
+        }
+        logIn.serial = use.serial + 1
+        list.all.append(logIn)
+        logIns = list
+        return .opened(generation: logIn.generation, serial: logIn.serial, hasEvicted: false)
+    }
+
+    /// From format 4 on, this gives the log-in a generation of its own.
+    private mutating func refreshShared(
+        _ use: RefreshUse, _ terms: LogInTerms?, at now: WallTime, in format: ClusterFormat
+    ) -> Outcome {
+        switch refresh(use, at: now, in: format) {
+        case .unknown: return .refused
+        // The token may have been stolen, so everybody who shares its generation must log in.
+        case .reused: return .ended([generation])
+        case .renewed(let serial):
+            guard let terms else {
+                return .opened(generation: generation, serial: serial, hasEvicted: false)
+            }
+            var list = listedLogIns
+            list.catchUp(with: now)
+            var logIn = LogIn(generation: list.next, began: retire(chain: use.logIn) ?? now)
+            (logIn.serial, logIn.chain) = (serial, use.logIn)
+            logIn.use(on: terms, at: now)
+            return logIn.hasEnded(at: now) ? .refused : add(logIn, to: list)
+        }
+    }
+
+    /// The generations that have reached the age limit.
+    func generations(endedAt now: WallTime) -> [UInt32] {
+        logIns?.all.filter { $0.hasEnded(at: now) }.map(\.generation) ?? []
+    }
+
+    mutating func end(_ generations: [UInt32], at now: WallTime) {
+        if generations.contains(generation), hasSharedLogIns { endSharedLogIns() }
+        logIns?.all.removeAll { generations.contains($0.generation) }
+        logIns?.catchUp(with: WallTime(milliseconds: now.milliseconds &+ 1_000))
+    }
+
+    /// The rows of the user's list. The log-in that was used last is the first.
+    var listed: [ListedLogIn] {
+        generations.reversed().map { generation in
+            var row = ListedLogIn(LogInID(device: id, generation: generation), client: client)
+            if let logIn = logIns?.all.first(where: { $0.generation == generation }) {
+                (row.began, row.ends, row.ip) = (logIn.began, logIn.ends, logIn.ip)
+                row.refreshed = logIn.serial > 0 ? logIn.used : nil
+            }
+            return row
+        }
+    }
+}

@@ -1,0 +1,42 @@
+internal import Base
+internal import ChatTypes
+internal import MembershipWire
+
+// The keys that commands claim.
+
+extension MembershipCommand {
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .app(let command): command.uniqueKey
+        case .access(.assertion(let asserted, _, _)):
+            UniqueKey(.externalUser, asserted.user.external)
+        case .access(.change(_, let change, _)): change.uniqueKey
+        default: nil
+        }
+    }
+}
+
+extension AccessChange {
+    /// The key that the account gains.
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .link(let external, _, _): UniqueKey(.externalUser, external)
+        case .confirmEmail(let text, _): EmailAddress(text).map(UniqueKey.init)
+        default: nil
+        }
+    }
+}
+
+extension AppCommand {
+    /// The key by which the command finds its user, chat or server key, and which a new one gets.
+    var uniqueKey: UniqueKey? {
+        switch self {
+        case .logIn(let user, _), .createUser(let user, _, _):
+            UniqueKey(.externalUser, user.external)
+        case .createGroup(_, let external, _), .createDirect(_, _, let external, _):
+            UniqueKey(.externalChat, external)
+        case .createKey(_, let hash, _): UniqueKey(.serverKey, hash)
+        case .editProfile, .revokeKeys, .report, .moveHook, .audit: nil
+        }
+    }
+}
