@@ -24,7 +24,7 @@ extension Thefts {
         defer { cluster.closeTheftSockets() }
         for logIn in others { try listen(on: listening, as: logIn) }
         try alarm(owner, in: chat, from: sender)
-        // Notifications wait for some seconds. Only a tablet that stays shows that they come at all.
+        // Notifications wait for some seconds, so only a tablet that stays shows that they come.
         let sparesTablet = listening == .push && world.faultsEnded != nil
         try endSome(of: &others, for: owner, way: sparesTablet ? 0 : random.below(7))
         for logIn in others + [owner.logIn] {
