@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import CrossGroup
 import Membership
 import MembershipWire
 import TestSupport
