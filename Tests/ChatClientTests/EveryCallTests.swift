@@ -227,11 +227,11 @@ private struct Tour {
         change.email = "anna@example.org"
         try await anna.changeAccount(change, proof: .password(ProxiedCluster.password))
         #expect(try await anna.account().recoveryEmail == change.email)
-        // This cluster has neither a mail server nor a hook.
-        #expect(
-            try await failure { try await anna.requestEmailConfirmation() }?.code == .notAllowed)
+        try await anna.requestEmailConfirmation()
         let guess = try await failure { try await anna.confirmEmail(code: "AAAA") }
         #expect(guess?.code == .wrongCredentials)
+        try await anna.confirmEmail(code: cluster.proxies[0].hookCodes.stream.take(1)[0])
+        #expect(try await anna.account().isEmailConfirmed)
     }
 
     func secondFactor() async throws {

@@ -5,6 +5,9 @@ import Testing
 
 /// Stands between clients and one node on loopback. It notes the calls, and does harm when told to.
 final class Proxy: Sendable {
+    /// The codes in the events that a node posts to `/hook` at this proxy.
+    let hookCodes = AsyncStream<String>.makeStream()
+
     struct State {
         /// The method and the target of each request that the node has answered without an error.
         var calls: [String] = []
@@ -90,6 +93,11 @@ final class Proxy: Sendable {
                     .map { String(decoding: $0, as: UTF8.self) }
                 if side == 0 { call = words.joined(separator: " ") }
                 if side == 1, words[1] < "300" { state.withLock { $0.calls.append(call) } }
+            }
+            if side == 0, call == "POST /hook",
+                let code = String(decoding: bytes, as: UTF8.self).firstMatch(of: /"code":"(.+?)"/)
+            {
+                hookCodes.continuation.yield(String(code.1))
             }
             carried[side] += count
             for (old, new) in rules.replacements where side == 1 {

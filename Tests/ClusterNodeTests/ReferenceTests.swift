@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ChatTypes
 import ChatWire
+import Credentials
 import Foundation
 import HTTPWire
 import Settings
@@ -74,12 +75,14 @@ struct ReferenceTests {
         try call(#"POST /v1/chats {"kind":"direct","user":"1"}"#, by: stranger, in: &prepared)
         try call("DELETE /v1/chats/17/members/7?ban=true", by: anna, in: &prepared)
         let reacting = try #require(JSONValue.parse(prepared.draft(98, ""))["client_id"]?.string)
+        let access = try prepareAccess(of: anna, refresh: refresh, in: &prepared)
         let link = try prepared.ask(AdminRoutes.resetLink(.name("anna"), ResetLinkRequest()), at: 0)
         let code = try ResetLink.decode(link.body).code
         for (example, answer) in calls {
             // Each example starts from the same state, except those that create it.
             var cluster = example.hasPrefix("> POST /v1/users ") ? try Cluster(1) : prepared
-            let request = example.replacing("gQEA...aEzQ", with: refresh)
+            let request = access.reduce(example) { $0.replacing($1.key, with: $1.value) }
+                .replacing("gQEA...aEzQ", with: refresh)
                 .replacing("a-7f3c9e21b04d58a6", with: file)
                 .replacing("kX3v...mQ17", with: invite).replacing("AAAB...x9Qe", with: code)
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
@@ -108,9 +111,48 @@ struct ReferenceTests {
         return response
     }
 
+    /// Refreshes Anna's log-in, links an identity and begins a second factor. Returns the values
+    /// that take the place of those in the examples.
+    private func prepareAccess(of anna: Person, refresh: String, in cluster: inout Cluster) throws
+        -> [String: String]
+    {
+        let now = cluster.moment(0).wall
+        let claims = #"{"sub":"anna-1","exp":\#(now.milliseconds / 1_000 + 600)}"#
+        let signed = [#"{"alg":"HS256"}"#, claims].map { Base64URL.encode(Bytes($0)) }
+            .joined(separator: ".")
+        let assertion = signed + "." + Base64URL.encode(HMAC(key: "app").code(for: Bytes(signed)))
+        let linked = try call(
+            #"POST /v1/users/me/identities {"assertion":"\#(assertion)"}"#, by: anna, in: &cluster)
+        let begun = try call("POST /v1/users/me/totp {}", by: anna, in: &cluster)
+        try call(#"POST /v1/sessions/refresh {"refresh":"\#(refresh)"}"#, by: nil, in: &cluster)
+
+        let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
+        let bits = try FactorSecret(decoding: begun.body).secret.flatMap { digit in
+            let value = try #require(alphabet.firstIndex(of: digit))
+            return (0..<5).reversed().map { UInt8(value >> $0 & 1) }
+        }
+        let secret = stride(from: 0, to: bits.count, by: 8).map {
+            bits[$0..<$0 + 8].reduce(UInt8(0)) { $0 << 1 | $1 }
+        }
+        let otp = TOTP.code(of: Bytes(secret), in: TOTP.step(at: now))
+        let mailed = cluster.hook.accepted.last { $0["user"]?.string == "1" }
+        return [
+            "eyJ...": assertion, "9f86d081884c7d65": try LinkedIdentity(decoding: linked.body).id,
+            "287082": String(String(1_000_000 + otp).dropFirst()),
+            "AAAB...k2Lw": try #require(mailed?["code"]?.string),
+        ]
+    }
+
     /// The users, devices and chats that the examples name. Anna is user 1 on device 4.
     private func prepare() throws -> (Cluster, anna: Person, refresh: String) {
-        var cluster = try Cluster(3, shards: 1) { $0.gateway.hasDirectory = true }
+        let address = try #require(HookAddress("http://app"))
+        var cluster = try Cluster(3, shards: 1) { settings in
+            (settings.gateway.hasDirectory, settings.appKeys) = (true, ["app"])
+            settings.hooks = [
+                HookSettings(
+                    name: "app", address: address, events: [HookSettings.emailConfirmation])
+            ]
+        }
         let logIn = #"{"name":"anna","password":"correct horse"}"#
         try call("POST /v1/users \(logIn)", by: nil, in: &cluster)
         let sessions: [SessionAnswer] = try (1...4).map { _ in

@@ -176,6 +176,7 @@ struct RoleTests {
                 RefreshRequest(refresh: try refreshToken(of: role, in: &cluster)).encoded()
             case "POST /v1/passwords": #"{"name":"rita"}"#
             case "PUT /v1/passwords": #"{"name":"rita","code":"a guess","password":"taken over"}"#
+            case "PUT /v1/users/me/email": #"{"code":"a guess"}"#
             case "PUT /v1/users/me/password":
                 #"{"old":"correct horse battery","new":"battery staple correct"}"#
             case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
@@ -261,12 +262,16 @@ struct RoleTests {
             scene.persons[role] = key.acting(for: try #require(users[role]))
             return try scene.call(endpoint, by: role).status
         }
+        // The owner has neither an identity nor an address, so these are refused with any right.
+        let lacksState = ["DELETE /v1/users/me/password", "POST /v1/users/me/email"]
         let rows = try Self.rows(after: "| on behalf: `")
         for endpoint in OperationTable.endpoints.sorted() {
             var cells = ["none", "403", "403"]
             for (right, key) in zip(all, keys) {
                 let with = try status(endpoint, by: key.with)
-                guard with != 403 else { continue }
+                guard with != 403 || lacksState.contains(endpoint) && right == .users else {
+                    continue
+                }
                 let without = try status(endpoint, by: key.without)
                 cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
             }

@@ -99,6 +99,10 @@ struct Cluster {
         let membership = GroupPlan(
             id: GroupNumbers.membership, kind: .membership, shard: nil,
             voters: initialVoters)
+        var secrets = NodeSecrets(
+            cluster: "the secret between the nodes", tokens: "the key that signs tokens",
+            admin: "operators-token")
+        for name in settings.appKeys { secrets.appKeys[name] = Bytes(name) }
         return ids.map { id in
             NodePlan(
                 cluster: "tests", node: id,
@@ -106,9 +110,7 @@ struct Cluster {
                 groups: [coordination, membership] + messages,
                 ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
                 partitions: PartitionMap.balanced(shardsCount: shards),
-                secrets: NodeSecrets(
-                    cluster: "the secret between the nodes", tokens: "the key that signs tokens",
-                    admin: "operators-token"),
+                secrets: secrets,
                 settings: settings)
         }
     }
