@@ -256,23 +256,26 @@ struct RoleTests {
                 without: try scene.cluster.createKey("shop", may: all.filter { $0 != right })
             )
         }
-        func status(_ endpoint: String, by key: Person) throws -> Int {
+        func call(_ endpoint: String, by key: Person) throws -> HTTPResponse {
             // The group is no request to its owner.
             let role: Role = endpoint == "POST /v1/chats/{id}/decline" ? .member : .owner
             scene.persons[role] = key.acting(for: try #require(users[role]))
-            return try scene.call(endpoint, by: role).status
+            return try scene.call(endpoint, by: role)
         }
-        // The owner has neither an identity nor an address, so these are refused with any right.
+        // The owner has neither an identity nor an address, so these get 403 with the right too.
         let lacksState = ["DELETE /v1/users/me/password", "POST /v1/users/me/email"]
         let rows = try Self.rows(after: "| on behalf: `")
         for endpoint in OperationTable.endpoints.sorted() {
             var cells = ["none", "403", "403"]
             for (right, key) in zip(all, keys) {
-                let with = try status(endpoint, by: key.with)
-                guard with != 403 || lacksState.contains(endpoint) && right == .users else {
+                let response = try call(endpoint, by: key.with)
+                let (with, lacksRight) = (
+                    response.status, response.body.text?.contains("the right")
+                )
+                guard with != 403 || lacksState.contains(endpoint) && lacksRight == false else {
                     continue
                 }
-                let without = try status(endpoint, by: key.without)
+                let without = try call(endpoint, by: key.without).status
                 cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
             }
             let row = "| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |"

@@ -90,13 +90,11 @@ public struct AccountsStaySafe: Sendable {
         }
         for delivery in account.deliveries {
             guard case .mail(let code, let address) = delivery.content else { continue }
-            let end = account.calls.first {
-                $0.isAccepted && $0.invoked >= delivery.time && $0.endsCodes(sentTo: address)
-            }
-            guard let end else { continue }
+            let later = account.calls.filter { $0.isAccepted && $0.invoked >= delivery.time }
             for use in account.calls
-            where use.secrets.contains(.mailedCode(code)) && end.precedes(use) && use.status != nil
-            {
+            where use.secrets.contains(.mailedCode(code)) && use.status != nil {
+                let end = later.first { $0.precedes(use) && $0.endsCode(of: use, sentTo: address) }
+                guard let end else { continue }
                 count(.endedCodesTried)
                 if use.isAccepted { report(rule, "an ended code works", [end, use]) }
             }
@@ -132,8 +130,9 @@ extension AccountCall {
         }
     }
 
-    fileprivate func endsCodes(sentTo address: String) -> Bool {
-        action == .changePassword || action == .resetPassword
+    /// A confirmation code outlasts the user's own change of the password.
+    fileprivate func endsCode(of use: AccountCall, sentTo address: String) -> Bool {
+        action == .resetPassword || action == .changePassword && use.action == .resetPassword
             || action.setsAddress && action != .setAddress(address)
     }
 }

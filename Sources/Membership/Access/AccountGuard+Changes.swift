@@ -99,7 +99,8 @@ extension AccountGuard {
         // Reset codes end with the hash. A confirmation goes on unless a thief may have begun it.
         hash = new.detached()
         let author = access.addressAuthor
-        if kept == nil || author != nil && author != kept { endCodes() }
+        let isKept = kept.flatMap(devices.logIn) != nil
+        if !isKept || author != nil && author != kept { endCodes() }
         if access.factor?.isOn == false { access.factor = nil }
         announce(.password, except: kept)
         lockOut(except: kept)

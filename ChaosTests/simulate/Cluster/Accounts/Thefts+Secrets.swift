@@ -69,22 +69,21 @@ extension Thefts {
         try submit(.list(by: owner.logIn))
     }
 
-    /// The account leaves the state for which two codes were made, and returns to it.
+    /// The account leaves the state for which two codes were made, and may return to it.
     mutating func raceReset() throws(Violation) {
         let address = newAddress()
         guard var owner = try newAccount(), let confirmation = try enter(address, for: owner),
             let ended = try resetCode(of: owner)
         else { return }
-        if random.chance(0.5) {
+        if world.faultsEnded != nil || random.chance(0.5) {
             for next in [newAddress(), address] {
                 guard try succeeds(.setAddress(next, by: owner.logIn)) else { return }
             }
         } else {
-            // Simulated hashes have no salt, so the hash returns with the password.
-            for next in [newName("next password"), owner.password] {
-                guard try succeeds(.changePassword(of: owner, to: next)) else { return }
-                owner.password = next
-            }
+            // Simulated hashes have no salt, so the old password would bring its codes back.
+            let next = newName("next password")
+            guard try succeeds(.changePassword(of: owner, to: next)) else { return }
+            owner.password = next
         }
         try submit(.confirm(address, with: confirmation, by: owner.logIn))
         try submit(.reset(owner, to: newName("next password"), with: ended))
