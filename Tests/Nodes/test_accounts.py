@@ -478,6 +478,18 @@ class Accounts(Case):
         anna.do(f"DELETE {identities}/{linked}")
         self.assertEqual(len(anna.do(f"GET {identities}")["identities"]), 1)
 
+    def test_a_second_import_makes_no_link_for_a_user_who_turned_the_password_off(self) -> None:
+        name, file = f"person{next(NUMBERS)}x", self.cluster.folder / "people.jsonl"
+        file.write_text(json.dumps({"kind": "user", "external": name, "name": name}))
+        first = self.cluster.run("clusterctl", "import", file).stdout
+        self.assertEqual(self.reset(name, first.split("#reset=")[1].split("&")[0]), DONE)
+        ida = self.log_in(name, NEW_PASSWORD)
+        ida.do(f"POST {ME}/identities", assertion=id_token(name))
+        ida.do(f"DELETE {ME}/password")
+        ida.do("DELETE /v1/sessions/current")
+        second = self.cluster.run("clusterctl", "import", file)
+        self.assertEqual((second.returncode, "#reset=" in second.stdout), (0, False))
+
     def test_a_reset_unlinks_what_a_thief_has_linked(self) -> None:
         anna, _ = self.with_address()
         self.log_in(anna.name).do(f"POST {ME}/identities", assertion=id_token(anna.name))

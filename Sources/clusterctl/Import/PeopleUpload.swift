@@ -50,11 +50,18 @@ struct PeopleUpload {
             }
             if person.isDeactivated {
                 _ = try upload.accounts.ask(AdminRoutes.changeUser(.id(user), .init(.disable)))
-            } else {
+            } else if try !hasGivenUpPassword(account) {
                 links.append((account, person.email, try upload.accounts.link(for: user)))
             }
         }
         return links
+    }
+
+    /// A user who has linked a provider and turned the password off wants no new one.
+    private func hasGivenUpPassword(_ account: UserStatus) throws(ControlFailure) -> Bool {
+        guard account.access?.hasPassword == false else { return false }
+        let list = try upload.accounts.ask(AdminRoutes.userIdentities(.id(account.user)))
+        return list.identities.contains { $0.linked != nil }
     }
 
     private func create(
