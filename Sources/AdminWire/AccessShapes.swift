@@ -2,7 +2,7 @@ public import Base
 
 /// How the user of an account logs in and gets it back. It contains no secret.
 public struct AccessSummary: AdminShape {
-    /// Who says that the recovery address is the user's.
+    /// How far the recovery address is known to belong to the user.
     public enum Standing: String, CaseIterable, Hashable, Sendable {
         /// The user has only typed it, so it gets no reset codes.
         case entered

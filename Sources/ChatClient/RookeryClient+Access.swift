@@ -3,7 +3,7 @@ import ClientCore
 // Who gets into the account: log-ins, the recovery address, the second factor and identities.
 // An empty `Proof` is enough for a log-in that is under ten minutes old and was never refreshed.
 extension RookeryClient {
-    /// Those of the device that was used last come first.
+    /// The log-ins of the most recently used device come first.
     public func logIns() async throws(ChatClientFailure) -> [SessionsAnswer.LogIn] {
         try await perform("GET", "/v1/sessions").value(SessionsAnswer.self).logIns
     }

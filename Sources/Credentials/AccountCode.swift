@@ -2,7 +2,7 @@ public import Base
 
 /// A code that reaches a user by mail: it resets the password, or confirms an address.
 ///
-/// Its text is the base64url of `expires 8 | HMAC-SHA256 16`. The HMAC also covers the purpose and
+/// A code is the base64url of `expires 8 | HMAC-SHA256 16`. The HMAC also covers the purpose and
 /// the state of the account that using the code changes. So a code works once, and nothing is
 /// stored.
 public struct AccountCode: Sendable {

@@ -33,7 +33,7 @@ public struct SessionsAnswer: Hashable, Sendable {
         }
     }
 
-    /// Those of the device that was used last come first.
+    /// The log-ins of the most recently used device come first.
     public var logIns: [LogIn]
 
     public init(logIns: [LogIn]) { self.logIns = logIns }

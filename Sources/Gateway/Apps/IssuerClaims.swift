@@ -68,7 +68,7 @@ struct IssuerClaims: Sendable {
         }
     }
 
-    /// Of a claim that is a list, one element is enough.
+    /// If the claim is a list, one matching element is enough.
     private func has(_ path: String, among values: [JSONValue]) -> Bool {
         guard let value = claims.claim(at: path) else { return false }
         return (value.array ?? [value]).contains(where: values.contains)

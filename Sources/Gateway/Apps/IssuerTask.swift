@@ -3,7 +3,7 @@ public enum IssuerTask: Hashable, Sendable {
     case signature(SignatureCheck)
     case code(CodeExchange)
 
-    /// Its name in the configuration.
+    /// The issuer's name in the configuration.
     public var issuer: String {
         switch self {
         case .signature(let check): check.issuer

@@ -12,7 +12,7 @@ public struct SignatureCheck: Hashable, Sendable {
         case unavailable
     }
 
-    /// Its name in the configuration.
+    /// The issuer's name in the configuration.
     public let issuer: String
     public let algorithm: String
     public let keyID: Bytes?
