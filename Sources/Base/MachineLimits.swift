@@ -12,6 +12,10 @@ public struct MachineLimits: Hashable, Sendable {
 
     /// How long messages are kept at most; 0 for ever.
     public var retentionSeconds = 0
+    /// So many of a chat's newest messages are always counted exactly.
+    public var recentMessagesCount = 128
+    /// The threads of one chat in which a member has a read position.
+    public var threadPositionsMaximum = 64
 
     public init() {}
 

@@ -6,6 +6,9 @@ public struct MachineRules: Hashable, Sendable {
     public static let firstVersion: UInt32 = 1
     /// The rules of format 3: groups have timelines, and can end.
     public static let secondVersion: UInt32 = 2
+    /// The rules of format 4: only messages that concern a member are unread, and threads have
+    /// read positions.
+    public static let thirdVersion: UInt32 = 3
 
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
@@ -33,11 +36,13 @@ public struct MachineRules: Hashable, Sendable {
 
     /// The newest version that every program which reads `format` knows.
     public static func newestVersion(in format: ClusterFormat) -> UInt32 {
-        format >= .third ? secondVersion : firstVersion
+        format >= .fourth ? thirdVersion : format >= .third ? secondVersion : firstVersion
     }
 
     /// The oldest format that can express these rules.
-    public var format: ClusterFormat { version >= Self.secondVersion ? .third : .rules }
+    public var format: ClusterFormat {
+        version >= Self.thirdVersion ? .fourth : version >= Self.secondVersion ? .third : .rules
+    }
 
     /// Whether these rules may follow `present` in a log. A leader that has not heard of the latest
     /// change must not undo it.
@@ -64,7 +69,7 @@ extension MachineRules: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         version = try reader.read()
         try reader.expect(
-            (Self.firstVersion...Self.secondVersion).contains(version),
+            (Self.firstVersion...Self.thirdVersion).contains(version),
             "rules of version \(version)")
         revision = try reader.read()
         shardsCount = try reader.read()

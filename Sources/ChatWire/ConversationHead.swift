@@ -11,11 +11,22 @@ public struct ConversationHead: Hashable, Sendable {
     public var head: SequenceNumber
     /// The number of messages up to and including `head`.
     public var ord: UInt64
-    /// The position up to which the user has read.
+    /// The position up to which the user has read the main column.
     public var read: SequenceNumber
+    /// The unread messages after `read`, replies included.
     public var unread: UInt64 = 0
     /// Unread messages that mention the user; 64 means 64 or more.
     public var mentions: UInt64 = 0
+    /// The unread replies up to `read`, and the mentions among them. Add them to the two above.
+    public var repliesUnread: UInt64 = 0
+    public var repliesMentions: UInt64 = 0
+    /// Whether more may be unread than the counts say.
+    public var hasMoreUnread = false
+    /// When the first counted message expires.
+    public var recount: WallTime?
+    /// The list is ordered by it. Nil until the cluster has finished its upgrade to format 4.
+    public var active: WallTime?
+    public var preview = RowPreview.newest
     /// The other user of a direct chat, or up to four other members of a group without a title.
     public var users: [UserID] = []
     public var role = ChatRole.member
@@ -44,6 +55,15 @@ public struct ConversationHead: Hashable, Sendable {
     }
 }
 
+/// The message that a row of the chat list should show.
+public enum RowPreview: Hashable, Sendable {
+    /// The row's `lastMessage`, or else its `last`.
+    case newest
+    case nothing
+    /// An earlier one, since the newest does not concern the user. It is shortened if it is long.
+    indirect case message(EntryFrame)
+}
+
 extension ConversationHead: JSONBody {
     /// - Parameter plainLast: a short entry to write in place of `last`.
     public func write(into json: inout JSONWriter, plainLast: PlainEntry? = nil) {
@@ -64,6 +84,11 @@ extension ConversationHead: JSONBody {
         json.member("read", read)
         json.member("unread", unread)
         if mentions > 0 { json.member("mentions", mentions) }
+        if repliesUnread > 0 { json.member("replies_unread", repliesUnread) }
+        if repliesMentions > 0 { json.member("replies_mentions", repliesMentions) }
+        json.member("unread_more", ifTrue: hasMoreUnread)
+        json.member("recount", ifAny: recount?.milliseconds)
+        json.member("active", ifAny: active?.milliseconds)
         json.members("users", users)
         if role != .member { json.member("role", role.jsonName) }
         json.member("members_count", ifAny: membersCount)
@@ -77,6 +102,16 @@ extension ConversationHead: JSONBody {
         if let lastMessage {
             json.key("last_message")
             json.shortened(lastMessage)
+        }
+        switch preview {
+        case .newest: break
+        case .nothing:
+            json.key("preview")
+            json.beginObject()
+            json.endObject()
+        case .message(let entry):
+            json.key("preview")
+            json.shortened(entry)
         }
         json.member("members_version", membersVersion)
         if !pins.isEmpty {
@@ -99,6 +134,14 @@ extension ConversationHead: JSONBody {
             fields.ignoringUnknown(GroupSettings.Posting.self, in: "post"))
         if group != GroupSettings() { groupSettings = group }
         mentions = try fields.optionalNumber("mentions") ?? 0
+        repliesUnread = try fields.optionalNumber("replies_unread") ?? 0
+        repliesMentions = try fields.optionalNumber("replies_mentions") ?? 0
+        hasMoreUnread = try fields.optionalFlag("unread_more") ?? false
+        (recount, active) = (try fields.optionalTime("recount"), try fields.optionalTime("active"))
+        if let entry = try fields.optionalFields("preview") {
+            preview =
+                entry.optional("seq") == nil ? .nothing : .message(try EntryFrame(from: entry))
+        }
         users = try fields.identifiers("users")
         role = try fields.optionalText("role").flatMap { ChatRole(jsonName: $0) } ?? .member
         membersCount = try fields.optionalNumber("members_count")

@@ -66,6 +66,7 @@ extension MessageDraft: JSONBody {
         json.member("type", ifAny: extras?.type)
         json.member("data", document: extras?.data)
         json.member("seen", ifAny: seen)
+        if extras?.limitsSeenToColumn == true { json.member("threads", false) }
         json.member("reply_to", ifAny: replyTo)
         let given = extras?.editedFields ?? []
         json.members(
@@ -95,6 +96,7 @@ extension MessageDraft: JSONBody {
         seen = try fields.optionalSequence("seen")
         var extras = MessageExtras(amendment: amendment)
         extras.ciphertext = ciphertext
+        if seen != nil { extras.limitsSeenToColumn = try fields.optionalFlag("threads") == false }
         if amendment == nil {
             replyTo = try fields.optionalSequence("reply_to")
             extras.thread = try fields.optionalSequence("thread")

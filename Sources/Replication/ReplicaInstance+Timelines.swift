@@ -12,7 +12,7 @@ extension ReplicaInstance {
     var awaitsTimeline: Bool {
         guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules), loggedRules?.end == nil
         else { return false }
-        return (newerRules ?? loggedRules)?.format == .third
+        return (newerRules ?? loggedRules)?.format ?? .first >= .third
     }
 
     /// Whether the group has no past in an older format. Only commands move log time, so a log time

@@ -59,13 +59,24 @@ extension Schema {
         "ConversationSettings", extending: settingsRequest,
         with: ["request?": flag, "requested_by?": id, "declined?": flag])
 
+    static let unreadReplies: Schema = object(
+        "UnreadReplies",
+        [
+            "replies_unread?": number.noting("Unread replies up to `read`. Add them to `unread`."),
+            "replies_mentions?": number, "unread_more?": flag.noting("More may be unread."),
+        ])
+
     public static let conversationHead: Schema = object(
-        "ConversationHead", extending: chatSettings, conversationSettings,
+        "ConversationHead", extending: chatSettings, conversationSettings, unreadReplies,
         with: [
             "chat": id, "kind": choice(ChatKind.self), "title?": text, "head": head, "ord": ord,
             "read": number, "unread": number, "mentions?": number, "users?": list(id),
             "role?": role, "members_count?": number, "members_version": number, "last?": entry,
             "last_message?": entry, "pins?": list(number),
+            "preview?": union("RowPreview", [entry, object("NoPreview", [:])]).noting(
+                "The message to show, if that is not the newest one."),
+            "active?": time.noting("The list is ordered by it."),
+            "recount?": time.noting("When the first counted message expires."),
         ])
 
     public static let conversationPage: Schema = object(
@@ -88,7 +99,27 @@ extension Schema {
         "InviteAnswer", ["invite": text, "uses?": number, "expires?": time])
 
     public static let marksRequest: Schema = object(
-        "MarksRequest", ["delivered?": number, "read?": number])
+        "MarksRequest",
+        [
+            "delivered?": number, "read?": number,
+            "thread?": thread.noting("`read` moves only in the thread of this message."),
+            "threads?": flag.noting("With false, `read` moves only in the main column."),
+        ])
+
+    public static let followingRequest: Schema = object("FollowingRequest", ["following": flag])
+
+    public static let threadPage: Schema = object(
+        "ThreadPage",
+        [
+            "threads": list(
+                object(
+                    "ThreadRow",
+                    [
+                        "chat": id, "thread": thread, "first?": entry, "replies": replies,
+                        "read": number, "unread": number, "mentions": number, "following": flag,
+                        "active": time,
+                    ])), "people?": list(userProfile), "cursor?": cursor, "done": flag,
+        ])
 
     public static let positions: Schema = object(
         "MemberPositions", ["user": id, "delivered": number, "read?": number])

@@ -116,11 +116,12 @@ extension Schema {
     /// In the answer to `sync` they have no `push`.
     static let userChanges: [Schema] = [
         object(
-            "ConversationChange", extending: conversationSettings,
+            "ConversationChange", extending: conversationSettings, unreadReplies,
             with: [
                 "op": word("chat"), "push?": number, "chat": id,
                 "change": choice(ConversationChange.Change.self), "read?": number,
-                "unread?": number, "mentions?": number,
+                "unread?": number, "mentions?": number, "thread?": thread, "thread_read?": number,
+                "thread_unread?": number, "thread_mentions?": number, "following?": flag,
             ]),
         object(
             "FriendChange",
@@ -137,8 +138,12 @@ extension Schema {
 
     private static let notices: [Schema] = [
         object(
-            "Receipt", extending: marksRequest,
-            with: ["op": word("receipt"), "chat": id, "user": id]),
+            "Receipt",
+            [
+                "op": word("receipt"), "chat": id, "user": id, "delivered?": number,
+                "read?": number, "thread?": thread,
+                "thread_read?": number.noting("In `thread`, or else in all threads."),
+            ]),
         object("PresenceNotice", ["op": word("presence"), "users": list(presence)]),
         object("TypingNotice", extending: typingFrame, with: ["user": id]),
         object("SignalNotice", extending: signal, with: ["from": id, "device": id]),

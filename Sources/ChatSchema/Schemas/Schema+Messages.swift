@@ -35,11 +35,13 @@ extension Schema {
     public static let receivedWelcome: Schema = object(
         "ReceivedWelcome", ["seq": number, "epoch": epoch, "sealed": ciphertext])
 
-    private static let replies: Schema = object(
+    static let replies: Schema = object(
         "Replies",
         [
             "count": number, "last": number.noting("The `seq` of the newest reply."),
             "users": list(id, atMost: Replies.usersMaximum),
+            "read?": number.noting("Your position in the thread."), "unread?": number,
+            "mentions?": number, "following?": flag,
         ])
 
     private static let draft: Schema = object(
@@ -47,6 +49,7 @@ extension Schema {
         [
             "client_id?": clientID.noting("Required, except from a server key. A repeat keeps it."),
             "seen?": number.noting("The highest `seq` that the device has displayed."),
+            "threads?": flag.noting("With false, `seen` moves only this entry's column."),
             "follows?": clientID.noting("That of your previous message to the chat."),
         ])
 

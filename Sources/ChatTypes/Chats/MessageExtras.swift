@@ -31,6 +31,12 @@ public struct MessageExtras: Hashable, Sendable {
     /// the message unless it is a repeat.
     public var unseenAttachment: AttachmentID?
 
+    // Since format 4.
+
+    /// Whether `seen` moves only the read position of the entry's own column: that of its thread,
+    /// or else the main one.
+    public var limitsSeenToColumn = false
+
     public var needsThirdFormat: Bool {
         !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty || thread != nil
             || ciphertext != nil || unseenAttachment != nil

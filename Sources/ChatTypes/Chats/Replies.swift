@@ -5,12 +5,16 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     /// Of one thread. Their list must fit into one command of the log.
     public static let countMaximum: Int = 50_000
     public static let usersMaximum: Int = 10
+    /// In the count, so that replies without a state keep the bytes of format 3.
+    private static let stateBit: UInt64 = 1 << 63
 
     public var count: UInt64
     /// The newest reply.
     public var last: SequenceNumber
     /// The first few authors.
     public var users: [UserID]
+    /// For the reader. Since format 4.
+    public var state: ThreadState?
 
     public init(count: UInt64, last: SequenceNumber, users: [UserID]) {
         self.count = count
@@ -20,12 +24,18 @@ public struct Replies: Hashable, Sendable, ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (count, last, users) = try reader.readFields()
+        guard count & Self.stateBit != 0 else { return }
+        count &= ~Self.stateBit
+        state = try ThreadState(from: &reader)
     }
 
-    public func encode(into writer: inout ByteWriter) { writer.write(count, last, users) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(count | (state == nil ? 0 : Self.stateBit), last, users)
+        if let state { writer.write(state) }
+    }
 }
 
-/// Which replies of threads a page has.
+/// Which columns of a chat a page shows or a mark moves: all, the main column, or one thread.
 public enum ThreadFilter: Hashable, Sendable {
     /// The chat's log as it is.
     case everything

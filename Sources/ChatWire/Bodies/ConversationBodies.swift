@@ -81,6 +81,8 @@ public struct MembersAnswer: Hashable, Sendable {
 public struct MarksRequest: Hashable, Sendable {
     public var delivered: SequenceNumber?
     public var read: SequenceNumber?
+    /// The columns in which `read` moves.
+    public var threads = ThreadFilter.everything
 
     public init(delivered: SequenceNumber? = nil, read: SequenceNumber? = nil) {
         self.delivered = delivered
@@ -235,9 +237,11 @@ extension MarksRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.member("delivered", ifAny: delivered)
         json.member("read", ifAny: read)
+        threads.writeMembers(into: &json)
     }
 
     init(from fields: Fields) throws(ErrorReport) {
+        threads = try ThreadFilter(fields)
         delivered = try fields.optionalSequence("delivered")
         read = try fields.optionalSequence("read")
         guard delivered != nil || read != nil else {

@@ -150,9 +150,7 @@ extension GetFrame {
             id: try fields.require("id", id), chat: try fields.identifier("chat"),
             position: position, limit: try Page.clamped(try fields.optionalNumber("limit")))
         isOnlyMessages = try Page.isOnlyMessages(try fields.optionalBytes("only"))
-        threads = try Page.filter(
-            thread: try fields.optionalSequence("thread"),
-            threads: try fields.optionalFlag("threads"))
+        threads = try ThreadFilter(fields)
     }
 
     func write(into json: inout JSONWriter) {
@@ -166,11 +164,7 @@ extension GetFrame {
         case .around(let sequence): json.member("at", sequence)
         }
         if isOnlyMessages { json.member("only", "messages") }
-        switch threads {
-        case .everything: break
-        case .withoutReplies: json.member("threads", false)
-        case .replies(let first): json.member("thread", first)
-        }
+        threads.writeMembers(into: &json)
         json.member("limit", Int64(limit))
     }
 }
@@ -196,6 +190,7 @@ extension MarkFrame {
             chat: try fields.identifier("chat"),
             delivered: try fields.optionalSequence("delivered"),
             read: try fields.optionalSequence("read"))
+        threads = try ThreadFilter(fields)
     }
 
     func write(into json: inout JSONWriter) {
@@ -203,6 +198,7 @@ extension MarkFrame {
         json.member("chat", chat)
         json.member("delivered", ifAny: delivered)
         json.member("read", ifAny: read)
+        threads.writeMembers(into: &json)
     }
 }
 

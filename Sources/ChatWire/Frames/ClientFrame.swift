@@ -96,6 +96,8 @@ public struct MarkFrame: Hashable, Sendable {
     public var chat: ChatID
     public var delivered: SequenceNumber?
     public var read: SequenceNumber?
+    /// The columns in which `read` moves.
+    public var threads = ThreadFilter.everything
 
     public init(chat: ChatID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil) {
         self.chat = chat

@@ -56,11 +56,7 @@ extension EntryFrame {
         json.member("thread", ifAny: thread)
         guard let replies else { return }
         json.key("replies")
-        json.beginObject()
-        json.member("count", replies.count)
-        json.member("last", replies.last)
-        json.members("users", ifAny: replies.users)
-        json.endObject()
+        replies.write(into: &json)
     }
 
     private mutating func readMembersOfThirdFormat(from fields: Fields) throws(ErrorReport) {
@@ -69,10 +65,7 @@ extension EntryFrame {
         sealed = try fields.optionalBase64("sealed")
         epoch = try fields.optionalNumber("epoch")
         thread = try fields.optionalSequence("thread")
-        guard let shown = try fields.optionalFields("replies") else { return }
-        replies = Replies(
-            count: try shown.number("count"), last: try shown.sequence("last"),
-            users: try shown.identifiers("users"))
+        if let shown = try fields.optionalFields("replies") { replies = try Replies(shown) }
     }
 
     /// Whether the digest covers a field that clients of format 2 do not know.

@@ -112,6 +112,8 @@ extension Receipt {
             chat: try fields.identifier("chat"), user: try fields.identifier("user"),
             delivered: try fields.optionalSequence("delivered"),
             read: try fields.optionalSequence("read"))
+        thread = try fields.optionalSequence("thread")
+        threadRead = try fields.optionalSequence("thread_read")
     }
 }
 

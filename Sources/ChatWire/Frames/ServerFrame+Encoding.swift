@@ -172,6 +172,8 @@ extension Receipt {
         json.member("user", user)
         json.member("delivered", ifAny: delivered)
         json.member("read", ifAny: read)
+        json.member("thread", ifAny: thread)
+        json.member("thread_read", ifAny: threadRead)
     }
 }
 

@@ -119,6 +119,16 @@ public struct ConversationChange: Hashable, Sendable {
     /// interruption.
     public var unread: UInt64?
     public var mentions: UInt64?
+    /// With `unread`, as in `ConversationHead`.
+    public var repliesUnread: UInt64 = 0
+    public var repliesMentions: UInt64 = 0
+    public var hasMoreUnread = false
+    /// The first message of a thread that has news for the user, or in which she has read.
+    public var thread: SequenceNumber?
+    /// Her position in `thread`. Without that, how far she has now read all threads.
+    public var threadRead: SequenceNumber?
+    /// With `thread`.
+    public var threadState: ThreadState?
     /// With `muted` and `settings`.
     public var settings: ConversationSettings?
 
@@ -138,7 +148,11 @@ public struct Receipt: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
+    /// In the main column.
     public var read: SequenceNumber?
+    /// The first message of the thread that `threadRead` is about; nil for all threads.
+    public var thread: SequenceNumber?
+    public var threadRead: SequenceNumber?
 
     public init(
         chat: ChatID, user: UserID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil

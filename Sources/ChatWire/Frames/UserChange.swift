@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// A change that concerns one user alone. Connected devices get it as a push, others in the answer
 /// to `sync`.
@@ -135,6 +136,16 @@ extension ConversationChange {
         json.member("read", ifAny: read)
         json.member("unread", ifAny: unread)
         json.member("mentions", ifAny: mentions)
+        if repliesUnread > 0 { json.member("replies_unread", repliesUnread) }
+        if repliesMentions > 0 { json.member("replies_mentions", repliesMentions) }
+        json.member("unread_more", ifTrue: hasMoreUnread)
+        json.member("thread", ifAny: thread)
+        json.member("thread_read", ifAny: threadRead)
+        if let threadState {
+            json.member("thread_unread", threadState.unread)
+            json.member("thread_mentions", threadState.mentions)
+            json.member("following", threadState.isFollowing)
+        }
         settings?.writeMembers(into: &json)
     }
 
@@ -146,6 +157,16 @@ extension ConversationChange {
             read: try fields.optionalSequence("read"))
         unread = try fields.optionalNumber("unread")
         mentions = try fields.optionalNumber("mentions")
+        repliesUnread = try fields.optionalNumber("replies_unread") ?? 0
+        repliesMentions = try fields.optionalNumber("replies_mentions") ?? 0
+        hasMoreUnread = try fields.optionalFlag("unread_more") ?? false
+        thread = try fields.optionalSequence("thread")
+        threadRead = try fields.optionalSequence("thread_read")
+        if let threadRead, let isFollowing = try fields.optionalFlag("following") {
+            threadState = ThreadState(
+                read: threadRead, unread: try fields.number("thread_unread"),
+                mentions: try fields.number("thread_mentions"), isFollowing: isFollowing)
+        }
         if change == .muted || change == .settings { settings = try ConversationSettings(fields) }
     }
 }
