@@ -21,10 +21,16 @@ public struct MachineLimits: Hashable, Sendable {
 
     /// The limits that programs of format 1 also follow: they know none of the tree.
     public var ofFirstFormat: MachineLimits {
-        var limits = self
+        var limits = known(in: .first)
         limits.treeBytesMaximum = .max
         limits.znodesMaximum = .max
-        limits.retentionSeconds = 0
+        return limits
+    }
+
+    /// With the default for each limit that a cluster of this format does not have yet.
+    public func known(in format: ClusterFormat) -> MachineLimits {
+        var limits = self
+        for limit in Self.all where limit.format > format { limits[limit] = MachineLimits()[limit] }
         return limits
     }
 
@@ -45,18 +51,27 @@ public struct MachineLimits: Hashable, Sendable {
             "coordination.znodesMaximum", \.znodesMaximum, 10...1_000_000_000, of: "znodes",
             "Znodes of the coordination tree."),
         retention,
+        MachineLimit(
+            "chats.recentMessagesCount", \.recentMessagesCount, 2...1_024, of: "messages",
+            since: .fourth,
+            "So many of a chat's newest messages are always counted exactly as unread. More cost"
+                + " memory, and time in each chat list."),
+        MachineLimit(
+            "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
+            since: .fourth,
+            "Threads of one chat in which a member has a read position. Beyond it, the oldest no"
+                + " longer counts as unread."),
     ]
 
-    /// Since format 3.
     public static let retention: MachineLimit = MachineLimit(
         "chats.retentionSeconds", \.retentionSeconds, 0...Int64(Limits.lifetimeSecondsMaximum),
-        of: "seconds",
+        of: "seconds", since: .third,
         "All messages and their files expire at this age, also earlier ones; 0 keeps them. The next"
             + " purge destroys them.")
 
     /// The limits that a cluster of this format has.
     public static func all(in format: ClusterFormat) -> [MachineLimit] {
-        format >= .third ? all : all.filter { $0.name != retention.name }
+        all.filter { $0.format <= format }
     }
 
     public subscript(limit: MachineLimit) -> Int64 {
@@ -80,17 +95,21 @@ public struct MachineLimit: Sendable {
     public let range: ClosedRange<Int64>
     /// What is counted, such as `members`.
     public let unit: String
+    /// The first format in which a cluster has the limit.
+    public let format: ClusterFormat
     /// What the limit is for.
     public let effect: String
 
     init(
         _ key: StaticString, _ property: any WritableKeyPath<MachineLimits, Int> & Sendable,
-        _ range: ClosedRange<Int64>, of unit: String, _ effect: String
+        _ range: ClosedRange<Int64>, of unit: String, since format: ClusterFormat = .first,
+        _ effect: String
     ) {
         self.key = key
         self.property = property
         self.range = range
         self.unit = unit
+        self.format = format
         self.effect = effect
     }
 

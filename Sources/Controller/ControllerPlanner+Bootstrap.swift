@@ -75,8 +75,9 @@ extension ControllerPlanner {
         let rules = picture.facts.rules
         var table = SettingsTable(
             revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
+        table.limits = table.limits.known(in: format)
         // A file's retention counts only for a new cluster: no upgrade may destroy messages.
-        if format < .third || rules == nil && picture.version(of: RookeryPaths.ring) != nil {
+        if rules == nil && picture.version(of: RookeryPaths.ring) != nil {
             table.limits.retentionSeconds = 0
         }
         if !picture.isVacant(RookeryPaths.settings) {

@@ -22,8 +22,8 @@ public struct SettingsTable: Hashable, Sendable {
         json.beginObject()
         json.member("revision", revision)
         for limit in MachineLimits.all {
-            // So a table of format 2 keeps its bytes.
-            if limit.name == MachineLimits.retention.name, limits[limit] == 0 { continue }
+            // So a table of an earlier format keeps its bytes.
+            if limit.format > .rules, limits[limit] == MachineLimits()[limit] { continue }
             json.key(limit.key)
             json.value(limits[limit])
         }

@@ -166,10 +166,9 @@ struct ClusterTables: Sendable {
                 version: version, revision: replicas.latestRevision + 1,
                 shardsCount: shardsCount, limits: plan.settings.limits)
         }
-        var limits = settings.limits
-        if format < .third { limits.retentionSeconds = 0 }
         return MachineRules(
-            version: version, revision: settings.revision, shardsCount: shardsCount, limits: limits)
+            version: version, revision: settings.revision, shardsCount: shardsCount,
+            limits: settings.limits.known(in: format))
     }
 
     /// A sentence for each limit of the configuration file that does not count.

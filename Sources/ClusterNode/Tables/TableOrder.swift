@@ -67,8 +67,9 @@ enum TableOrder: Sendable {
                 + " configuration files: see \"clusterctl upgrade\""
             return .answer(caller.refusal(409, "not_supported", message))
         }
-        guard MachineLimits.all(in: tables.format).contains(where: { $0.name == limit.name }) else {
-            let message = "\(limit.name) needs format 3: see \"clusterctl upgrade\""
+        guard limit.format <= tables.format else {
+            let message =
+                "\(limit.name) needs format \(limit.format.digits): see \"clusterctl upgrade\""
             return .answer(caller.refusal(409, "not_supported", message))
         }
         guard table.limits[limit] != setting.value else {

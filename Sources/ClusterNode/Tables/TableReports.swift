@@ -119,7 +119,7 @@ extension UpgradeStatus {
 extension SettingsStatus {
     init(_ plan: NodePlan, tables: ClusterTables, isFenced: Bool) {
         var table = tables.settings ?? SettingsTable(revision: 0, limits: plan.settings.limits)
-        if tables.format < .third { table.limits.retentionSeconds = 0 }
+        table.limits = table.limits.known(in: tables.format)
         self.init(table, node: plan.node, isFenced: isFenced)
     }
 }

@@ -118,6 +118,27 @@ struct SettingsTests {
         #expect(settings.revision == 1)
     }
 
+    @Test("no table or log of format 3 has a limit of format 4")
+    func keepsLimitsFromEarlierNodes() throws {
+        let key = "chats.recentMessagesCount"
+        var plans = Cluster.plans(1, shards: 1) { $0.limits.recentMessagesCount = 4 }
+        plans[0].formats = ClusterFormat.first ... .third
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.third)
+        try cluster.install(ClusterFormat.supported, at: 0)
+        cluster.pass(.seconds(10))
+        #expect(cluster.nodes[0].instance?.limits == MachineLimits())
+        let refusal = try set(key, 8, &cluster)
+        #expect(refusal.status == 409 && refusal.text.contains("needs format 4"))
+
+        _ = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
+        cluster.waitForFormat(.newest)
+        #expect(try set(key, 8, &cluster).status == 200)
+        cluster.pass(.seconds(2))
+        let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
+        #expect(rules?.limits.recentMessagesCount == 8)
+    }
+
     // MARK: Shards
 
     @Test(
