@@ -8,6 +8,10 @@ private struct Sample {
     var firstEditOnDevice = "one"
     /// What user 2 is told at the heads 5 and 6.
     var mentions = (2, 1)
+    var unread = (2, 1)
+    /// Whether these counts come in rows, not in frames.
+    var isInRows = false
+    var recentMessagesCount = 128
     var isBlocked = false
     var hasEarlierNodes = false
 
@@ -33,10 +37,10 @@ private struct Sample {
         let end = [
             entry(4, edit(4, firstEditInPage)),
             info("page", #"{"head":6,"entries":[[4,"u1","edit"]]},"user":"u2""#),
-            count(mentions.0, at: 5), count(mentions.1, at: 6), amendment(4, "one"),
-            amendment(5, "two"),
+            count(unread.0, mentions.0, at: 5), count(unread.1, mentions.1, at: 6),
+            amendment(4, "one"), amendment(5, "two"),
             #""type":"info","op":"end","value":{"read_to_end":false,"push_delay_ns":7,"probes":0,"#
-                + #""earlier_nodes":\#(hasEarlierNodes)}"#,
+                + #""earlier_nodes":\#(hasEarlierNodes),"recent_messages":\#(recentMessagesCount)}"#,
         ]
         return start + (isBlocked ? block : []) + send(0) + send(1) + log.flatMap(\.self) + end
     }
@@ -79,10 +83,11 @@ private struct Sample {
         ]
     }
 
-    private func count(_ mentions: Int, at head: Int) -> String {
+    private func count(_ unread: Int, _ mentions: Int, at head: Int) -> String {
         let heads = #""lowest_head":\#(head),"head":\#(head)"#
-        return info(
-            "count", #"{"user":"u2","read":1,\#(heads),"unread":2,"mentions":\#(mentions)}"#)
+        let times = isInRows ? #","asked_ns":20,"answered_ns":21"# : ""
+        let counts = #""unread":\#(unread),"mentions":\#(mentions)"#
+        return info("count", #"{"user":"u2","read":1,\#(heads),\#(counts)\#(times)}"#)
     }
 
     private func amendment(_ seq: Int, _ text: String) -> String {
@@ -106,6 +111,23 @@ private struct Sample {
         #expect(try Sample(mentions: (1, 1)).checkers == ["CountsAreExact"])
         #expect(try Sample(mentions: (2, 2)).checkers == ["CountsAreExact"])
         #expect(try Sample(mentions: (2, 0)).checkers == ["CountsAreExact"])
+    }
+
+    @Test func aDeletedMessageIsNotUnread() throws {
+        #expect(try Sample(unread: (2, 2)).checkers == ["CountsAreExact"])
+        #expect(try Sample(unread: (1, 1)).checkers == ["CountsAreExact"])
+    }
+
+    @Test func onlyAnOlderMessageMayCountAfterItsDeletion() throws {
+        #expect(try Sample(unread: (2, 2), recentMessagesCount: 0).checkers == [])
+        #expect(try Sample(unread: (2, 3), recentMessagesCount: 0).checkers == ["CountsAreExact"])
+    }
+
+    @Test func aRowLeavesOutTheMessagesOfABlockedUser() throws {
+        var sample = Sample(mentions: (0, 0), unread: (0, 0), isInRows: true, isBlocked: true)
+        #expect(try sample.checkers == [])
+        sample.unread = (2, 0)
+        #expect(try sample.checkers == ["CountsAreExact"])
     }
 
     @Test func aBlockedUserMentionsNobody() throws {

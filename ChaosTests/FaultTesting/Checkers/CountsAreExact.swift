@@ -2,7 +2,10 @@ import Base
 import ChatWire
 
 /// Each count of unread messages and mentions that a device was told equals what the chat's log
-/// gives. A deleted message is no mention, nor is one of a user whom the reader had blocked.
+/// gives. Deleted messages do not count, nor in a row those of a user whom the reader has blocked.
+///
+/// The workload's clients act at the same time, so some counts have only bounds, and they use no
+/// threads. In the simulator, `Readers` check all rules of counting under this name.
 enum CountsAreExact {
     struct Told: Sendable {
         let user: UserID
@@ -12,22 +15,31 @@ enum CountsAreExact {
         var heads: ClosedRange<UInt64>
         let unread: UInt64
         let mentions: UInt64
+        let hasMore: Bool
+        /// From the request for a row to its answer. Nil for a frame, which knows no blocks.
+        var times: ClosedRange<WorldTime>?
     }
 
-    /// The messages that others have sent to one user in a chat, up to a position.
-    private struct Sums {
-        var messages: UInt64 = 0
-        /// Those that certainly mention the user, and those that may.
-        var mentions: UInt64 = 0
-        var possibleMentions: UInt64 = 0
+    /// A count that lies between what must count and what may.
+    private struct Bounds {
+        var lowest: UInt64 = 0
+        var highest: UInt64 = 0
+
+        mutating func add(must: Bool, may: Bool) {
+            lowest += must ? 1 : 0
+            highest += may ? 1 : 0
+        }
+
+        func contains(_ count: UInt64) -> Bool { lowest <= count && count <= highest }
     }
 
-    /// What one user may count in one chat.
-    private struct Tally {
-        /// One element for each position, from 0 on. It knows nothing of deletions.
-        var sums = [Sums()]
-        /// The deleted messages among the possible mentions.
-        var deletions: [(message: Int, at: Int)] = []
+    private struct Judge {
+        let history: History
+        let blocks: BlockRegisters
+        /// Only for lookups.
+        let sends: [ClientMessageID: [History.Send]]
+        /// Where each message was deleted. Only for lookups.
+        var deletions: [EntryPlace: UInt64] = [:]
     }
 
     /// The most mentions that a member's state holds.
@@ -38,91 +50,98 @@ enum CountsAreExact {
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
     ) {
-        let blocks = BlockRegisters(history)
-        // Both are only for lookups.
-        var known: [UserInChat: Tally] = [:]
-        lazy var sends = Dictionary(grouping: history.sends, by: \.id)
-        /// Whether the message counts as a mention of `user` if it names her.
-        func effects(of entry: EntryFrame, on user: UserID) -> Set<Bool> {
-            guard !history.blocks.isEmpty else { return [true] }
-            let send = entry.clientID.flatMap { sends[$0]?.first }
-            let end = send?.acceptedAt == nil ? nil : send?.completed
-            let states = blocks.states(
-                of: user, toward: entry.from, from: send?.invoked ?? .start, to: end)
-            // All mentions count if the question about blocks has run into its time limit.
-            let due = (send?.invoked ?? .start).advanced(by: lookUpNanoseconds)
-            let mayBeUnasked = history.hasEarlierNodes || end.map { $0 >= due } ?? true
-            return Set(states.map(!)).union(mayBeUnasked ? [true] : [])
+        var judge = Judge(
+            history: history, blocks: BlockRegisters(history),
+            sends: Dictionary(grouping: history.sends, by: \.id))
+        for entry in logs.values.lazy.flatMap(\.entries.values).reversed() {
+            guard entry.kind == .delete, let target = entry.target else { continue }
+            judge.deletions[EntryPlace(chat: entry.chat, seq: target)] = entry.seq.rawValue
         }
         for told in history.counts {
             // Nobody may have read a chat that all have left.
             guard let log = logs[told.chat], log.firstGap == nil,
                 log.entries.count >= told.heads.upperBound
             else { continue }
-            let key = UserInChat(told.user, in: told.chat)
-            let tally =
-                known[key] ?? tally(for: told.user, in: log) { effects(of: $0, on: told.user) }
-            known[key] = tally
-            if mentions(allowedIn: told, tally, history)?.contains(told.mentions) != true {
+            if !told.heads.contains(where: { explains(told, at: $0, of: log, judge) }) {
                 violations.append(Violation("CountsAreExact", "\(told)"))
             }
         }
     }
 
-    private static func tally(
-        for user: UserID, in log: ChatLog, _ effects: (EntryFrame) -> Set<Bool>
-    ) -> Tally {
-        var (tally, sum) = (Tally(), Sums())
-        for entry in log.entries.values {
-            let isNamed = entry.mentionsAll || entry.mentions.contains(user)
-            if entry.kind == .message, entry.from != user {
-                sum.messages += 1
-                // A message that was only seen deleted does not say whom it mentioned.
-                let counts = isNamed || entry.isDeleted ? effects(entry) : []
-                if isNamed, counts == [true] { sum.mentions += 1 }
-                if counts.contains(true) { sum.possibleMentions += 1 }
-            } else if entry.kind == .delete, let target = entry.target.map({ Int($0.rawValue) }),
-                (1..<tally.sums.count).contains(target),
-                tally.sums[target].possibleMentions > tally.sums[target - 1].possibleMentions
-            {
-                tally.deletions.append((target, tally.sums.count))
+    /// Whether the counts are right for the log up to `head`.
+    private static func explains(_ told: Told, at head: UInt64, of log: ChatLog, _ judge: Judge)
+        -> Bool
+    {
+        let history = judge.history
+        // The chat remembers its recent messages one by one, and of the older ones only a number.
+        let recentCount = history.hasEarlierNodes ? 0 : history.recentMessagesCount
+        var (recent, older, mentions) = (Bounds(), Bounds(), Bounds())
+        var (messagesCount, namingCount) = (0, UInt64(0))
+        for entry in log.entries.values[Int(min(told.read.rawValue, head))..<Int(head)].reversed()
+        where entry.kind == .message {
+            let isDeleted =
+                judge.deletions[EntryPlace(chat: entry.chat, seq: entry.seq)] ?? .max <= head
+            let isBlocked = blockStates(of: entry.from, for: told, judge)
+            let may = entry.from != told.user && !isDeleted && isBlocked.contains(false)
+            let must = may && isBlocked == [false] && !history.mayHaveRetention
+            messagesCount += 1
+            if messagesCount <= recentCount {
+                recent.add(must: must, may: may)
+            } else {
+                // After a mark among the older messages, all that follow it may count.
+                older.add(must: must, may: true)
             }
-            tally.sums.append(sum)
+            let isNamed = entry.mentionsAll || entry.mentions.contains(told.user)
+            // A message that was only seen deleted does not say whom it mentioned.
+            guard entry.from != told.user, isNamed || entry.isDeleted else { continue }
+            let effects = effects(of: entry, on: told.user, judge)
+            guard effects.contains(true) else { continue }
+            // A full list drops its oldest mentions, and they do not come back after a deletion.
+            namingCount += 1
+            mentions.add(
+                must: must && isNamed && effects == [true] && namingCount <= mentionsMaximum,
+                may: may || history.hasEarlierNodes)
         }
-        return tally
+        if told.hasMore {
+            // Older messages count as one while a blocked user has written.
+            let mayBlock = history.blocks.contains { $0.by == told.user }
+            guard mayBlock, older.highest > 0 else { return false }
+            older.lowest = min(older.lowest, 1)
+        }
+        let unread = Bounds(
+            lowest: recent.lowest + older.lowest, highest: recent.highest + older.highest)
+        mentions.highest = min(mentions.highest, mentionsMaximum)
+        return unread.contains(told.unread) && mentions.contains(told.mentions)
     }
 
-    /// Nil if no head explains the number of unread messages.
-    private static func mentions(
-        allowedIn told: Told, _ tally: Tally, _ history: History
-    ) -> ClosedRange<UInt64>? {
-        let (sums, position) = (tally.sums, Int(clamping: told.read.rawValue))
-        func read(at head: Int) -> Sums { sums[min(head, position)] }
-        func unread(at head: Int) -> UInt64 { sums[head].messages - read(at: head).messages }
-        // All heads with the right number have the same messages. Only their deletions differ.
-        let heads = Int(told.heads.lowerBound)..<Int(told.heads.upperBound) + 1
-        let first = heads.lowerBound { unread(at: $0) < told.unread }
-        guard heads.contains(first), unread(at: first) == told.unread else { return nil }
-        let last = heads.lowerBound { unread(at: $0) <= told.unread } - 1
-        let deleted = tally.deletions.filter { $0.message > position && $0.at <= last }
-        let possible = sums[first].possibleMentions - read(at: first).possibleMentions
-        let certain = sums[first].mentions - read(at: first).mentions
-        // A full list drops its oldest mentions, and they do not come back after a deletion.
-        let isFull = possible > mentionsMaximum
-        let lost = deleted.count {
-            isFull || sums[$0.message].mentions > sums[$0.message - 1].mentions
-        }
-        let kept = min(certain, mentionsMaximum)
-        let ended = history.hasEarlierNodes ? 0 : deleted.count { $0.at <= first }
-        return (kept - min(kept, UInt64(lost)))...min(possible - UInt64(ended), mentionsMaximum)
+    /// Whether the count knows of a block of `sender`.
+    private static func blockStates(of sender: UserID, for told: Told, _ judge: Judge) -> Set<Bool>
+    {
+        guard let times = told.times else { return [false] }
+        return judge.blocks.states(
+            of: told.user, toward: sender, from: times.lowerBound, to: times.upperBound)
+    }
+
+    /// Whether the message became a mention of `user` if it names her.
+    private static func effects(of entry: EntryFrame, on user: UserID, _ judge: Judge) -> Set<Bool>
+    {
+        guard !judge.history.blocks.isEmpty else { return [true] }
+        let send = entry.clientID.flatMap { judge.sends[$0]?.first }
+        let end = send?.acceptedAt == nil ? nil : send?.completed
+        let states = judge.blocks.states(
+            of: user, toward: entry.from, from: send?.invoked ?? .start, to: end)
+        // All mentions count if the question about blocks has run into its time limit.
+        let due = (send?.invoked ?? .start).advanced(by: lookUpNanoseconds)
+        let mayBeUnasked = judge.history.hasEarlierNodes || end.map { $0 >= due } ?? true
+        return Set(states.map(!)).union(mayBeUnasked ? [true] : [])
     }
 }
 
 extension CountsAreExact.Told {
-    init(_ row: ConversationHead, to user: UserID) {
+    init(_ row: ConversationHead, to user: UserID, during times: ClosedRange<WorldTime>) {
         self.init(
             user: user, chat: row.chat, read: row.read,
-            heads: row.head.rawValue...row.head.rawValue, unread: row.unread, mentions: row.mentions
-        )
+            heads: row.head.rawValue...row.head.rawValue, unread: row.unread,
+            mentions: row.mentions, hasMore: row.hasMoreUnread, times: times)
     }
 }

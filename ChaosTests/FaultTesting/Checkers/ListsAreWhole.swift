@@ -2,7 +2,7 @@ import Base
 import ChatWire
 
 /// At the end, each user's chat list has exactly the chats that the user can read, each with its
-/// last entry, the newest first.
+/// last entry, the most recently active first.
 enum ListsAreWhole {
     static func check(_ history: History, into violations: inout [Violation]) {
         let hasUnanswered = history.changes.contains { $0.chat == nil }
@@ -26,7 +26,7 @@ enum ListsAreWhole {
                 violations.append(
                     Violation("ListsAreWhole", "\(list.user) sees \(listed), expected \(expected)"))
             }
-            let times = list.rows.compactMap(\.last?.time)
+            let times = list.rows.compactMap { $0.active ?? $0.last?.time }
             if times != times.sorted(by: >) {
                 violations.append(
                     Violation("ListsAreWhole", "\(list.user) sees chats in the order of \(times)"))

@@ -119,7 +119,8 @@ public struct PushesAreWhole: Sendable {
         case .change(_, let change): news.append(change)
         case .ok(_, .conversations(let page)):
             news += page.changes
-            counts += page.chats.map { CountsAreExact.Told($0, to: user) }
+            let times = (welcomedAt ?? .start)...now
+            counts += page.chats.map { CountsAreExact.Told($0, to: user, during: times) }
             hasNewList = hasNewList || page.isDone
             isReset = isReset || page.isReset
             for row in page.chats { learn(row.head, of: row.chat, at: now, false) }
@@ -135,7 +136,7 @@ public struct PushesAreWhole: Sendable {
         openCounts.append(
             CountsAreExact.Told(
                 user: user, chat: change.chat, read: read, heads: head...head, unread: unread,
-                mentions: change.mentions ?? 0))
+                mentions: change.mentions ?? 0, hasMore: change.hasMoreUnread))
     }
 
     private mutating func closeCounts(before entry: EntryFrame) {

@@ -282,6 +282,10 @@ public struct History: Sendable {
     /// Whether nodes of an earlier release took part. Until the upgrade is finished, a replaced
     /// edit may show its own text, every mention counts, and no chat is a request.
     public var hasEarlierNodes = false
+    /// Whether the operator may have set a retention, so that any message may have expired.
+    var mayHaveRetention = false
+    /// The lowest `chats.recentMessagesCount` of the run.
+    public var recentMessagesCount = MachineLimits().recentMessagesCount
 
     public init() {}
 

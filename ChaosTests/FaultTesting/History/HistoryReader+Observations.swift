@@ -41,7 +41,10 @@ extension HistoryReader {
                 CountsAreExact.Told(
                     user: try value.field("user"), chat: try line.chat,
                     read: try value.field("read"), heads: try value.range("lowest_head", "head"),
-                    unread: try value.field("unread"), mentions: try value.field("mentions")))
+                    unread: try value.field("unread"), mentions: try value.field("mentions"),
+                    hasMore: try value.field("more") as Bool? ?? false,
+                    times: value["asked_ns"] == nil
+                        ? nil : try value.range("asked_ns", "answered_ns")))
         case "hook":
             history.hook.accepted.append(
                 HookRecord.Event(
@@ -124,6 +127,9 @@ extension HistoryReader {
         }
         history.isReadToEnd = try value.field("read_to_end")
         history.hasEarlierNodes = try value.field("earlier_nodes") as Bool? ?? false
+        history.mayHaveRetention = try value.field("retention") as Bool? ?? false
+        history.recentMessagesCount =
+            try value.field("recent_messages") as Int? ?? history.recentMessagesCount
         history.faultsOver = try value.field("faults_over_ns")
         history.pushDelayMaximum = try value.field("push_delay_ns")
         history.hook.since = try value.field("hook_ns")

@@ -182,6 +182,8 @@ extension HistoryWriter {
             [
                 "user": told.user, "read": told.read, "lowest_head": told.heads.lowerBound,
                 "head": told.heads.upperBound, "unread": told.unread, "mentions": told.mentions,
+                "more": told.hasMore ? true : nil as Bool?, "asked_ns": told.times?.lowerBound,
+                "answered_ns": told.times?.upperBound,
             ])
     }
 
@@ -238,6 +240,9 @@ extension HistoryWriter {
                 "away": history.away?.user, "away_ns": history.away?.since,
                 "probes": history.probesCount,
                 "earlier_nodes": history.hasEarlierNodes ? true : nil as Bool?,
+                "retention": history.mayHaveRetention ? true : nil as Bool?,
+                "recent_messages": history.recentMessagesCount == History().recentMessagesCount
+                    ? nil : history.recentMessagesCount as Int?,
             ])
     }
 

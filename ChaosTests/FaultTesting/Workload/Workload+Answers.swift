@@ -52,7 +52,7 @@ extension Workload {
                 readOn(page, chat, entries, attempt, client, at: now)
             case .readList(_, let rows):
                 guard isGood else { return reportViolation(attempt, status, body) }
-                readOn(try ConversationPage(decoding: body), rows, client)
+                readOn(try ConversationPage(decoding: body), rows, client, attempt.invoked...now)
             case .logOut: loggedOut(status, body, attempt, client, at: now)
             case .probe: noteProbe(status, attempt, client)
             case .block(_, let block), .unblock(_, let block):
@@ -62,7 +62,7 @@ extension Workload {
             case .putValue: if !isGood { reportViolation(attempt, status, body) }
             case .readCounts, .turnOnPush, .mute:
                 guard isGood else { return reportViolation(attempt, status, body) }
-                try noteLive(attempt.request, body, client, at: now)
+                try noteLive(attempt, body, client, at: now)
             case .readValues:
                 guard isGood else { return reportViolation(attempt, status, body) }
                 readValues(try ValuesAnswer(decoding: body), client)
@@ -81,13 +81,13 @@ extension Workload {
     }
 
     private mutating func noteLive(
-        _ request: ChatRequest, _ body: Bytes, _ client: Int, at now: WorldTime
+        _ attempt: RequestAttempt, _ body: Bytes, _ client: Int, at now: WorldTime
     ) throws(FrameFailure) {
         guard let user = clients[client].user else { return }
-        if case .turnOnPush = request { return history.away = (user, now) }
-        if case .mute(let chat) = request { return history.mutes[chat] = now }
+        if case .turnOnPush = attempt.request { return history.away = (user, now) }
+        if case .mute(let chat) = attempt.request { return history.mutes[chat] = now }
         history.counts += try ConversationPage(decoding: body).chats.map {
-            CountsAreExact.Told($0, to: user)
+            CountsAreExact.Told($0, to: user, during: attempt.invoked...now)
         }
     }
 
@@ -236,10 +236,11 @@ extension Workload {
     }
 
     private mutating func readOn(
-        _ page: ConversationPage, _ rows: [ConversationHead], _ client: Int
+        _ page: ConversationPage, _ rows: [ConversationHead], _ client: Int,
+        _ times: ClosedRange<WorldTime>
     ) {
         guard let user = clients[client].user else { return }
-        history.counts += page.chats.map { CountsAreExact.Told($0, to: user) }
+        history.counts += page.chats.map { CountsAreExact.Told($0, to: user, during: times) }
         let all = rows + page.chats
         if page.isDone {
             history.finalLists.append(History.List(user: user, rows: all))

@@ -1,6 +1,7 @@
 import Base
 public import ChatWire
 import ClientCore
+import Configuration
 import HTTPWire
 
 /// The chat clients of a run, their operations and their history.
@@ -54,6 +55,10 @@ public struct Workload: Sendable {
             $0 == .wallJump || $0 == .weekPasses || $0 == .clocksAhead || $0 == .oneClockAhead
         }
         history.hasEarlierNodes = (nemeses + plan.steps.map(\.kind)).contains(.upgrade)
+        history.mayHaveRetention = plan.hasCorrespondents
+        if let own = plan.settings.first(where: { $0.key.name == "recentMessagesCount" }) {
+            history.recentMessagesCount = Int(own.value)
+        }
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
         memberPercent = plan.memberPercent
         amendPercent = plan.amendPercent
