@@ -52,6 +52,13 @@ public struct Request: Sendable, CustomStringConvertible {
         Request(.create(.group(GroupRequest(title: "group", members: members.sorted())), change: 0))
     }
 
+    /// For an operator's call that has no typed route.
+    public func toAdminPort() -> Request {
+        var request = self
+        request.isAdmin = true
+        return request
+    }
+
     public func with(_ token: Bytes) -> Request {
         var request = self
         request.token = token

@@ -33,6 +33,8 @@ public struct FaultPlan: Sendable {
     public var hasCorrespondents = false
     /// Whether further users and thieves try log-ins, proof, codes and identities.
     public var hasThefts = false
+    /// Whether four further users check what is unread for them.
+    public var hasReaders = false
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0

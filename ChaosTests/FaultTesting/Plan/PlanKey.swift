@@ -44,6 +44,7 @@ public struct PlanKey: Sendable {
             "correspondents", .flag(\.hasCorrespondents),
             "further users, who try expiry, threads and a sealed chat"),
         PlanKey("thefts", .flag(\.hasThefts), "further users, whose tokens and codes get stolen"),
+        PlanKey("readers", .flag(\.hasReaders), "further users, who check what is unread"),
         PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
         PlanKey("hosts", .count(\.hosts, 0...100), "hosts, each in one zone"),
         PlanKey("uneven", .flag(\.isUneven), "zones and hosts have different numbers of nodes"),

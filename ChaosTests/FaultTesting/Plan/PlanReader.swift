@@ -55,6 +55,7 @@ private struct PlanReader {
         if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasThefts { checkThefts() }
+        if plan.hasReaders { checkReaders() }
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
     }
 
@@ -75,6 +76,22 @@ private struct PlanReader {
         }
         if plan.acquaintances > 0 || plan.hasCorrespondents || plan.scenes > 0 {
             refuse("thefts", "does not fit \"acquaintances\", \"correspondents\" or \"scenes\"")
+        }
+    }
+
+    /// Readers need the hook for their notifications, and right clocks to tell what has expired.
+    private mutating func checkReaders() {
+        if !plan.isLive { refuse("readers", "needs \"live\": true") }
+        let clocks: [NemesisKind] = [
+            .wallJump, .weekPasses, .clocksAhead, .oneClockAhead, .clockDrift,
+        ]
+        if kinds.contains(where: clocks.contains) {
+            refuse("readers", "needs \"nemeses\" without faults of clocks")
+        }
+        if plan.acquaintances > 0 || plan.hasCorrespondents || plan.hasThefts || plan.scenes > 0 {
+            refuse(
+                "readers",
+                "does not fit \"acquaintances\", \"correspondents\", \"thefts\" or \"scenes\"")
         }
     }
 

@@ -29,6 +29,14 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case groupsWiped, groupsWithoutReplica
     case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
 
+    /// The readers' rows for which the model has one count, or only bounds.
+    case exactRows, boundedRows
+    /// Exact rows with messages beyond the recent list, with unread replies before `read`, with
+    /// messages that will expire, and of a user who has blocked somebody.
+    case exactRowsWithOlder, exactRowsWithReplies, exactRowsWithTimers, exactRowsWithBlocks
+    case totals, keptAndColdRows, rowsAcrossUpgrade, chatsReadToTheEnd
+    case threadStates, receipts, positionsAfterImports, rings
+
     /// What living log-ins have got, and what ended ones have asked or waited for.
     case livingCalls, livingFrames, livingPushes
     case endedCalls, endedRefreshes, endedSockets, endedPushTokens, listsAfterEnd

@@ -30,6 +30,7 @@ extension FaultPlan {
         }
         if scenes > 0 { found.append(problem(with: "scenes", "chaos does not have \"scenes\"")) }
         if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
+        if hasReaders { found.append(problem(with: "readers", "chaos does not have \"readers\"")) }
         for nemesis in known {
             for (index, step) in steps.enumerated() where step.kind == nemesis.kind {
                 found += step.problems(for: nemesis, isLast: index == steps.count - 1)

@@ -60,6 +60,8 @@ public struct Simulation: Sendable {
         nemesis = Nemesis(plan: plan, random: chance.stream(.nemesis))
         growth = GrowthOperator(plan: plan, chance: chance)
         workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
+        workload.history.recentMessagesCount = blueprint.recentMessagesCount
+        workload.history.hasEarlierNodes = blueprint.plans[0].formats != ClusterFormat.supported
         cluster.transcript.note(
             .start,
             "plan \(plan.name), small limits: \(blueprint.hasSmallLimits), nemeses: "
@@ -87,6 +89,7 @@ public struct Simulation: Sendable {
         }
         if plan.hasCorrespondents { correspond() }
         if plan.hasThefts { perform(Thefts(self)) }
+        if plan.hasReaders { perform(Readers(self)) }
         while phase != .done, !hasViolations, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }

@@ -20,12 +20,19 @@ struct ClusterBlueprint: Sendable {
     let firstPlans: [NodePlan]
     let hasSmallLimits: Bool
 
+    var recentMessagesCount: Int { plans[0].settings.limits.recentMessagesCount }
+
     init(plan: FaultPlan, chance: Chance) {
         var random = chance.stream(.settings)
         hasSmallLimits = random.chance(plan.smallLimitsProbability)
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
+        // Scenes expect exact counts after any mark or clearing.
+        if plan.hasReaders || hasSmallLimits && plan.scenes == 0 {
+            settings.limits.recentMessagesCount = Readers.recentMessagesCount
+            settings.limits.threadPositionsMaximum = Readers.threadPositionsMaximum
+        }
         // Only a scrub finds the harm to a file that nobody reads on its node.
         if !hasSmallLimits, plan.nemeses?.contains(.harmRun) == true {
             settings.history.scrubInterval = .seconds(10)
@@ -55,9 +62,11 @@ struct ClusterBlueprint: Sendable {
                 peerAddress: "n\(index + 1):7081", host: "h\(place.host + 1)",
                 zone: plan.zones > 0 ? "z\(place.zone + 1)" : "")
         }
-        let all = Self.plans(plan, of: nodes, settings)
+        let isUpgraded = plan.hasReaders && random.chance(1 / 3)
+        let formats = isUpgraded ? .first ... .third : ClusterFormat.supported
+        let all = Self.plans(plan, of: nodes, settings, formats)
         plans = plan.joinsFromSeeds ? all.map { Self.joining($0, plan) } : all
-        var first = Self.plans(plan, of: nodes.dropLast(plan.lateNodes), settings)
+        var first = Self.plans(plan, of: nodes.dropLast(plan.lateNodes), settings, formats)
         // Otherwise the cluster would keep the one replica with which it begins.
         if plan.hasOneFounder { first[0].replicasCount = 3 }
         firstPlans = first
@@ -88,11 +97,12 @@ struct ClusterBlueprint: Sendable {
     }
 
     private static func plans(
-        _ plan: FaultPlan, of nodes: [NodeDescription], _ settings: NodeSettings
+        _ plan: FaultPlan, of nodes: [NodeDescription], _ settings: NodeSettings,
+        _ formats: ClosedRange<ClusterFormat>
     ) -> [NodePlan] {
         let (ids, groups) = (nodes.map(\.id), groups(plan, nodes))
         return ids.map { id in
-            NodePlan(
+            var own = NodePlan(
                 cluster: "simulated", node: id, nodes: nodes, groups: groups,
                 ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
                 partitions: PartitionMap.balanced(shardsCount: plan.shards),
@@ -100,6 +110,8 @@ struct ClusterBlueprint: Sendable {
                     cluster: "the cluster's secret of a run", tokens: "what signs a run's tokens",
                     admin: Bytes(Self.adminToken)),
                 settings: Self.settings(settings, of: id))
+            own.formats = formats
+            return own
         }
     }
 

@@ -1,0 +1,161 @@
+import Base
+import FaultTesting
+
+/// The rule of what is unread, applied to the whole log.
+extension CountedChat {
+    /// One reader's request.
+    struct View {
+        let reader: Int
+        /// Whether she has blocked each reader.
+        let blocks: [Certainty]
+        /// The right times of the request and of its answer.
+        let times: ClosedRange<WallTime>
+    }
+
+    /// What waits for a member in one column, or in several.
+    struct Tally {
+        var unread = CountBounds()
+        var mentions = CountBounds()
+        /// The part of `unread` that comes after her main position.
+        var afterRead = CountBounds()
+        /// Whether some of it may have left the recent list.
+        var hasOlder = false
+
+        static func + (left: Tally, right: Tally) -> Tally {
+            Tally(
+                unread: left.unread + right.unread, mentions: left.mentions + right.mentions,
+                afterRead: left.afterRead + right.afterRead,
+                hasOlder: left.hasOlder || right.hasOlder)
+        }
+    }
+
+    /// Right clocks are 20 ms off, and a plan with readers has no others.
+    private static let toleranceMilliseconds: Int64 = 50
+    private static let previewMessagesMaximum = 64
+
+    func hasExpired(_ message: Message, during times: ClosedRange<WallTime>) -> Certainty {
+        guard let end = message.end,
+            end <= times.upperBound.adding(milliseconds: Self.toleranceMilliseconds)
+        else { return .no }
+        return end.adding(milliseconds: Self.toleranceMilliseconds) <= times.lowerBound
+            ? .yes : .maybe
+    }
+
+    /// Whether she can read the message and wants to, whoever it was meant for.
+    private func isPresent(_ message: Message, to member: Member, in view: View) -> Certainty {
+        guard !message.isDeleted, message.seq > max(member.joined, member.cleared) else {
+            return .no
+        }
+        return max(view.blocks[message.draft.author], hasExpired(message, during: view.times))
+            .opposite
+    }
+
+    func isUnread(_ message: Message, in view: View) -> Certainty {
+        guard let member = members[view.reader],
+            message.seq > position(of: member, in: message.column).read
+        else { return .no }
+        let counts = min(message.concerns[view.reader], isPresent(message, to: member, in: view))
+        let mayBeRead = message.column.map(unsettled[view.reader].contains) == true
+        return min(counts, mayBeRead || isCrowded(view.reader, message) ? .maybe : .yes)
+    }
+
+    /// Whether a late copy of her call may take the place of the message's thread.
+    private func isCrowded(_ reader: Int, _ message: Message) -> Bool {
+        message.column != nil && !unsettled[reader].isEmpty
+            && members[reader]?.threads.count ?? 0 > Readers.threadPositionsMaximum
+    }
+
+    func tally(in view: View, hasMore: Bool) -> Tally {
+        let threads = members[view.reader]?.threads.keys ?? []
+        return threads.reduce(tally(of: nil, in: view, hasMore: hasMore)) {
+            $0 + tally(of: $1, in: view, hasMore: hasMore)
+        }
+    }
+
+    /// - Parameters:
+    ///   - column: a thread, or nil for the main column.
+    ///   - hasMore: whether the answer may count all older messages as one.
+    func tally(of column: SequenceNumber?, in view: View, hasMore: Bool) -> Tally {
+        guard let member = members[view.reader] else { return Tally() }
+        let (position, newestOlder) = (position(of: member, in: column), newestOlder)
+        let later = messages[index(of: position.read.next)...]
+        var (tally, older) = (Tally(), CountBounds())
+        for message in later where message.column == column {
+            let counts = isUnread(message, in: view)
+            tally.mentions.add(min(counts, message.mentions[view.reader]))
+            guard message.seq > newestOlder else {
+                older.add(counts)
+                continue
+            }
+            tally.unread.add(counts)
+            if message.seq > member.main.read { tally.afterRead.add(counts) }
+        }
+        let left = later.prefix { $0.seq <= newestOlder }
+        older.highest = UInt64(olderMaximum(among: left, of: column, after: position, in: view))
+        if hasMore { older.lowest = min(older.lowest, 1) }
+        tally.unread = tally.unread + older
+        tally.afterRead.lowest += column == nil ? older.lowest : 0
+        tally.afterRead.highest += older.highest
+        tally.hasOlder = older.highest > 0
+        return tally
+    }
+
+    /// Of the messages that have left the recent list, the chat knows only how many were unread,
+    /// their last end, and their author if they have one.
+    private func olderMaximum(
+        among left: ArraySlice<Message>, of column: SequenceNumber?, after position: Position,
+        in view: View
+    ) -> Int {
+        if position.isRough || column == nil && left.first?.isOfThirdFormat == true {
+            return left.count
+        }
+        let noted = left.filter { $0.column == column && $0.concerns[view.reader] != .no }
+        let authors = Set(noted.lazy.map(\.draft.author))
+        if authors.count == 1, authors.allSatisfy({ view.blocks[$0] == .yes }) { return 0 }
+        if noted.allSatisfy({ hasExpired($0, during: view.times) == .yes }) { return 0 }
+        let cleared = members[view.reader]?.cleared ?? .zero
+        return min(noted.count { !$0.isDeleted }, left.count { $0.seq > cleared })
+    }
+
+    /// The messages that her row may show as its preview; nil stands for none.
+    func previews(in view: View) -> [SequenceNumber?] {
+        guard let member = members[view.reader] else { return [] }
+        var allowed: [SequenceNumber?] = []
+        for (age, message) in messages.reversed().enumerated() {
+            if age == Self.previewMessagesMaximum { allowed.append(nil) }
+            guard !message.draft.isCommit else { continue }
+            let fits = min(isPresent(message, to: member, in: view), isMeant(message, view.reader))
+            if fits != .no { allowed.append(message.seq) }
+            if fits == .yes { return allowed }
+        }
+        return allowed + [nil]
+    }
+
+    /// Whether it is in the main column, in one of her threads, or mentions her. She may have begun
+    /// or ceased to follow since it came.
+    private func isMeant(_ message: Message, _ reader: Int) -> Certainty {
+        guard let first = message.draft.thread else { return .yes }
+        guard message.canBeUnread, !message.isOfThirdFormat else { return .maybe }
+        let then = message.draft.author == reader ? .yes : message.concerns[reader]
+        let isNamed = message.draft.mentionsAll || message.draft.named.contains(reader)
+        return then.blurred(with: max(follows(first, reader), isNamed ? .maybe : .no))
+    }
+
+    /// The times that may place the chat in her list; nil if format 3 has a part in them.
+    func activity(in view: View) -> ClosedRange<WallTime>? {
+        guard let member = members[view.reader], let older = latest.last,
+            !latest.contains(where: \.isOfThirdFormat)
+        else { return nil }
+        let blocked = view.blocks[latest[0].author]
+        let lowest = blocked == .no ? latest[0].time : older.time
+        let reply = messages.last { message in
+            message.seq > member.joined
+                && message.draft.thread.map { member.threads[$0] != nil } == true
+        }
+        let unread = messages.last {
+            $0.column != nil && isUnread($0, in: view) == .yes
+        }
+        let highest = blocked == .yes ? older.time : latest[0].time
+        return max(lowest, unread?.time ?? lowest)...max(highest, reply?.time ?? highest)
+    }
+}

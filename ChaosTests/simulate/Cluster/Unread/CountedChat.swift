@@ -1,0 +1,260 @@
+import Base
+import ChatTypes
+import ChatWire
+import FaultTesting
+
+/// The model of one chat of the `Readers`: its whole log, and the positions of its members. It
+/// takes the order and the times of entries from the log, and all else from the requests.
+///
+/// Readers are named by their places in `Readers.people`.
+struct CountedChat {
+    enum Kind { case group, direct, sealed }
+
+    /// What a request asks to add.
+    struct Draft {
+        let author: Int
+        var thread: SequenceNumber?
+        var named: [Int] = []
+        var mentionsAll = false
+        var isCommit = false
+        var isImport = false
+        /// The message that it deletes.
+        var target: SequenceNumber?
+        var seen: (seq: SequenceNumber, columns: ThreadFilter)?
+        /// Whether each reader had blocked the author, as far as the node has learnt it.
+        var blockers: [Certainty] = []
+    }
+
+    struct Message {
+        let seq: SequenceNumber
+        let draft: Draft
+        let time: WallTime
+        let end: WallTime?
+        /// Whether it came before the upgrade.
+        let isOfThirdFormat: Bool
+        var isDeleted = false
+        /// For each reader: whether it concerned her when it came, blocks of its author aside.
+        var concerns = [Certainty](repeating: .no, count: Readers.count)
+        var mentions = [Certainty](repeating: .no, count: Readers.count)
+
+        /// The thread whose position reads it; nil for the main position.
+        var column: SequenceNumber? { isOfThirdFormat ? nil : draft.thread }
+        var canBeUnread: Bool { !draft.isCommit && !draft.isImport }
+    }
+
+    struct Position {
+        var read = SequenceNumber.zero
+        /// Whether it was set before a message that may have left the recent list.
+        var isRough = false
+    }
+
+    struct Thread {
+        var position = Position()
+        /// By her call, or by a mention. Nil if only her own messages decide.
+        var following: Certainty?
+        /// Whether the chat may have dropped the position, to make room for another.
+        var mayBeDropped = false
+    }
+
+    struct Member {
+        let joined: SequenceNumber
+        var main: Position
+        var allThreads: Position
+        var threads = SortedMap<SequenceNumber, Thread>()
+        var cleared = SequenceNumber.zero
+    }
+
+    let id: ChatID
+    let kind: Kind
+    let users: [UserID]
+    var isInThirdFormat: Bool
+    /// Those that are not in the log, by their ids. Only for lookups.
+    var drafts: [String: Draft] = [:]
+    var members = [Member?](repeating: nil, count: Readers.count)
+    /// The threads in which a late copy of a reader's call may change her following at any time.
+    var unsettled = [[SequenceNumber]](repeating: [], count: Readers.count)
+    /// Ascending.
+    var messages: [Message] = []
+    private(set) var head = SequenceNumber.zero
+    private(set) var lastTime = WallTime.distantPast
+    /// The newest join or main message of each of the last two authors, the newer one first.
+    private(set) var latest: [(author: Int, time: WallTime, isOfThirdFormat: Bool)] = []
+    private var expireSeconds: Int64 = 0
+
+    init(_ id: ChatID, _ kind: Kind, users: [UserID], isInThirdFormat: Bool) {
+        (self.id, self.kind, self.users) = (id, kind, users)
+        self.isInThirdFormat = isInThirdFormat
+    }
+
+    var path: String { "/v1/chats/\(id.rawValue)" }
+    var readers: [Int] { members.indices.filter { members[$0] != nil } }
+
+    func index(of seq: SequenceNumber) -> Int {
+        messages.indices.lowerBound { messages[$0].seq < seq }
+    }
+
+    // MARK: The log
+
+    /// Takes the next entry of the log.
+    mutating func append(_ entry: EntryFrame) throws(Violation) {
+        guard entry.seq == head.next, let author = users.firstIndex(of: entry.from) else {
+            throw Violation("SequenceIsGapless", "\(id):\(entry.seq) follows \(head)")
+        }
+        (head, lastTime) = (entry.seq, entry.time)
+        if let seconds = entry.settings?.expireSeconds { expireSeconds = Int64(seconds) }
+        let named = entry.users.compactMap(users.firstIndex)
+        switch entry.kind {
+        case .join:
+            let start = Position(read: head)
+            for reader in named {
+                members[reader] = Member(joined: head, main: start, allThreads: start)
+            }
+            noteActivity(of: author)
+        case .leave: for reader in named { members[reader] = nil }
+        case .message, .delete:
+            let own = entry.clientID.flatMap { drafts.removeValue(forKey: "\($0)") }
+            guard let draft = own ?? drafts.removeValue(forKey: Self.importID) else {
+                throw Violation("NoDuplicate", "no request is left for \(id):\(head)")
+            }
+            append(draft)
+        case .edit, .react, .role, .title, .pin, .settings: return
+        }
+    }
+
+    /// In `drafts`. An imported entry has no id of its client.
+    static let importID = "import"
+
+    private mutating func append(_ draft: Draft) {
+        if let (seq, columns) = draft.seen { mark(seq, in: columns, by: draft.author) }
+        if let target = draft.target { return messages[index(of: target)].isDeleted = true }
+        let expires = expireSeconds > 0 && !draft.isCommit
+        var message = Message(
+            seq: head, draft: draft, time: lastTime,
+            end: expires ? lastTime.adding(milliseconds: expireSeconds * 1_000) : nil,
+            isOfThirdFormat: isInThirdFormat)
+        for reader in readers where message.canBeUnread { address(&message, to: reader) }
+        messages.append(message)
+        if draft.thread == nil, !draft.isCommit { noteActivity(of: draft.author) }
+        guard let first = message.column, message.canBeUnread else { return }
+        for reader in readers where reader == draft.author || message.concerns[reader] != .no {
+            makeRoom(for: first, of: reader)
+        }
+    }
+
+    private mutating func address(_ message: inout Message, to reader: Int) {
+        let draft = message.draft
+        let isHeard = draft.blockers[reader].opposite
+        let isNamed = min(Certainty(draft.named.contains(reader)), isHeard)
+        if let first = draft.thread {
+            // A mention before the upgrade has left no trace in the thread.
+            let begins =
+                reader == draft.author ? .yes : min(isNamed, isInThirdFormat ? .maybe : .yes)
+            if begins != .no {
+                let following = max(begins, follows(first, reader))
+                members[reader]?.threads[first, default: Thread()].following = following
+            }
+        }
+        guard reader != draft.author else { return }
+        message.mentions[reader] = draft.mentionsAll ? isHeard : isNamed
+        message.concerns[reader] =
+            message.column.map { max(follows($0, reader), message.mentions[reader]) } ?? .yes
+    }
+
+    private mutating func noteActivity(of author: Int) {
+        latest =
+            [(author, lastTime, isInThirdFormat)] + latest.filter { $0.author != author }.prefix(1)
+    }
+
+    // MARK: Positions
+
+    mutating func mark(_ seq: SequenceNumber, in columns: ThreadFilter, by reader: Int) {
+        guard var member = members[reader] else { return }
+        let moved = Position(read: seq, isRough: seq < newestOlder)
+        func raise(_ position: inout Position) { if seq > position.read { position = moved } }
+        switch columns {
+        case .everything:
+            raise(&member.main)
+            raise(&member.allThreads)
+        case .withoutReplies: raise(&member.main)
+        case .replies(let first): raise(&member.threads[first, default: Thread()].position)
+        }
+        members[reader] = member
+        if case .replies(let first) = columns { makeRoom(for: first, of: reader) }
+    }
+
+    /// Her position in a thread, or with nil in the main column.
+    func position(of member: Member, in column: SequenceNumber?) -> Position {
+        guard let column else { return member.main }
+        let own = member.threads[column]?.position ?? Position()
+        return own.read > member.allThreads.read ? own : member.allThreads
+    }
+
+    /// The newest message that may have left the recent list.
+    var newestOlder: SequenceNumber {
+        var recentCount = 0
+        for message in messages.reversed() {
+            if message.isOfThirdFormat || recentCount == Readers.recentMessagesCount {
+                return message.seq
+            }
+            if message.canBeUnread { recentCount += 1 }
+        }
+        return .zero
+    }
+
+    // MARK: Following
+
+    func follows(_ first: SequenceNumber, _ reader: Int) -> Certainty {
+        guard !unsettled[reader].contains(first) else { return .maybe }
+        return members[reader]?.threads[first]?.following ?? followsByDefault(first, reader)
+    }
+
+    private func followsByDefault(_ first: SequenceNumber, _ reader: Int) -> Certainty {
+        Certainty(
+            kind == .direct
+                || messages[index(of: first)...].contains {
+                    $0.draft.author == reader && ($0.seq == first || $0.draft.thread == first)
+                })
+    }
+
+    mutating func setFollowing(_ isFollowing: Bool, of first: SequenceNumber, by reader: Int) {
+        members[reader]?.threads[first, default: Thread()].following = Certainty(isFollowing)
+        if isFollowing {
+            makeRoom(for: first, of: reader)
+        } else {
+            mark(head, in: .replies(to: first), by: reader)
+        }
+    }
+
+    /// A member has few positions in a chat. Any read thread may lose its own, and with it her
+    /// choice. An unread one loses it only to newer unread ones, and then no longer counts.
+    mutating func makeRoom(for first: SequenceNumber, of reader: Int) {
+        if members[reader]?.threads[first] == nil { members[reader]?.threads[first] = Thread() }
+        guard let member = members[reader], member.threads.count > Readers.threadPositionsMaximum
+        else { return }
+        let waiting = member.threads.keys.map { thread in
+            let read = position(of: member, in: thread).read
+            let replies = messages.indices[index(of: read.next)...].filter {
+                messages[$0].column == thread && messages[$0].concerns[reader] != .no
+            }
+            return (thread: thread, replies: replies)
+        }
+        for (thread, replies) in waiting {
+            let last = replies.last {
+                messages[$0].concerns[reader] == .yes && !messages[$0].isDeleted
+            }
+            let newer = waiting.count {
+                $0.thread != thread && ($0.thread == first || lastReply(in: $0.thread) > last ?? -1)
+                    && ($0.thread == first || !$0.replies.isEmpty)
+            }
+            guard last == nil || newer >= Readers.threadPositionsMaximum else { continue }
+            let following = follows(thread, reader).blurred(with: followsByDefault(thread, reader))
+            members[reader]?.threads[thread]?.following = following
+            members[reader]?.threads[thread]?.mayBeDropped = true
+            for reply in replies { messages[reply].concerns[reader] = .maybe }
+        }
+    }
+
+    private func lastReply(in thread: SequenceNumber) -> Int {
+        messages.lastIndex { $0.draft.thread == thread } ?? -1
+    }
+}

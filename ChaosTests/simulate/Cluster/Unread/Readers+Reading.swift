@@ -1,0 +1,102 @@
+import Base
+import ChatTypes
+import ChatWire
+import FaultTesting
+import HTTPWire
+
+/// What a reader changes for herself: positions, following, blocks and clearing.
+extension Readers {
+    /// The head, or an entry that may have left the recent list.
+    mutating func somePosition(in chat: Int) -> SequenceNumber {
+        let head = chats[chat].head.rawValue
+        return SequenceNumber(head - random.below(min(head, random.choice(of: [1, 1, 3, 10]))))
+    }
+
+    mutating func mark(_ chat: Int, by reader: Int) throws(Violation) {
+        let thread = someThread(in: chat, for: reader).map { ThreadFilter.replies(to: $0) }
+        let choices: [ThreadFilter] =
+            isInThirdFormat
+            ? [.everything]
+            : [
+                .everything, .withoutReplies, .withoutReplies, thread ?? .everything,
+                thread ?? .everything,
+            ]
+        try mark(somePosition(in: chat), in: random.choice(of: choices), of: chat, by: reader)
+    }
+
+    mutating func mark(
+        _ seq: SequenceNumber, in columns: ThreadFilter, of chat: Int, by reader: Int
+    ) throws(Violation) {
+        var marks = MarksRequest(read: seq)
+        marks.threads = columns
+        let route = APIRoute("PUT", Bytes(chats[chat].path + "/marks"))
+        try expect(Request(route, body: marks.encoded()), by: reader)
+        chats[chat].mark(seq, in: columns, by: reader)
+    }
+
+    /// As a client without threads does, also if only replies are left.
+    mutating func readAtOnce(_ chat: Int, by reader: Int) throws(Violation) {
+        if !isInThirdFormat, random.chance(0.5) {
+            try mark(chats[chat].head, in: .withoutReplies, of: chat, by: reader)
+        }
+        try mark(chats[chat].head, in: .everything, of: chat, by: reader)
+        try checkNothingWaits(in: chat, for: reader, after: "a plain mark")
+    }
+
+    /// As a client with threads does: it marks each column that the lists name.
+    mutating func readColumns(of chat: Int, by reader: Int) throws(Violation) {
+        guard !isInThirdFormat else { return }
+        for row in try threads(of: reader, filter: "&unread=true&chat=\(chats[chat].id.digits)")
+            .rows
+        {
+            try mark(chats[chat].head, in: .replies(to: row.thread), of: chat, by: reader)
+        }
+        try mark(chats[chat].head, in: .withoutReplies, of: chat, by: reader)
+        try checkNothingWaits(in: chat, for: reader, after: "a mark in each column")
+    }
+
+    private mutating func checkNothingWaits(
+        in chat: Int, for reader: Int, after marks: String
+    ) throws(Violation) {
+        let row = try row(of: chat, for: reader).row
+        guard row.unread + row.repliesUnread + row.mentions + row.repliesMentions == 0,
+            !row.hasMoreUnread
+        else { throw wrong("\(marks) leaves \(row.counts)", in: chat, for: reader) }
+        cluster.count(.chatsReadToTheEnd)
+    }
+
+    mutating func changeFollowing(in chat: Int, by reader: Int) throws(Violation) {
+        guard !isInThirdFormat, let first = someThread(in: chat, for: reader) else { return }
+        let isFollowing = random.chance(0.5)
+        let request = Request(
+            "PUT", chats[chat].path + "/threads/\(first.rawValue)",
+            ["following": .bool(isFollowing)])
+        if try expect(request, by: reader) { chats[chat].unsettled[reader].append(first) }
+        chats[chat].setFollowing(isFollowing, of: first, by: reader)
+    }
+
+    /// Ends one of her blocks more often than she begins one, so that most counts are exact.
+    mutating func changeBlock(by reader: Int) throws(Violation) {
+        let blocked = people.indices.filter { blocks[reader][$0] == .yes }
+        let other =
+            blocked.isEmpty || random.chance(0.2)
+            ? random.below(Self.count) : random.choice(of: blocked)
+        let (setting, ends) = (Setting.block(by: reader, of: other), blocked.contains(other))
+        guard other != reader, !frozen.contains(setting) else { return }
+        let user = people[other].user
+        let request = Request(ends ? .unblock(user, block: 0) : .block(user, block: 0))
+        if try expect(request, by: reader) { frozen.insert(setting) }
+        blocks[reader][other] = Certainty(!ends)
+    }
+
+    mutating func clear(_ chat: Int, by reader: Int) throws(Violation) {
+        let (setting, seq) = (Setting.clearing(by: reader, chat: chat), somePosition(in: chat))
+        guard !frozen.contains(setting), seq > chats[chat].members[reader]?.cleared ?? seq else {
+            return
+        }
+        let request = Request(
+            "PUT", chats[chat].path + "/settings", ["hidden_through": .number(of: seq)])
+        if try expect(request, by: reader) { frozen.insert(setting) }
+        chats[chat].members[reader]?.cleared = seq
+    }
+}
