@@ -76,7 +76,7 @@ struct CountedChat {
     /// Ascending.
     var messages: [Message] = []
     private(set) var head = SequenceNumber.zero
-    private(set) var lastTime = WallTime.distantPast
+    private(set) var lastTime = WallTime(milliseconds: 0)
     /// The newest join or main message of each of the last two authors, the newer one first.
     private(set) var latest: [(author: Int, time: WallTime, isOfThirdFormat: Bool)] = []
     private var expireSeconds: Int64 = 0

@@ -109,13 +109,13 @@ extension Readers {
         if let times = known.activity(in: view) {
             try require(
                 row.active.map(times.contains) == true,
-                "\(row.active ?? .distantPast) is not in \(times)")
+                "\(row.active?.milliseconds ?? 0) is not in \(times)")
         }
         if tally.unread.isExact, !tally.hasOlder {
             let end = known.messages.filter { known.isUnread($0, in: view) == .yes }.compactMap(
                 \.end
             ).min()
-            try require(row.recount == end, "the first of them ends at \(end ?? .distantPast)")
+            try require(row.recount == end, "the first of them ends at \(end?.milliseconds ?? 0)")
         }
         countCases(of: row, tally, in: view)
     }

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ChatTypes
 import ChatWire
+import ClusterNode
 import FaultTesting
 import HTTPWire
 
