@@ -135,7 +135,10 @@ extension CountedChat {
     /// or ceased to follow since it came.
     private func isMeant(_ message: Message, _ reader: Int) -> Certainty {
         guard let first = message.draft.thread else { return .yes }
-        guard message.canBeUnread, !message.isOfThirdFormat else { return .maybe }
+        let thread = members[reader]?.threads[first]
+        guard !message.isOfThirdFormat, thread?.mayBeDropped != true, thread?.wasUnfollowed != true,
+            !isCrowded(reader, message)
+        else { return .maybe }
         let then = message.draft.author == reader ? .yes : message.concerns[reader]
         let isNamed = message.draft.mentionsAll || message.draft.named.contains(reader)
         return then.blurred(with: max(follows(first, reader), isNamed ? .maybe : .no))

@@ -54,6 +54,9 @@ struct CountedChat {
         var following: Certainty?
         /// Whether the chat may have dropped the position, to make room for another.
         var mayBeDropped = false
+        var wasUnfollowed = false
+        /// The head at her last call for the thread, or at its last reply to her.
+        var lastUse = SequenceNumber.zero
     }
 
     struct Member {
@@ -176,7 +179,8 @@ struct CountedChat {
             raise(&member.main)
             raise(&member.allThreads)
         case .withoutReplies: raise(&member.main)
-        case .replies(let first): raise(&member.threads[first, default: Thread()].position)
+        case .replies(let first):
+            if seq > first { raise(&member.threads[first, default: Thread()].position) }
         }
         members[reader] = member
         if case .replies(let first) = columns { makeRoom(for: first, of: reader) }
@@ -221,40 +225,38 @@ struct CountedChat {
         if isFollowing {
             makeRoom(for: first, of: reader)
         } else {
+            members[reader]?.threads[first]?.wasUnfollowed = true
             mark(head, in: .replies(to: first), by: reader)
         }
     }
 
     /// A member has few positions in a chat. Any read thread may lose its own, and with it her
     /// choice. An unread one loses it only to newer unread ones, and then no longer counts.
-    mutating func makeRoom(for first: SequenceNumber, of reader: Int) {
-        if members[reader]?.threads[first] == nil { members[reader]?.threads[first] = Thread() }
+    private mutating func makeRoom(for first: SequenceNumber, of reader: Int) {
+        members[reader]?.threads[first, default: Thread()].lastUse = head
         guard let member = members[reader], member.threads.count > Readers.threadPositionsMaximum
         else { return }
-        let waiting = member.threads.keys.map { thread in
+        let waiting = member.threads.map { thread, state in
             let read = position(of: member, in: thread).read
             let replies = messages.indices[index(of: read.next)...].filter {
                 messages[$0].column == thread && messages[$0].concerns[reader] != .no
             }
-            return (thread: thread, replies: replies)
+            return (thread: thread, lastUse: state.lastUse, replies: replies)
         }
-        for (thread, replies) in waiting {
-            let last = replies.last {
-                messages[$0].concerns[reader] == .yes && !messages[$0].isDeleted
+        for (thread, _, replies) in waiting {
+            let unread = replies.lazy.map { [messages] in messages[$0] }
+                .last { $0.concerns[reader] == .yes && !$0.isDeleted }
+            if let unread {
+                let newer = waiting.count { other in
+                    let isNewer = !other.replies.isEmpty && other.lastUse >= unread.seq
+                    return other.thread != thread && (other.thread == first || isNewer)
+                }
+                guard thread != first, newer >= Readers.threadPositionsMaximum else { continue }
             }
-            let newer = waiting.count {
-                $0.thread != thread && ($0.thread == first || lastReply(in: $0.thread) > last ?? -1)
-                    && ($0.thread == first || !$0.replies.isEmpty)
-            }
-            guard last == nil || newer >= Readers.threadPositionsMaximum else { continue }
             let following = follows(thread, reader).blurred(with: followsByDefault(thread, reader))
             members[reader]?.threads[thread]?.following = following
             members[reader]?.threads[thread]?.mayBeDropped = true
             for reply in replies { messages[reply].concerns[reader] = .maybe }
         }
-    }
-
-    private func lastReply(in thread: SequenceNumber) -> Int {
-        messages.lastIndex { $0.draft.thread == thread } ?? -1
     }
 }

@@ -44,7 +44,7 @@ extension Readers {
         guard let member = chat.members[reader] else { return }
         for message in chat.messages[chat.index(of: member.allThreads.read.next)...] {
             // It may have rung before it expired, however long the call has taken.
-            let view = view(of: reader, during: message.time...world.wall)
+            let view = view(of: reader, during: min(message.time, world.wall)...world.wall)
             let notice = RingLedger.Notice(
                 chat: chat.id, seq: message.seq, user: people[reader].user)
             let isUnread = chat.isUnread(message, in: view)

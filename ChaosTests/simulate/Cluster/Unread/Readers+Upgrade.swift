@@ -7,6 +7,9 @@ import HTTPWire
 
 /// The upgrade from format 3, during the faults. The workload's clients go on meanwhile.
 extension Readers {
+    /// Five a second, for longer than the faults last.
+    private static let attemptsMaximum = 200
+
     /// The nodes that serve and know of the upgrade.
     mutating func upgradedNodes() -> [Int] {
         cluster.nodes.indices.filter { node in
@@ -42,8 +45,7 @@ extension Readers {
 
     private mutating func insist(on request: Request) throws(Violation) {
         var response = try call(request)
-        // The run fails if this takes too long.
-        while response.status == 409, step() {
+        for _ in 0..<Self.attemptsMaximum where response.status == 409 {
             pass(nanoseconds: 200 * Nanoseconds.millisecond)
             response = try call(request)
         }
@@ -63,8 +65,8 @@ extension Readers {
         _ before: [ConversationHead], of reader: Int
     ) throws(Violation) {
         var after = try rows(of: reader)
-        while after.contains(where: { $0.active == nil }), step() {
-            pass(nanoseconds: 100 * Nanoseconds.millisecond)
+        for _ in 0..<Self.attemptsMaximum where after.contains(where: { $0.active == nil }) {
+            pass(nanoseconds: 200 * Nanoseconds.millisecond)
             after = try rows(of: reader)
         }
         guard !blocks[reader].contains(.yes) else { return }
